@@ -6,6 +6,9 @@
   <name>Signalbox :: HTTP API</name>
   <dependencies>
     <dependency><groupId>io.signalbox</groupId><artifactId>protocol</artifactId></dependency>
+    <dependency><groupId>io.signalbox</groupId><artifactId>formats</artifactId></dependency>
+    <dependency><groupId>io.signalbox</groupId><artifactId>replay</artifactId></dependency>
+    <dependency><groupId>io.signalbox</groupId><artifactId>text</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-slf4j_${scala}</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream_${scala}</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http_${scala}</artifactId></dependency>

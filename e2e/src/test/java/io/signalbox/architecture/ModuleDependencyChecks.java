@@ -1,21 +1,33 @@
 package io.signalbox.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.be;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks that modules have only the dependencies that docs/contributing/architecture.md shows. */
 interface ModuleDependencyChecks {
-  List<String> MODULES = List.of("protocol", "runtime", "agents", "http", "boot", "cli", "sandbox");
+  List<String> LIBRARIES = SourceFiles.rootPackages("libraries/*");
+  List<String> EXTENSIONS = SourceFiles.rootPackages("{extensions/*,examples/extension}");
+  List<String> SHARED = union(List.of("protocol"), LIBRARIES);
+
+  /** The packages that an extension may use. The last one holds the interface of extensions. */
+  List<String> CORE = union(SHARED, List.of("runtime", "agents", "http", "extension"));
+
+  List<String> MODULES = union(union(CORE, EXTENSIONS), List.of("boot", "cli", "sandbox"));
 
   @Test
   default void protocolDependsOnNoOtherModule() {
@@ -23,24 +35,60 @@ interface ModuleDependencyChecks {
   }
 
   @Test
-  default void runtimeDependsOnlyOnProtocol() {
-    assertDependsOnlyOn("runtime", List.of("protocol"), "runtime.ForbiddenDependency");
+  default void runtimeDependsOnlyOnProtocolAndLibraries() {
+    assertDependsOnlyOn("runtime", SHARED, "runtime.ForbiddenDependency");
   }
 
   @Test
-  default void agentsDependOnlyOnProtocol() {
-    assertDependsOnlyOn("agents", List.of("protocol"), "agents.ForbiddenDependency");
+  default void agentsDependOnlyOnProtocolAndLibraries() {
+    assertDependsOnlyOn("agents", SHARED, "agents.ForbiddenDependency");
   }
 
   @Test
-  default void httpDependsOnlyOnProtocol() {
-    assertDependsOnlyOn("http", List.of("protocol"), "http.ForbiddenDependency");
+  default void httpDependsOnlyOnProtocolAndLibraries() {
+    assertDependsOnlyOn("http", SHARED, "http.ForbiddenDependency");
   }
 
   @Test
   default void bootDependsOnNeitherCliNorSandbox() {
-    assertDependsOnlyOn(
-        "boot", List.of("protocol", "runtime", "agents", "http"), "boot.ForbiddenDependency");
+    assertDependsOnlyOn("boot", CORE, "boot.ForbiddenDependency");
+  }
+
+  @Test
+  default void librariesDependOnlyOnProtocolAndLibraries() {
+    new VerifiedRule(root -> dependencyRule(root, "jq", SHARED))
+        .catches("modules", "jq.ForbiddenDependency");
+    LIBRARIES.forEach(it -> new VerifiedRule(root -> dependencyRule(root, it, SHARED)).holds());
+  }
+
+  @Test
+  default void librariesUseNeitherPekkoNorJdbc() {
+    new VerifiedRule(
+            root ->
+                noClasses()
+                    .that()
+                    .resideInAnyPackage(packages(root, LIBRARIES))
+                    .should(
+                        be(
+                            describe(
+                                "using Pekko or JDBC",
+                                it -> usesPekkoOrJdbc(it, new HashSet<>())))))
+        .catches("modules", "UsesActor", "UsesDatabase", "UsesMessageWithActor")
+        .spares("modules", "UsesPlainRecord")
+        .holds();
+  }
+
+  /** The rules above keep extensions out of the other modules of the core. */
+  @Test
+  default void bootImportsNoExtension() {
+    assertDependsOnlyOn("boot", CORE, "boot.ExtensionImport");
+  }
+
+  @Test
+  default void extensionsDependOnNeitherBootNorEachOther() {
+    new VerifiedRule(root -> dependencyRule(root, "evaluation", CORE))
+        .catches("modules", "evaluation.ForbiddenDependency");
+    EXTENSIONS.forEach(it -> new VerifiedRule(root -> dependencyRule(root, it, CORE)).holds());
   }
 
   @Test
@@ -103,7 +151,7 @@ interface ModuleDependencyChecks {
   }
 
   private static ArchRule dependencyRule(String root, String module, List<String> others) {
-    List<String> visible = Stream.concat(Stream.of(module), others.stream()).toList();
+    List<String> visible = union(List.of(module), others);
     return noClasses()
         .that()
         .resideInAPackage(root + "." + module + "..")
@@ -111,6 +159,21 @@ interface ModuleDependencyChecks {
         .dependOnClassesThat(
             resideInAnyPackage(root + "..").and(not(resideInAnyPackage(packages(root, visible)))))
         .as(module + " depends on " + (others.isEmpty() ? "no other module" : "only " + others));
+  }
+
+  /** Follows the project's own classes, because a message in protocol may hold an actor. */
+  private static boolean usesPekkoOrJdbc(JavaClass type, Set<JavaClass> visited) {
+    if (!type.getName().startsWith(CompiledClasses.ROOT)) {
+      return Stream.of("org.apache.pekko.", "java.sql.", "javax.sql.", "org.postgresql.")
+          .anyMatch(type.getName()::startsWith);
+    }
+    return visited.add(type)
+        && type.getDirectDependenciesFromSelf().stream()
+            .anyMatch(it -> usesPekkoOrJdbc(it.getTargetClass(), visited));
+  }
+
+  private static List<String> union(List<String> first, List<String> second) {
+    return Stream.concat(first.stream(), second.stream()).distinct().toList();
   }
 
   private static String[] packages(String root, List<String> modules) {

@@ -1,9 +1,11 @@
 package io.signalbox.architecture;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
@@ -18,6 +20,25 @@ final class SourceFiles {
   private static final Set<String> MADE = Set.of("schema.d.ts", "schema.ts");
 
   private SourceFiles() {}
+
+  /** Returns the packages directly below io.signalbox of the modules whose folders match. */
+  static List<String> rootPackages(String moduleGlob) {
+    Path repository = CompiledClasses.repository();
+    PathMatcher sources =
+        repository
+            .getFileSystem()
+            .getPathMatcher("glob:" + moduleGlob + "/src/main/java/io/signalbox/**");
+    try {
+      return files(repository, "java").stream()
+          .map(repository::relativize)
+          .filter(sources::matches)
+          .map(it -> it.toString().replaceFirst(".*/io/signalbox/([^/]+)/.*", "$1"))
+          .distinct()
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
 
   static List<Path> files(Path root, String... endings) throws IOException {
     List<Path> found = new ArrayList<>();

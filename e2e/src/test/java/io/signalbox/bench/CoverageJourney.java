@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,15 +19,19 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks that the tests of all modules together execute at least 85 % of the lines of the core
- * modules. Maven runs this class last, in an execution of its own.
+ * modules, the libraries and the extensions. Maven runs this class last, in an execution of its
+ * own.
  */
 class CoverageJourney {
-  private static final List<String> MODULES = List.of("protocol", "runtime", "agents");
+  private static final PathMatcher CLASSES =
+      FileSystems.getDefault()
+          .getPathMatcher(
+              "glob:../{protocol,runtime,agents,libraries/*,extensions/*}/target/classes");
   private static final double MINIMUM = 0.85;
 
   @Test
   void theTestsExecuteMostLinesOfTheCoreModules() throws IOException {
-    List<Path> executions = executions();
+    List<Path> executions = find(it -> it.endsWith("target/jacoco.exec"));
     assumeTrue(
         executions.stream().anyMatch(it -> it.endsWith("e2e/target/jacoco.exec")),
         "Coverage can be judged only after the journeys have run under JaCoCo.");
@@ -35,8 +41,8 @@ class CoverageJourney {
     }
     CoverageBuilder coverage = new CoverageBuilder();
     Analyzer analyzer = new Analyzer(loader.getExecutionDataStore(), coverage);
-    for (String module : MODULES) {
-      analyzer.analyzeAll(Path.of("..", module, "target", "classes").toFile());
+    for (Path classes : find(CLASSES)) {
+      analyzer.analyzeAll(classes.toFile());
     }
     int lines =
         coverage.getClasses().stream().mapToInt(it -> it.getLineCounter().getTotalCount()).sum();
@@ -57,9 +63,8 @@ class CoverageJourney {
         .reduce("", String::concat);
   }
 
-  private static List<Path> executions() throws IOException {
-    try (Stream<Path> found =
-        Files.find(Path.of(".."), 4, (file, _) -> file.endsWith("target/jacoco.exec"))) {
+  private static List<Path> find(PathMatcher matcher) throws IOException {
+    try (Stream<Path> found = Files.find(Path.of(".."), 4, (file, _) -> matcher.matches(file))) {
       return found.toList();
     }
   }

@@ -6,18 +6,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.agents.tool.http.RetryAfterHeader;
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.analysis.shell.LocalCallViews;
+import io.signalbox.analysis.taint.ObservedContent;
 import io.signalbox.boot.config.InvalidConfigurationException;
 import io.signalbox.http.core.FormParser;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.RequestBodyReader;
+import io.signalbox.jq.ExpressionException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.support.concurrent.EcmaPattern;
 import io.signalbox.protocol.support.net.ProxyBypassList;
-import io.signalbox.runtime.expression.ExpressionException;
-import io.signalbox.runtime.policy.shell.LocalCallViews;
-import io.signalbox.runtime.taint.ObservedContent;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -131,13 +131,13 @@ final class TextParserFuzzTest {
             "diff --git a/x b/x\n--- a/x\n+++ b/x\n@@ -1,2 +1,2 @@\n a\n-b\n+c\n");
     new Fuzzer(ROUNDS)
         .text(
-            it -> call("runtime.taint.TextRecordParser", "parse", observed(it)),
+            it -> call("analysis.taint.TextRecordParser", "parse", observed(it)),
             "- name: Ada\n  age: 36\n- name: Bo\n  tags: [a, b]\n",
             "Hotels:\nRitz: 4.5\nInn: 3\n",
             "[{\"a\": 1}]");
     for (String decoder :
         List.of(
-            "runtime.taint.HiddenTextDecoder", "agents.guardrail.injection.ObfuscationDecoder")) {
+            "analysis.taint.HiddenTextDecoder", "agents.guardrail.injection.ObfuscationDecoder")) {
       new Fuzzer(ROUNDS)
           .text(
               it -> call(decoder, "decodeAll", it),

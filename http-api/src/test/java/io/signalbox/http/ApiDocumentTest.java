@@ -7,7 +7,7 @@ import io.signalbox.http.TestHttpServer.Told;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.HttpEndpoint.Access;
 import io.signalbox.http.rest.ResourceKindRegistry;
-import io.signalbox.protocol.access.PermissionActions;
+import io.signalbox.http.rest.access.PermissionActions;
 import io.signalbox.protocol.access.PermissionKinds;
 import java.util.ArrayList;
 import java.util.HashSet;

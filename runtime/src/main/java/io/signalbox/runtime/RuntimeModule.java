@@ -1,5 +1,6 @@
 package io.signalbox.runtime;
 
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.audit.AuditArchive;
@@ -37,7 +38,6 @@ import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.erasure.ContentEraser;
 import io.signalbox.runtime.erasure.JournalRemover;
 import io.signalbox.runtime.event.EventRouter;
-import io.signalbox.runtime.expression.Expressions;
 import io.signalbox.runtime.failover.AffectedRunMonitor;
 import io.signalbox.runtime.guardrail.PostgresPseudonymStore;
 import io.signalbox.runtime.lifecycle.LifecyclePublisher;

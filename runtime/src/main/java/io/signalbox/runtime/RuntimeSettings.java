@@ -1,6 +1,7 @@
 package io.signalbox.runtime;
 
 import com.typesafe.config.Config;
+import io.signalbox.jq.ExpressionLimits;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.runtime.access.ConsoleSessionSettings;
 import io.signalbox.runtime.audit.AuditSettings;
@@ -9,7 +10,6 @@ import io.signalbox.runtime.definition.DefinitionLimits;
 import io.signalbox.runtime.definition.FunctionCatalogs;
 import io.signalbox.runtime.definition.SchemaDirectories;
 import io.signalbox.runtime.event.EventSettings;
-import io.signalbox.runtime.expression.ExpressionLimits;
 import io.signalbox.runtime.lifecycle.LifecycleSettings;
 import io.signalbox.runtime.memory.MemorySettings;
 import io.signalbox.runtime.notify.NotifySettings;

@@ -5,10 +5,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
-import io.signalbox.protocol.conversation.ChoiceMatcher;
 import io.signalbox.protocol.conversation.ConversationId;
 import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.conversation.Remark;
+import io.signalbox.text.conversation.ChoiceMatcher;
+import io.signalbox.text.conversation.EndWordMatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,8 +33,8 @@ record ConversationTools(ConversationStore store, ConversationId id) {
         Json.object()
             .put("by", message.by())
             .put("position", store.append(id, message, "").position())
-            .set("mentions", Json.tree(message.mentions(words)));
-    return message.onlyMentions(words) ? result.put("bare", true) : result;
+            .set("mentions", Json.tree(EndWordMatcher.findStated(message.text(), words)));
+    return EndWordMatcher.isBare(message.text(), words) ? result.put("bare", true) : result;
   }
 
   JsonNode read(JsonNode arguments) {

@@ -2,7 +2,7 @@ package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.conversation.ReasoningMarkup;
+import io.signalbox.text.conversation.ReasoningMarkup;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;

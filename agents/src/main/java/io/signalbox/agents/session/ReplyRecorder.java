@@ -24,6 +24,7 @@ import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.memory.MemoryService;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.text.conversation.EndWordMatcher;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,8 +153,8 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
           .put("by", session.agent())
           .put("position", placed.position())
           .put("stalled", placed.stalled());
-      result.set("mentions", Json.tree(entry.mentions(floor.mentions())));
-      if (entry.onlyMentions(floor.mentions())) {
+      result.set("mentions", Json.tree(EndWordMatcher.findStated(entry.text(), floor.mentions())));
+      if (EndWordMatcher.isBare(entry.text(), floor.mentions())) {
         result.put("bare", true);
       }
       result.set("usage", Json.tree(exchange.usage()));

@@ -1,11 +1,11 @@
 package io.signalbox.agents.session;
 
 import io.signalbox.agents.model.provider.StreamedOutput;
+import io.signalbox.agents.trace.SpanContentGate;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.quota.LimitExceeded;
-import io.signalbox.protocol.trace.SpanContentGate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;

@@ -1,6 +1,6 @@
 package io.signalbox.agents.session;
 
-import io.signalbox.protocol.agent.EmbeddedFile;
+import io.signalbox.formats.file.EmbeddedFile;
 import io.signalbox.protocol.run.Outcome;
 
 /** Describes outcomes and truncates text for models and people to read. */

@@ -2,7 +2,7 @@ package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.agent.ModelAnswer;
-import io.signalbox.protocol.conversation.ReasoningMarkup;
+import io.signalbox.text.conversation.ReasoningMarkup;
 import java.util.regex.Pattern;
 
 /**

@@ -2,8 +2,8 @@ package io.signalbox.agents.tool;
 
 import io.signalbox.agents.tool.http.AuthorizationHeaders;
 import io.signalbox.agents.tool.secrets.SecretMasker;
-import io.signalbox.protocol.credential.PlainCredentials;
 import io.signalbox.protocol.run.Perform;
+import io.signalbox.text.credential.PlainCredentials;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,8 +1,9 @@
 package io.signalbox.agents.tool;
 
+import io.signalbox.agents.trace.SpanContent;
+import io.signalbox.agents.trace.SpanContentGate;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
-import io.signalbox.protocol.trace.SpanContentGate;
 import io.signalbox.protocol.trace.Traces;
 import java.util.Locale;
 import java.util.function.Function;
@@ -48,10 +49,10 @@ final class ToolCallSpans {
   private static void addContent(Span span, Perform request, Outcome outcome) {
     // The arguments of a plain call are not recorded, because they may contain credentials.
     if (request.tool().isPresent()) {
-      Traces.tagContent(span, "gen_ai.tool.call.arguments", request::arguments);
+      SpanContent.tag(span, "gen_ai.tool.call.arguments", request::arguments);
     }
     if (outcome instanceof Outcome.Succeeded it) {
-      Traces.tagContent(span, "gen_ai.tool.call.result", it::result);
+      SpanContent.tag(span, "gen_ai.tool.call.result", it::result);
     }
   }
 

@@ -4,14 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.formats.ModelReply;
 import io.signalbox.http.suite.SuiteCheck;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.ModelReply;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
-import io.signalbox.protocol.recording.ReplayComparison;
+import io.signalbox.replay.RecordedMessages;
+import io.signalbox.replay.ReplayComparison;
 import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -170,7 +171,7 @@ record TrialWork(
         .modelSteps()
         .forEach(
             step ->
-                step.reply()
+                RecordedMessages.reply(step)
                     .map(ModelReply::text)
                     .filter(it -> !it.isBlank())
                     .ifPresent(

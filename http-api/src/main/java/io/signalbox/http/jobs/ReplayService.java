@@ -17,15 +17,16 @@ import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.RecordedHistory;
 import io.signalbox.protocol.recording.Recording;
-import io.signalbox.protocol.recording.RecordingComparator;
-import io.signalbox.protocol.recording.ReplayComparison;
 import io.signalbox.protocol.recording.ReplayOptions;
 import io.signalbox.protocol.recording.ReplayStore;
-import io.signalbox.protocol.recording.ReplayWarning;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.replay.RecordedMessages;
+import io.signalbox.replay.RecordingComparator;
+import io.signalbox.replay.ReplayComparison;
+import io.signalbox.replay.ReplayWarning;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -327,7 +328,7 @@ public record ReplayService(JobService jobs) {
               .put("of", replay.recording().source().id())
               .put("model", replay.options().model())
               .put("liveReads", replay.options().liveReads());
-      replay.recording().prompt().ifPresent(it -> confirmation.put("input", it));
+      RecordedMessages.prompt(replay.recording()).ifPresent(it -> confirmation.put("input", it));
       confirmation.set(
           "warnings",
           Json.tree(ReplayWarning.ofLocalTools(replay.recording().localTools()).stream().toList()));

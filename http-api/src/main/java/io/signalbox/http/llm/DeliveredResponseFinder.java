@@ -2,13 +2,13 @@ package io.signalbox.http.llm;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.formats.codec.LocalCallFormats;
+import io.signalbox.formats.codec.ReplyRewriter;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.llm.error.ModelProblems;
 import io.signalbox.http.runs.RunEntityClient;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.codec.LocalCallFormats;
-import io.signalbox.protocol.llm.codec.ReplyRewriter;
 import io.signalbox.protocol.local.LocalCallDecision;
 import io.signalbox.protocol.local.LocalCallDecisions;
 import io.signalbox.protocol.local.LocalToolCall;

@@ -1,5 +1,6 @@
 package io.signalbox.http.llm;
 
+import io.signalbox.formats.codec.ProviderToolFinder;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.jobs.JobService;
@@ -7,7 +8,6 @@ import io.signalbox.http.llm.exchange.AdmittedRequest;
 import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.ModelPermissions;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.codec.ProviderToolFinder;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.quota.ModelCallRules;

@@ -2,14 +2,15 @@ package io.signalbox.http.llm;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Suppliers;
+import io.signalbox.formats.responses.ResponsesBareItems;
+import io.signalbox.formats.responses.ResponsesHistory;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.llm.error.ModelProblems;
 import io.signalbox.http.llm.exchange.InlineExchangeFinder;
 import io.signalbox.http.runs.RunEntityClient;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.responses.ResponsesBareItems;
-import io.signalbox.protocol.llm.responses.ResponsesHistory;
 import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.llm.wire.EarlierExchange;
 import io.signalbox.protocol.thread.ThreadStore;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -114,13 +115,11 @@ record ResponsesHistoryResolver(
         && isStored;
   }
 
-  private static Optional<ResponsesHistory.Past> content(
+  private static Optional<EarlierExchange> content(
       ThreadStore.PastCall past, Optional<JsonNode> changed) {
     return past.request()
         .flatMap(
             request ->
-                changed
-                    .or(past::response)
-                    .map(it -> new ResponsesHistory.Past(request.body(), it)));
+                changed.or(past::response).map(it -> new EarlierExchange(request.body(), it)));
   }
 }

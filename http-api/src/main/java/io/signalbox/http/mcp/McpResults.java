@@ -2,8 +2,8 @@ package io.signalbox.http.mcp;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.formats.file.A2aFiles;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.agent.A2aFiles;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.run.RunView;

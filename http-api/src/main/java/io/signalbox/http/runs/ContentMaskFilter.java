@@ -6,8 +6,8 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint.Handler;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.credential.CredentialMasker;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.text.credential.CredentialMasker;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 

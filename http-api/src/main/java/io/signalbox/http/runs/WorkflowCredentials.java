@@ -7,7 +7,7 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.catalog.CatalogResource;
-import io.signalbox.protocol.credential.PlainCredentials;
+import io.signalbox.text.credential.PlainCredentials;
 
 /**
  * Handles credentials that a workflow or crew holds in plain text. The DSL allows them, so they

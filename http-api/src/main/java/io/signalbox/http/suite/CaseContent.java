@@ -13,6 +13,7 @@ import io.signalbox.protocol.recording.ReplayOptions;
 import io.signalbox.protocol.suite.SuiteCase;
 import io.signalbox.protocol.suite.SuiteStore;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.replay.RecordedMessages;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -130,7 +131,7 @@ public record CaseContent(JsonNode input, JsonNode checks, JsonNode standIns, Js
         .map(recording.input()::path)
         .filter(it -> !it.isMissingNode() && !it.isNull())
         .findFirst()
-        .or(() -> recording.prompt().map(TextNode::valueOf))
+        .or(() -> RecordedMessages.prompt(recording).map(TextNode::valueOf))
         .orElse(NullNode.getInstance());
   }
 }

@@ -7,7 +7,7 @@ import io.signalbox.http.suite.SuiteCheck;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
-import io.signalbox.protocol.recording.RecordingComparator;
+import io.signalbox.replay.RecordingComparator;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.formats.file.A2aFiles;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.agent.A2aFiles;
 import io.signalbox.protocol.agent.Attachment;
 import java.util.List;
 import java.util.Optional;

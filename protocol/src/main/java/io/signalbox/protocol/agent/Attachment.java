@@ -125,7 +125,7 @@ public record Attachment(
   }
 
   /** Returns the media type with its charset. */
-  String contentType() {
+  public String contentType() {
     return mediaType + charset.map(it -> "; charset=" + it.name()).orElse("");
   }
 

@@ -3,7 +3,6 @@ package io.signalbox.protocol.conversation;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.encryption.ErasableContent;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -50,15 +49,5 @@ public record Remark(
   /** Returns whether the remark passed between two members and is hidden from the others. */
   public boolean privateExchange() {
     return Set.of("ask", "tell", "answer").contains(kind);
-  }
-
-  /** Returns those of the given words that the text states. */
-  public List<String> mentions(List<String> words) {
-    return words.stream().filter(it -> EndWordMatcher.isStated(text, it)).toList();
-  }
-
-  /** Returns whether the text is empty, or has no content besides the given words. */
-  public boolean onlyMentions(List<String> words) {
-    return EndWordMatcher.isBare(text, words);
   }
 }

@@ -1,7 +1,4 @@
-/**
- * The neutral model of a model call. A request or reply passes through it only when the client and
- * the provider speak different APIs.
- */
+/** The APIs of model calls, and their token counts. The library {@code formats} has the codecs. */
 @NullMarked
 package io.signalbox.protocol.llm;
 

@@ -5,10 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.ModelReply;
-import io.signalbox.protocol.llm.codec.ClientResponses;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RecordedApproval;
 import io.signalbox.protocol.run.ReplayMatch;
@@ -55,17 +52,6 @@ public sealed interface RecordedStep {
       return outcome.orElse(null) instanceof Outcome.Succeeded it
           ? Optional.of(it.result())
           : Optional.empty();
-    }
-
-    /** Returns the reply in the form that is the same for all APIs, if it can be read. */
-    public Optional<ModelReply> reply() {
-      try {
-        return response()
-            .filter(_ -> api != ModelApi.EMBEDDINGS)
-            .map(it -> ClientResponses.decode(api, it));
-      } catch (RefusalException _) {
-        return Optional.empty();
-      }
     }
   }
 

@@ -63,7 +63,7 @@ public final class RecordedToolNames {
    * Returns the new names of the tools that one request offered and another offers under another
    * name. Some frameworks put the job's address into each name.
    */
-  static Map<String, String> renamed(JsonNode recordedRequest, JsonNode request) {
+  public static Map<String, String> renamed(JsonNode recordedRequest, JsonNode request) {
     Map<String, JsonNode> before = offeredIn(recordedRequest);
     Map<String, JsonNode> now = offeredIn(request);
     List<String> gone = List.copyOf(Sets.difference(before.keySet(), now.keySet()));

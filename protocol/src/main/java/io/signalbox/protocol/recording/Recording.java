@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
-import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolRisk;
 import java.util.ArrayDeque;
@@ -15,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -207,25 +205,5 @@ public record Recording(
       body.putArray(step.api().messagesField()).addAll(messages);
     }
     return body;
-  }
-
-  /** Returns the task that the work was given, or else its first user message. */
-  public Optional<String> prompt() {
-    return Optional.ofNullable(input.path("task").textValue())
-        .or(() -> Optional.ofNullable(input.at("/messages/0/message").textValue()))
-        .or(
-            () ->
-                IntStream.range(0, steps.size())
-                    .filter(it -> steps.get(it) instanceof RecordedStep.ModelStep)
-                    .limit(3)
-                    .boxed()
-                    .flatMap(
-                        it ->
-                            RequestFeatures.chatMessages(
-                                ((RecordedStep.ModelStep) steps.get(it)).api(), request(it))
-                                .stream())
-                    .filter(it -> it.path("role").asText().equals("user"))
-                    .map(it -> ChatFormat.text(it.path("content")))
-                    .findFirst());
   }
 }

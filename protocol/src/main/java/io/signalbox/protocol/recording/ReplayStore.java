@@ -2,6 +2,7 @@ package io.signalbox.protocol.recording;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.llm.wire.ClientRequest;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,10 +42,10 @@ public interface ReplayStore {
   Optional<Replay> find(RunId id);
 
   /** Answers a call, or returns nothing if it is to be executed as a live read. */
-  Optional<RecordedToolMatcher.Answer> answerCall(RunId replay, String key, ReplayedCall call);
+  Optional<ReplayAnswer> answerCall(RunId replay, String key, ReplayedCall call);
 
   /** Finds the recorded reply to a client's model request. */
-  Optional<RecordedReply> findReply(RunId replay, String key, RequestFeatures request);
+  Optional<RecordedReply> findReply(RunId replay, String key, ClientRequest request);
 
   /** Finds the reply to an agent's model call with this number among those about the message. */
   Optional<RecordedReply> findAgentReply(

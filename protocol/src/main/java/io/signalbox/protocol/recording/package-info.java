@@ -1,4 +1,4 @@
-/** Recordings of past work, the options of their replays, and the comparison of two recordings. */
+/** Recordings of past work, and the options and the store of their replays. */
 @NullMarked
 package io.signalbox.protocol.recording;
 

@@ -3,10 +3,8 @@ package io.signalbox.protocol.run;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.approval.ApprovalTerms;
-import io.signalbox.protocol.credential.CredentialMasker;
 import io.signalbox.protocol.encryption.ErasableContent;
 import java.time.Instant;
 import java.util.List;
@@ -45,11 +43,6 @@ public record ApprovalView(
     Optional<ApprovalTerms> terms,
     Optional<Claimed> claim,
     Optional<List<Delegation>> delegations) {
-
-  /** Returns the approval as notifications and links show it, without recognized credentials. */
-  public ApprovalView masked() {
-    return Json.MAPPER.convertValue(CredentialMasker.mask(Json.tree(this)), ApprovalView.class);
-  }
 
   /** The field of the details that marks the approval of a local tool call. */
   public static final String LOCAL_FIELD = "local";

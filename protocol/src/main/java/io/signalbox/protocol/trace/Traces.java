@@ -1,9 +1,6 @@
 package io.signalbox.protocol.trace;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.credential.CredentialMasker;
 import java.util.Optional;
-import java.util.function.Supplier;
 import kamon.Kamon;
 import kamon.trace.Identifier;
 import kamon.trace.Span;
@@ -19,11 +16,6 @@ public final class Traces {
    * as their parent.
    */
   public static final String ID = "signalbox.span.id";
-
-  private static final String CONTENT = "signalbox.telemetry.content";
-
-  /** The maximum number of content characters in one attribute. */
-  private static final int MAX_CONTENT_LENGTH = 16_384;
 
   private Traces() {}
 
@@ -42,23 +34,5 @@ public final class Traces {
     return span.trace().samplingDecision() == Trace$SamplingDecision$Sample$.MODULE$
         ? Optional.of(new SpanId(span.trace().id().string(), span.id().string()))
         : Optional.empty();
-  }
-
-  /**
-   * Adds content to the span as JSON, truncated if long, but only if the operator has enabled
-   * content capture.
-   */
-  public static void tagContent(Span span, String attribute, Supplier<JsonNode> content) {
-    if (sampledId(span).isPresent()
-        && Kamon.config().hasPath(CONTENT)
-        && Kamon.config().getBoolean(CONTENT)) {
-      String text = CredentialMasker.mask(content.get()).toString();
-      var _ =
-          span.tag(
-              attribute,
-              text.length() <= MAX_CONTENT_LENGTH
-                  ? text
-                  : text.substring(0, MAX_CONTENT_LENGTH) + "…");
-    }
   }
 }

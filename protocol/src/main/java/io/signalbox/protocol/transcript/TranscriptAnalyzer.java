@@ -2,8 +2,8 @@ package io.signalbox.protocol.transcript;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.job.ModelToolCall;
-import io.signalbox.protocol.llm.responses.ResponsesHistory;
 import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.llm.wire.EarlierExchange;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.local.TaintEvidence;
 import java.util.List;
@@ -37,7 +37,7 @@ public interface TranscriptAnalyzer {
       String caller,
       ClientRequest request,
       Optional<JobFacts> job,
-      Function<String, Optional<ResponsesHistory.Past>> earlierResponses,
+      Function<String, Optional<EarlierExchange>> earlierResponses,
       PlannerModel planner) {}
 
   /**

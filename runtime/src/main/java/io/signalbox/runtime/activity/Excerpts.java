@@ -1,7 +1,7 @@
 package io.signalbox.runtime.activity;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.credential.CredentialMasker;
+import io.signalbox.text.credential.CredentialMasker;
 
 /** Cuts texts without splitting a character, and marks each cut. */
 final class Excerpts {

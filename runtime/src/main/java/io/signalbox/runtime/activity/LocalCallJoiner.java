@@ -2,10 +2,10 @@ package io.signalbox.runtime.activity;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.formats.codec.LocalCallFormats;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.blob.JsonSizeEstimator;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.codec.LocalCallFormats;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
 import io.signalbox.runtime.thread.ReportedResult;

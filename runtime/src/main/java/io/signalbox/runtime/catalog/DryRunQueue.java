@@ -1,6 +1,8 @@
 package io.signalbox.runtime.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.jq.ExpressionException;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
@@ -9,8 +11,6 @@ import io.signalbox.protocol.catalog.CatalogCommand.EvaluateExpression;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
-import io.signalbox.runtime.expression.ExpressionException;
-import io.signalbox.runtime.expression.Expressions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

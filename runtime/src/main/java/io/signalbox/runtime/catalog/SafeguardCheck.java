@@ -13,7 +13,6 @@ import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.suite.DefinitionDraft;
 import io.signalbox.protocol.suite.DraftStore;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.protocol.tool.ToolSafeguards;
 import io.signalbox.runtime.definition.DefinitionDigests;
 import io.signalbox.runtime.suite.PublicationGate;
 import java.sql.Connection;

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.agent.AgentDefinition;
@@ -27,7 +28,6 @@ import io.signalbox.runtime.policy.condition.CompiledPolicy;
 import io.signalbox.runtime.policy.condition.PolicySet;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.OwnerTable;
-import io.signalbox.runtime.taint.TaintPolicy;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

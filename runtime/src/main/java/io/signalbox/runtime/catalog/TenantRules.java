@@ -1,5 +1,6 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.access.Permissions;
@@ -16,7 +17,6 @@ import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.delegation.CallDelegationCheck;
 import io.signalbox.runtime.delegation.DefinitionReach;
-import io.signalbox.runtime.taint.TaintPolicy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

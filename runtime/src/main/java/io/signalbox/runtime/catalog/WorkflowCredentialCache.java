@@ -2,8 +2,8 @@ package io.signalbox.runtime.catalog;
 
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.catalog.CatalogReply;
-import io.signalbox.protocol.credential.PlainCredentials;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.text.credential.PlainCredentials;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

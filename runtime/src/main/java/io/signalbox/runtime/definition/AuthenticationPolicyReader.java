@@ -1,7 +1,7 @@
 package io.signalbox.runtime.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.runtime.expression.Expressions;
+import io.signalbox.jq.Expressions;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

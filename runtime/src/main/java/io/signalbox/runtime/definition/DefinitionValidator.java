@@ -2,9 +2,9 @@ package io.signalbox.runtime.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.blob.JsonSizeEstimator;
-import io.signalbox.runtime.expression.Expressions;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;

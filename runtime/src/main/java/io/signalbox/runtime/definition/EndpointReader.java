@@ -3,7 +3,7 @@ package io.signalbox.runtime.definition;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.signalbox.runtime.expression.Expressions;
+import io.signalbox.jq.Expressions;
 import java.util.Optional;
 import java.util.Set;
 

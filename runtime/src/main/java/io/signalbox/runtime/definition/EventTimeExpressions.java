@@ -2,7 +2,7 @@ package io.signalbox.runtime.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.runtime.expression.Expressions;
+import io.signalbox.jq.Expressions;
 
 /**
  * Works around a defect in the DSL schema for event times. The schema requires exactly one of a

@@ -2,12 +2,12 @@ package io.signalbox.runtime.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.tool.InternalTools;
-import io.signalbox.runtime.expression.Expressions;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

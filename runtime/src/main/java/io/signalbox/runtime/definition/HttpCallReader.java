@@ -2,9 +2,9 @@ package io.signalbox.runtime.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowTask;
-import io.signalbox.runtime.expression.Expressions;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

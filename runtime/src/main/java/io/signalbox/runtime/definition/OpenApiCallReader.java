@@ -1,9 +1,9 @@
 package io.signalbox.runtime.definition;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowTask;
-import io.signalbox.runtime.expression.Expressions;
 import java.util.Optional;
 import java.util.Set;
 

@@ -1,7 +1,7 @@
 package io.signalbox.runtime.definition;
 
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.definition.WorkflowTask;
-import io.signalbox.runtime.expression.Expressions;
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
 import java.util.List;

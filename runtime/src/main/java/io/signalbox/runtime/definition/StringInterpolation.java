@@ -1,7 +1,7 @@
 package io.signalbox.runtime.definition;
 
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.signalbox.runtime.expression.Expressions;
+import io.signalbox.jq.Expressions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

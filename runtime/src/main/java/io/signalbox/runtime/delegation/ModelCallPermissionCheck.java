@@ -2,11 +2,11 @@ package io.signalbox.runtime.delegation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.formats.codec.ProviderToolFinder;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.ModelPermissions;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.codec.ProviderToolFinder;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.model.ModelNames;
 import io.signalbox.protocol.model.ModelRoute;

@@ -2,10 +2,10 @@ package io.signalbox.runtime.diagnosis;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.credential.PlainCredentials;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.view.RunDiagnosis.Difference;
+import io.signalbox.text.credential.PlainCredentials;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

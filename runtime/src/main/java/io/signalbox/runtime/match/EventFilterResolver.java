@@ -2,11 +2,11 @@ package io.signalbox.runtime.match;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.jq.ExpressionException;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.definition.EventConsumption;
 import io.signalbox.protocol.definition.EventCorrelation;
 import io.signalbox.protocol.definition.EventFilter;
-import io.signalbox.runtime.expression.ExpressionException;
-import io.signalbox.runtime.expression.Expressions;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -2,9 +2,9 @@ package io.signalbox.runtime.match;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import io.signalbox.jq.ExpressionException;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.definition.EventFilter;
-import io.signalbox.runtime.expression.ExpressionException;
-import io.signalbox.runtime.expression.Expressions;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

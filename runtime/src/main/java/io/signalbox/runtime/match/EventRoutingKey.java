@@ -1,8 +1,8 @@
 package io.signalbox.runtime.match;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.definition.EventFilter;
-import io.signalbox.runtime.expression.Expressions;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -10,6 +10,7 @@ import io.signalbox.protocol.notify.NotificationRequest.DeliveryResult;
 import io.signalbox.protocol.notify.NotificationRequest.Topic;
 import io.signalbox.protocol.run.ApprovalText;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.text.credential.CredentialMasker;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -73,7 +74,7 @@ final class NotificationPreparer {
       NotificationOutbox.markDone(connection, due.tenant(), due.id(), Optional.empty());
       return Optional.empty();
     }
-    ApprovalView approval = due.approval().get().masked();
+    ApprovalView approval = CredentialMasker.maskApproval(due.approval().get());
     NotificationChannel channel = due.channel().get();
     Topic topic = due.what().orElseThrow();
     boolean open = approval.status().equals("open");

@@ -2,7 +2,6 @@ package io.signalbox.runtime.policy;
 
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.policy.Policy;
-import io.signalbox.protocol.tool.ApprovalNeed;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.policy.condition.RuleEvaluation;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.policy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.analysis.taint.TaintContext;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.GlobPattern;
@@ -10,7 +11,6 @@ import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.TenantRules;
-import io.signalbox.runtime.taint.TaintContext;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

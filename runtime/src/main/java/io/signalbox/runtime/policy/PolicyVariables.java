@@ -1,10 +1,10 @@
 package io.signalbox.runtime.policy;
 
 import com.google.protobuf.Timestamp;
+import io.signalbox.analysis.shell.LocalCallViews;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.policy.condition.CelValues;
-import io.signalbox.runtime.policy.shell.LocalCallViews;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;

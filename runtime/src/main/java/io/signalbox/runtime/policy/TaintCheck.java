@@ -2,14 +2,14 @@ package io.signalbox.runtime.policy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.analysis.taint.TaintPolicy;
+import io.signalbox.analysis.taint.TaintPolicy.Action;
+import io.signalbox.analysis.taint.TaintPolicy.EffectivePolicy;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.policy.PlanReport;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.runtime.taint.TaintPolicy;
-import io.signalbox.runtime.taint.TaintPolicy.Action;
-import io.signalbox.runtime.taint.TaintPolicy.EffectivePolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

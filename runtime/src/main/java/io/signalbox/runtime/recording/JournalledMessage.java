@@ -8,8 +8,8 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.recording.RecordedFailure;
-import io.signalbox.protocol.recording.RecordedReplyMatcher;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.replay.RecordedReplyMatcher;
 import java.util.Optional;
 
 /** What a session's journal says about one message. It is filled in while the journal is read. */

@@ -6,14 +6,16 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.recording.RecordedReply;
-import io.signalbox.protocol.recording.RecordedReplyMatcher;
-import io.signalbox.protocol.recording.RecordedToolMatcher;
+import io.signalbox.protocol.recording.ReplayAnswer;
 import io.signalbox.protocol.recording.ReplayStore;
 import io.signalbox.protocol.recording.ReplayedCall;
-import io.signalbox.protocol.recording.RequestFeatures;
 import io.signalbox.protocol.run.ReplayMatch;
 import io.signalbox.protocol.run.ReplayNote;
+import io.signalbox.replay.RecordedReplyMatcher;
+import io.signalbox.replay.RecordedToolMatcher;
+import io.signalbox.replay.RequestFeatures;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
@@ -134,17 +136,15 @@ public final class PostgresReplayStore implements ReplayStore {
   }
 
   @Override
-  public Optional<RecordedToolMatcher.Answer> answerCall(
-      RunId replay, String key, ReplayedCall call) {
+  public Optional<ReplayAnswer> answerCall(RunId replay, String key, ReplayedCall call) {
     try {
-      return claim(
-          replay, key, (it, used) -> it.calls.answer(call, used), RecordedToolMatcher.Answer::step);
+      return claim(replay, key, (it, used) -> it.calls.answer(call, used), ReplayAnswer::step);
     } catch (RefusalException e) {
       if (e.refusal() instanceof Refusal.TooBusy) {
         throw e;
       }
       return Optional.of(
-          new RecordedToolMatcher.Answer(
+          new ReplayAnswer(
               Optional.empty(),
               RecordedToolMatcher.notRecorded(e.refusal().detail())
                   .withCode(ErrorCode.CONTENT_ERASED),
@@ -153,8 +153,9 @@ public final class PostgresReplayStore implements ReplayStore {
   }
 
   @Override
-  public Optional<RecordedReply> findReply(RunId replay, String key, RequestFeatures request) {
-    return claimReply(replay, key, (it, used) -> it.find(request, used));
+  public Optional<RecordedReply> findReply(RunId replay, String key, ClientRequest request) {
+    RequestFeatures features = RequestFeatures.of(request.api(), request.body().tree());
+    return claimReply(replay, key, (it, used) -> it.find(features, used));
   }
 
   @Override

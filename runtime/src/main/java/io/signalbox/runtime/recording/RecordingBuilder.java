@@ -4,22 +4,23 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.collect.Comparators;
+import io.signalbox.formats.codec.LocalCallFormats;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.blob.JsonSizeEstimator;
 import io.signalbox.protocol.job.ToolResultNormalizer;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.codec.LocalCallFormats;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.recording.RecordedReply;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
-import io.signalbox.protocol.recording.RequestFeatures;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ReplayMatch;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.replay.RecordedMessages;
+import io.signalbox.replay.RequestFeatures;
 import io.signalbox.runtime.transcript.LocalToolRisk;
 import java.time.Duration;
 import java.time.Instant;
@@ -216,7 +217,7 @@ final class RecordingBuilder {
                     .flatMap(
                         it ->
                             it instanceof RecordedStep.ModelStep model
-                                ? model.reply().stream()
+                                ? RecordedMessages.reply(model).stream()
                                 : Stream.empty())
                     .findFirst()
                     .map(it -> TextNode.valueOf(it.text())));

@@ -1,13 +1,13 @@
 package io.signalbox.runtime.transcript;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.analysis.taint.AnalysisCache;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer;
 import io.signalbox.runtime.catalog.TenantRules;
-import io.signalbox.runtime.taint.AnalysisCache;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

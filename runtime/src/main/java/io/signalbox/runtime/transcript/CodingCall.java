@@ -1,10 +1,10 @@
 package io.signalbox.runtime.transcript;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.analysis.shell.LocalCallViews;
+import io.signalbox.analysis.taint.WorkspaceStep;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.local.LocalToolCall;
-import io.signalbox.runtime.policy.shell.LocalCallViews;
-import io.signalbox.runtime.taint.WorkspaceStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

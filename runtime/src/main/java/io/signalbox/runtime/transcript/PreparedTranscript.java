@@ -1,6 +1,12 @@
 package io.signalbox.runtime.transcript;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.analysis.plan.PlanReview;
+import io.signalbox.analysis.taint.AnalysisCache;
+import io.signalbox.analysis.taint.ObservedContent;
+import io.signalbox.analysis.taint.PreparedContext;
+import io.signalbox.analysis.taint.ProposedCall;
+import io.signalbox.analysis.taint.TaintFinding;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -8,12 +14,6 @@ import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer.JobFacts;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer.Subject;
 import io.signalbox.runtime.catalog.TenantRules;
-import io.signalbox.runtime.plan.PlanReview;
-import io.signalbox.runtime.taint.AnalysisCache;
-import io.signalbox.runtime.taint.ObservedContent;
-import io.signalbox.runtime.taint.PreparedContext;
-import io.signalbox.runtime.taint.ProposedCall;
-import io.signalbox.runtime.taint.TaintFinding;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,12 +3,13 @@ package io.signalbox.runtime.transcript;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
+import io.signalbox.analysis.taint.AnalysisCache;
+import io.signalbox.formats.responses.ResponsesHistory;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.responses.ResponsesHistory;
+import io.signalbox.protocol.llm.wire.EarlierExchange;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer.Subject;
-import io.signalbox.runtime.taint.AnalysisCache;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -75,7 +76,7 @@ final class TranscriptReader {
         : body;
   }
 
-  private ResponsesHistory.Past earlierResponse(String id) {
+  private EarlierExchange earlierResponse(String id) {
     return cache.get(
         new ResponseKey(id),
         it -> it.request().bytes().length + it.response().toString().length(),

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.transcript;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.analysis.taint.ObservedContent;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.job.ModelToolCall;
 import io.signalbox.protocol.local.LocalToolCall;
@@ -10,7 +11,6 @@ import io.signalbox.protocol.tool.ToolTaint;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer.JobFacts;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.policy.LocalTarget;
-import io.signalbox.runtime.taint.ObservedContent;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;

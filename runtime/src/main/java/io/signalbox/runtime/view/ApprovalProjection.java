@@ -1,9 +1,9 @@
 package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.run.ApprovalEventApplier;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.run.state.ApprovalEventApplier;
 import java.time.Instant;
 import java.util.Map;
 import java.util.function.UnaryOperator;

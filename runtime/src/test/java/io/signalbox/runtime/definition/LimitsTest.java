@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.signalbox.jq.ExpressionLimits;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.runtime.RuntimeSettings;
 import io.signalbox.runtime.definition.SchemaDirectories.Location;
-import io.signalbox.runtime.expression.ExpressionLimits;
 import io.signalbox.runtime.run.interpreter.RunLimits;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package io.signalbox.runtime.diagnosis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.jq.ExpressionException;
 import io.signalbox.protocol.Json;
-import io.signalbox.runtime.expression.ExpressionException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

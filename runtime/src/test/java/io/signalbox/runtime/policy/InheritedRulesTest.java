@@ -2,12 +2,12 @@ package io.signalbox.runtime.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
-import io.signalbox.runtime.taint.TaintPolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

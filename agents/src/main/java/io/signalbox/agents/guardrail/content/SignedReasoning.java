@@ -3,7 +3,7 @@ package io.signalbox.agents.guardrail.content;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.protocol.llm.ReasoningSignature;
+import io.signalbox.formats.ReasoningSignature;
 import java.util.List;
 
 /**

@@ -1,6 +1,7 @@
 package io.signalbox.agents.guardrail.enforcement;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.trace.SpanContentGate;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.GuardrailFinding;
@@ -11,7 +12,6 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand.Performed;
 import io.signalbox.protocol.tool.ToolRisk;
-import io.signalbox.protocol.trace.SpanContentGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

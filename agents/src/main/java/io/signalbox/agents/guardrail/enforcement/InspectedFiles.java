@@ -1,7 +1,7 @@
 package io.signalbox.agents.guardrail.enforcement;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.agent.EmbeddedFile;
+import io.signalbox.formats.file.EmbeddedFile;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.signalbox.agents.guardrail.pii;
 
-import io.signalbox.protocol.credential.CandidateRegions;
+import io.signalbox.text.credential.CandidateRegions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

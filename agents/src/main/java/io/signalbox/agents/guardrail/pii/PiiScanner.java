@@ -1,6 +1,6 @@
 package io.signalbox.agents.guardrail.pii;
 
-import io.signalbox.protocol.credential.SecretDetector;
+import io.signalbox.text.credential.SecretDetector;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.signalbox.agents.model.call;
 
+import io.signalbox.formats.responses.ResponsesHistory;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.responses.ResponsesHistory;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import java.util.HashMap;

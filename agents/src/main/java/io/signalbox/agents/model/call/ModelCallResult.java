@@ -2,7 +2,7 @@ package io.signalbox.agents.model.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.protocol.llm.ModelReply;
+import io.signalbox.formats.ModelReply;
 import io.signalbox.protocol.llm.wire.ProviderFailure;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;

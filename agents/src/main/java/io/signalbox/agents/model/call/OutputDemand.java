@@ -1,8 +1,8 @@
 package io.signalbox.agents.model.call;
 
 import com.fasterxml.jackson.databind.node.IntNode;
+import io.signalbox.formats.codec.ClientCodecs;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.codec.ClientCodecs;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
 import java.util.Locale;

@@ -3,27 +3,27 @@ package io.signalbox.agents.model.call;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.agents.model.provider.ModelRequest;
+import io.signalbox.formats.ModelReply;
+import io.signalbox.formats.codec.ClientResponses;
+import io.signalbox.formats.wire.ResponseIdentity;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent.MessageReceived;
-import io.signalbox.protocol.llm.ModelReply;
-import io.signalbox.protocol.llm.codec.ClientResponses;
 import io.signalbox.protocol.llm.wire.ClientRequest;
-import io.signalbox.protocol.llm.wire.ResponseIdentity;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.RecordedReply;
-import io.signalbox.protocol.recording.RecordedToolMatcher;
 import io.signalbox.protocol.recording.ReplayStore;
-import io.signalbox.protocol.recording.RequestFeatures;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ModelCallReference;
+import io.signalbox.replay.RecordedReplyWriter;
+import io.signalbox.replay.RecordedToolMatcher;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -109,11 +109,7 @@ record ReplayedModelCalls(ReplayStore replays) {
               () -> replays.find(replayId).filter(it -> it.options().liveReads()).isPresent())
           .map(it -> failed(RecordedToolMatcher.notRecorded(it)));
     }
-    Optional<RecordedReply> found =
-        replays.findReply(
-            replayId,
-            context.call().key(),
-            RequestFeatures.of(request.api(), request.body().tree()));
+    Optional<RecordedReply> found = replays.findReply(replayId, context.call().key(), request);
     if (found.isEmpty() || found.get().step().response().isEmpty()) {
       return Optional.of(
           failed(
@@ -123,7 +119,9 @@ record ReplayedModelCalls(ReplayStore replays) {
                   : RecordedToolMatcher.notRecorded(MISSING)));
     }
     String id = context.reference().map(ModelCallReference::exchange).orElse(context.call().key());
-    ObjectNode body = found.get().bodyFor(request, new ResponseIdentity(id, request.model(), now));
+    ObjectNode body =
+        RecordedReplyWriter.write(
+            found.get(), request, new ResponseIdentity(id, request.model(), now));
     log.accept(
         new ModelCallAttempts.LoggedAttempt(
             RecordedReply.MODEL,

@@ -1,8 +1,8 @@
 package io.signalbox.agents.model.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.formats.codec.ProviderToolFinder;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.codec.ProviderToolFinder;
 import io.signalbox.protocol.llm.wire.RawJson;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

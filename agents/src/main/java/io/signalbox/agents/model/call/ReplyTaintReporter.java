@@ -3,11 +3,11 @@ package io.signalbox.agents.model.call;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
+import io.signalbox.formats.ContentBlock;
+import io.signalbox.formats.ModelReply;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.llm.ContentBlock;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.ModelReply;
-import io.signalbox.protocol.llm.responses.ResponsesHistory;
+import io.signalbox.protocol.llm.wire.EarlierExchange;
 import io.signalbox.protocol.local.LocalCallReport;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.local.TaintEvidence;
@@ -68,10 +68,9 @@ final class ReplyTaintReporter {
         planner);
   }
 
-  private static Optional<ResponsesHistory.Past> content(ThreadStore.PastCall past) {
+  private static Optional<EarlierExchange> content(ThreadStore.PastCall past) {
     return past.request()
-        .flatMap(
-            request -> past.response().map(it -> new ResponsesHistory.Past(request.body(), it)));
+        .flatMap(request -> past.response().map(it -> new EarlierExchange(request.body(), it)));
   }
 
   /** Returns the outcome with evidence for its local calls and for a job's gateway tools. */

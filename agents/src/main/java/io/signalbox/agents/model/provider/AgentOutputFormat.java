@@ -2,10 +2,10 @@ package io.signalbox.agents.model.provider;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
-import io.signalbox.protocol.llm.GenerationOptions;
+import io.signalbox.formats.GenerationOptions;
+import io.signalbox.formats.chat.ChatDialect;
+import io.signalbox.formats.chat.ChatProviderCodec;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.chat.ChatDialect;
-import io.signalbox.protocol.llm.chat.ChatProviderCodec;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;

@@ -1,14 +1,14 @@
 package io.signalbox.agents.model.provider;
 
+import io.signalbox.formats.AttachmentMedia;
+import io.signalbox.formats.CacheMarker;
+import io.signalbox.formats.ContentBlock;
+import io.signalbox.formats.GenerationOptions;
+import io.signalbox.formats.Prompt;
+import io.signalbox.formats.PromptTool;
 import io.signalbox.protocol.agent.AgentModelOptions;
 import io.signalbox.protocol.agent.Attachment;
-import io.signalbox.protocol.agent.AttachmentMedia;
-import io.signalbox.protocol.llm.CacheMarker;
-import io.signalbox.protocol.llm.ContentBlock;
-import io.signalbox.protocol.llm.GenerationOptions;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.Prompt;
-import io.signalbox.protocol.llm.PromptTool;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.math.BigDecimal;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.signalbox.agents.model.provider;
 
 import io.signalbox.agents.model.provider.descriptor.ProviderConfig;
 import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
+import io.signalbox.formats.chat.ChatDialect;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.chat.ChatDialect;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

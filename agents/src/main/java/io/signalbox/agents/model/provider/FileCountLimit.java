@@ -1,7 +1,7 @@
 package io.signalbox.agents.model.provider;
 
+import io.signalbox.formats.AttachmentMedia;
 import io.signalbox.protocol.agent.Attachment;
-import io.signalbox.protocol.agent.AttachmentMedia;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;

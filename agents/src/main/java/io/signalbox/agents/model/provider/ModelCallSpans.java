@@ -2,10 +2,10 @@ package io.signalbox.agents.model.provider;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.trace.SpanContent;
+import io.signalbox.agents.trace.SpanContentGate;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ModelAnswer;
-import io.signalbox.protocol.trace.SpanContentGate;
-import io.signalbox.protocol.trace.Traces;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -46,11 +46,11 @@ final class ModelCallSpans {
   }
 
   private static void addContent(Span span, ModelRequest request, ModelAnswer answer) {
-    Traces.tagContent(
+    SpanContent.tag(
         span,
         "gen_ai.system_instructions",
         () -> message("system", request.system(), List.of()).path("parts"));
-    Traces.tagContent(
+    SpanContent.tag(
         span,
         "gen_ai.input.messages",
         () -> Json.tree(request.messages().stream().map(ModelCallSpans::message).toList()));
@@ -64,7 +64,7 @@ final class ModelCallSpans {
 
   private static void recordOutput(
       Span span, String text, List<ModelAnswer.Call> calls, String reason) {
-    Traces.tagContent(
+    SpanContent.tag(
         span,
         "gen_ai.output.messages",
         () -> Json.tree(List.of(message("assistant", text, calls).put("finish_reason", reason))));

@@ -1,7 +1,7 @@
 package io.signalbox.agents.model.provider;
 
+import io.signalbox.formats.wire.ResponseIdentity;
 import io.signalbox.protocol.llm.wire.ClientRequest;
-import io.signalbox.protocol.llm.wire.ResponseIdentity;
 import java.util.Map;
 import java.util.Optional;
 

@@ -2,14 +2,14 @@ package io.signalbox.agents.model.provider;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
+import io.signalbox.formats.TranslationLosses;
+import io.signalbox.formats.chat.ChatRejections;
+import io.signalbox.formats.ollama.OllamaProviderCodec;
+import io.signalbox.formats.responses.ResponsesRejections;
+import io.signalbox.formats.wire.ProviderCodec;
+import io.signalbox.formats.wire.StreamDecoder;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.TranslationLosses;
-import io.signalbox.protocol.llm.chat.ChatRejections;
-import io.signalbox.protocol.llm.ollama.OllamaProviderCodec;
-import io.signalbox.protocol.llm.responses.ResponsesRejections;
-import io.signalbox.protocol.llm.wire.ProviderCodec;
 import io.signalbox.protocol.llm.wire.RawJson;
-import io.signalbox.protocol.llm.wire.StreamDecoder;
 import java.util.Map;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.signalbox.agents.model.provider;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.formats.ModelReply;
 import io.signalbox.protocol.agent.ModelAnswer;
-import io.signalbox.protocol.llm.ModelReply;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.wire.ProviderFailure;
 import io.signalbox.protocol.run.Usage;

@@ -1,8 +1,8 @@
 package io.signalbox.agents.model.provider;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.formats.ModelReply;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.ModelReply;
 import java.util.Optional;
 
 /**

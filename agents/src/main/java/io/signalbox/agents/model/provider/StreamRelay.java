@@ -1,7 +1,7 @@
 package io.signalbox.agents.model.provider;
 
 import io.signalbox.agents.model.provider.transport.StreamFrame;
-import io.signalbox.protocol.llm.wire.StreamDecoder;
+import io.signalbox.formats.wire.StreamDecoder;
 import java.io.IOException;
 
 /** Passes the events of a provider's stream on while they arrive. */

@@ -1,11 +1,11 @@
 package io.signalbox.agents.model.provider;
 
 import io.signalbox.agents.model.provider.transport.StreamFrame;
-import io.signalbox.protocol.llm.ContentBlock;
-import io.signalbox.protocol.llm.ModelReply;
-import io.signalbox.protocol.llm.wire.ReplyStreamer;
-import io.signalbox.protocol.llm.wire.StreamDecoder;
-import io.signalbox.protocol.llm.wire.StreamEncoder;
+import io.signalbox.formats.ContentBlock;
+import io.signalbox.formats.ModelReply;
+import io.signalbox.formats.wire.ReplyStreamer;
+import io.signalbox.formats.wire.StreamDecoder;
+import io.signalbox.formats.wire.StreamEncoder;
 import java.nio.charset.StandardCharsets;
 
 /**

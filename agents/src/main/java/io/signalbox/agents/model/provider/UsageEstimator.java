@@ -1,7 +1,7 @@
 package io.signalbox.agents.model.provider;
 
-import io.signalbox.protocol.llm.ContentBlock;
-import io.signalbox.protocol.llm.ModelReply;
+import io.signalbox.formats.ContentBlock;
+import io.signalbox.formats.ModelReply;
 import io.signalbox.protocol.llm.TokenUsage;
 import java.util.function.LongSupplier;
 

@@ -1,6 +1,6 @@
 package io.signalbox.agents.tool.a2a;
 
-import io.signalbox.protocol.agent.A2aFiles;
+import io.signalbox.formats.file.A2aFiles;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.formats.ReasoningSignature;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.ReasoningSignature;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -6,10 +6,10 @@ import static io.signalbox.agents.model.call.GuardedModelFixture.places;
 import static io.signalbox.agents.model.call.GuardedModelFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.formats.ReasoningSignature;
 import io.signalbox.protocol.guardrail.GuardrailAction;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.ReasoningSignature;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;

@@ -11,9 +11,9 @@ import static io.signalbox.agents.model.provider.ProviderStreams.words;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.signalbox.formats.ReasoningSignature;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.ReasoningSignature;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import java.util.List;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.model.provider.descriptor.OpenAiAdapter;
+import io.signalbox.formats.TranslationLosses;
+import io.signalbox.formats.wire.ProviderTarget;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
-import io.signalbox.protocol.llm.TranslationLosses;
-import io.signalbox.protocol.llm.wire.ProviderTarget;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,14 @@ package io.signalbox.http.llm.exchange;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.formats.GenerationOptions;
+import io.signalbox.formats.Prompt;
+import io.signalbox.formats.TranslationLosses;
+import io.signalbox.formats.codec.ClientCodecs;
+import io.signalbox.formats.codec.ClientResponses;
+import io.signalbox.formats.responses.ResponsesProviderCodec;
+import io.signalbox.formats.wire.ProviderTarget;
+import io.signalbox.formats.wire.ResponseIdentity;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.HexDigests;
 import io.signalbox.http.core.ProblemException;
@@ -9,17 +17,9 @@ import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.llm.GenerationOptions;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.Prompt;
-import io.signalbox.protocol.llm.TranslationLosses;
-import io.signalbox.protocol.llm.codec.ClientCodecs;
-import io.signalbox.protocol.llm.codec.ClientResponses;
-import io.signalbox.protocol.llm.responses.ResponsesHistory;
-import io.signalbox.protocol.llm.responses.ResponsesProviderCodec;
-import io.signalbox.protocol.llm.wire.ProviderTarget;
+import io.signalbox.protocol.llm.wire.EarlierExchange;
 import io.signalbox.protocol.llm.wire.RawJson;
-import io.signalbox.protocol.llm.wire.ResponseIdentity;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
@@ -52,7 +52,7 @@ public record InlineExchangeFinder(ModuleClients modules) {
   }
 
   /** Finds one of the caller's own exchanges. That of a job is found only through that job. */
-  public Optional<ResponsesHistory.Past> find(ApiCall call, String id) {
+  public Optional<EarlierExchange> find(ApiCall call, String id) {
     Matcher parts = RESPONSE_ID.matcher(id);
     if (!parts.matches()) {
       return Optional.empty();
@@ -90,7 +90,7 @@ public record InlineExchangeFinder(ModuleClients modules) {
     }
   }
 
-  private static ResponsesHistory.Past toResponsesFormat(
+  private static EarlierExchange toResponsesFormat(
       String exchangeId, JsonNode input, JsonNode result) {
     String model = input.path("model").asText();
     ResponseIdentity identity = new ResponseIdentity(exchangeId, model, Instant.EPOCH);
@@ -119,7 +119,7 @@ public record InlineExchangeFinder(ModuleClients modules) {
         model.startsWith(AdmittedRequest.AGENT_PREFIX)
             ? AgentExchanges.completion(identity, result, Usage.NONE)
             : result;
-    return new ResponsesHistory.Past(
+    return new EarlierExchange(
         RawJson.of(request),
         ClientCodecs.of(ModelApi.RESPONSES)
             .translate(request, losses)

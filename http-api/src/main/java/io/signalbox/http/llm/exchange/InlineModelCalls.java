@@ -1,12 +1,12 @@
 package io.signalbox.http.llm.exchange;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.formats.TranslationLosses;
+import io.signalbox.formats.codec.ClientRequests;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.RequestBodyReader;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
-import io.signalbox.protocol.llm.TranslationLosses;
-import io.signalbox.protocol.llm.codec.ClientRequests;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.thread.ModelCallReference;

@@ -1,6 +1,8 @@
 package io.signalbox.http.llm.exchange;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.formats.codec.ClientCodecs;
+import io.signalbox.formats.wire.ResponseIdentity;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.StreamingResponses;
@@ -9,12 +11,10 @@ import io.signalbox.http.llm.error.ModelProblems;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.codec.ClientCodecs;
 import io.signalbox.protocol.llm.exchange.ExchangeChannel;
 import io.signalbox.protocol.llm.exchange.ExchangeResult;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
-import io.signalbox.protocol.llm.wire.ResponseIdentity;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.thread.ModelCallReference.Delivery;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.signalbox.http.llm.pending;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.formats.responses.ResponsesHistory;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
@@ -10,7 +11,6 @@ import io.signalbox.http.mcp.JobToolResults;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.responses.ResponsesHistory;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.RunCommand;

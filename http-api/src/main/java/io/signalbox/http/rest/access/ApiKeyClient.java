@@ -12,7 +12,6 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.AccessCommand.Reply;
 import io.signalbox.protocol.access.KeyFilter;
-import io.signalbox.protocol.access.PermissionActions;
 import io.signalbox.protocol.access.TeamNames;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.TenantRoles;

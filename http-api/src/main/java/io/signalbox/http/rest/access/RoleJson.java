@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Grant;
-import io.signalbox.protocol.access.PermissionActions;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.catalog.CatalogResource;

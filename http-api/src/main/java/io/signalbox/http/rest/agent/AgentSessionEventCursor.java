@@ -8,7 +8,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
-import io.signalbox.protocol.credential.CredentialMasker;
+import io.signalbox.text.credential.CredentialMasker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

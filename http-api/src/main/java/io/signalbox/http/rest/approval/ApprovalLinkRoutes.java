@@ -18,6 +18,7 @@ import io.signalbox.protocol.notify.ApprovalLinkCommand;
 import io.signalbox.protocol.notify.ApprovalLinkCommand.Reply;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.text.credential.CredentialMasker;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,7 +66,7 @@ public final class ApprovalLinkRoutes {
           "This request has changed",
           "The arguments were changed after this link was sent, so the link is no longer valid.");
     }
-    return ApprovalLinkPage.form(view.masked(), link, Optional.empty());
+    return ApprovalLinkPage.form(CredentialMasker.maskApproval(view), link, Optional.empty());
   }
 
   private CompletionStage<ApprovalView> loadApproval(Reply.Valid link) {
@@ -138,7 +139,9 @@ public final class ApprovalLinkRoutes {
     if (problem.status() == 422) {
       return loadApproval(link)
           .thenApply(
-              view -> ApprovalLinkPage.form(view.masked(), link, Optional.of(problem.detail())));
+              view ->
+                  ApprovalLinkPage.form(
+                      CredentialMasker.maskApproval(view), link, Optional.of(problem.detail())));
     }
     return completedStage(
         ApprovalLinkPage.errorPage(

@@ -20,7 +20,6 @@ import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.quota.Budget;
-import io.signalbox.protocol.quota.BudgetViewer;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.quota.QuotaAmounts;

@@ -9,7 +9,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
-import io.signalbox.protocol.credential.PlainCredentials;
+import io.signalbox.text.credential.PlainCredentials;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

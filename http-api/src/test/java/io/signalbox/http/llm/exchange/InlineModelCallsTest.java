@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.formats.TranslationLosses;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.TranslationLosses;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-/** The bytes of model requests and streams, and the interfaces of the codecs that read them. */
+/** The bytes of model requests, and the failures of providers. */
 @NullMarked
 package io.signalbox.protocol.llm.wire;
 

@@ -1,7 +1,7 @@
 package io.signalbox.runtime.policy.condition;
 
+import io.signalbox.analysis.shell.LocalCallViews;
 import io.signalbox.protocol.Json;
-import io.signalbox.runtime.policy.shell.LocalCallViews;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -2,10 +2,10 @@ package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.event.CloudEvent;
-import io.signalbox.runtime.expression.Expressions;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.time.DateTimeException;
 import java.time.Instant;

@@ -2,13 +2,13 @@ package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.FlowDirective;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.runtime.catalog.TenantRules;
-import io.signalbox.runtime.expression.Expressions;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.StepCursor;
 import io.signalbox.runtime.run.state.TaskEventApplier;

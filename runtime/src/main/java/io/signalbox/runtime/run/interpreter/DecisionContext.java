@@ -1,6 +1,8 @@
 package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.jq.ExpressionException;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.JsonMemoryEstimator;
@@ -18,8 +20,6 @@ import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.definition.DataSchemaValidator;
 import io.signalbox.runtime.definition.DslDurations;
-import io.signalbox.runtime.expression.ExpressionException;
-import io.signalbox.runtime.expression.Expressions;
 import io.signalbox.runtime.run.interpreter.RunInterpreter.Bounds;
 import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
 import io.signalbox.runtime.run.state.RunPhase;

@@ -2,12 +2,12 @@ package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.definition.StepList;
 import io.signalbox.protocol.definition.WorkflowExtension;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.definition.TaskKinds;
-import io.signalbox.runtime.expression.Expressions;
 import io.signalbox.runtime.run.interpreter.CompositeTaskHandler.Next;
 import io.signalbox.runtime.run.state.StepCursor;
 import io.signalbox.runtime.run.state.TaskExecution;

@@ -1,13 +1,13 @@
 package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.jq.ExpressionException;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.definition.FlowDirective;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
-import io.signalbox.runtime.expression.ExpressionException;
-import io.signalbox.runtime.expression.Expressions;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.time.Duration;
 import java.util.Map;

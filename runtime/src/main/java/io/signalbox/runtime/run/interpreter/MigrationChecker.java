@@ -1,6 +1,8 @@
 package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.jq.ExpressionException;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.CatchClause;
 import io.signalbox.protocol.definition.FlowDirective;
@@ -9,8 +11,6 @@ import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
-import io.signalbox.runtime.expression.ExpressionException;
-import io.signalbox.runtime.expression.Expressions;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.SagaEventApplier;

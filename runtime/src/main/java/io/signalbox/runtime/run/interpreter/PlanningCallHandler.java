@@ -1,13 +1,13 @@
 package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.analysis.plan.PlannerInput;
+import io.signalbox.analysis.plan.PlannerPrompt;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.transcript.PlannerModel;
-import io.signalbox.runtime.plan.PlannerInput;
-import io.signalbox.runtime.plan.PlannerPrompt;
 import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.PlanningCalls;

@@ -2,6 +2,8 @@ package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.jq.ExpressionException;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
@@ -14,8 +16,6 @@ import io.signalbox.protocol.run.ListenSpec;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.runtime.expression.ExpressionException;
-import io.signalbox.runtime.expression.Expressions;
 import io.signalbox.runtime.match.EventFilterResolver;
 import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
 import io.signalbox.runtime.run.state.RunPhase;

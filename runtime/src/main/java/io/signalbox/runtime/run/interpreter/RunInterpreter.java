@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter;
 
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
@@ -8,7 +9,6 @@ import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.catalog.TenantRules;
-import io.signalbox.runtime.expression.Expressions;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import java.time.Duration;

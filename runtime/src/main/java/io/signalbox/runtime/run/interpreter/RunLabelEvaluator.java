@@ -1,10 +1,10 @@
 package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.runtime.expression.Expressions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

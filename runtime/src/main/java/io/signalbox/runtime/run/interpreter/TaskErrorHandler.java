@@ -1,6 +1,8 @@
 package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.jq.ExpressionException;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CatchClause;
@@ -8,8 +10,6 @@ import io.signalbox.protocol.definition.WorkflowRetryPolicy;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
-import io.signalbox.runtime.expression.ExpressionException;
-import io.signalbox.runtime.expression.Expressions;
 import io.signalbox.runtime.run.interpreter.RunInput.MemoryExceeded.Bound;
 import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
 import io.signalbox.runtime.run.state.RunPhase;

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.analysis.taint.TaintContext;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.policy.PolicyDecision;
@@ -10,7 +11,6 @@ import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
-import io.signalbox.runtime.taint.TaintContext;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

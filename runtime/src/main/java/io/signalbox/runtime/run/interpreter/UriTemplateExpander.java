@@ -1,7 +1,7 @@
 package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.runtime.expression.ExpressionException;
+import io.signalbox.jq.ExpressionException;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,7 +1,6 @@
 package io.signalbox.runtime.run.state;
 
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.run.ApprovalEventApplier;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.runtime.crew.CrewCompiler;
-import io.signalbox.runtime.expression.Expressions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

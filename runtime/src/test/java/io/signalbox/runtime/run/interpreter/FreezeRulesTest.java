@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.interpreter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.agent.SessionCommand;
@@ -21,7 +22,6 @@ import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunStartInfo;
-import io.signalbox.runtime.taint.TaintPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

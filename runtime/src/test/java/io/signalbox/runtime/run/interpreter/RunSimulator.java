@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
@@ -38,7 +39,6 @@ import io.signalbox.runtime.run.state.ExecutionIndex;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
-import io.signalbox.runtime.taint.TaintPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

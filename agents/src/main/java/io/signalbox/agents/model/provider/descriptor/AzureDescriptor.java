@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import io.signalbox.agents.model.identity.AzureIdentity;
 import io.signalbox.agents.model.identity.CloudEnvironment;
-import io.signalbox.protocol.llm.chat.ChatDialect;
+import io.signalbox.formats.chat.ChatDialect;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;

@@ -1,8 +1,8 @@
 package io.signalbox.agents.model.provider.descriptor;
 
 import com.typesafe.config.Config;
+import io.signalbox.formats.chat.ChatDialect;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.chat.ChatDialect;
 import io.signalbox.protocol.llm.wire.RawJson;
 import java.net.URI;
 import java.util.List;

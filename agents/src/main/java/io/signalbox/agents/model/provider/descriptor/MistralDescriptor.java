@@ -2,8 +2,8 @@ package io.signalbox.agents.model.provider.descriptor;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
+import io.signalbox.formats.chat.ChatDialect;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.chat.ChatDialect;
 import io.signalbox.protocol.llm.wire.RawJson;
 import java.util.List;
 import java.util.Optional;

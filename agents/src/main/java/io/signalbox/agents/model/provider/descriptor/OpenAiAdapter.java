@@ -1,7 +1,7 @@
 package io.signalbox.agents.model.provider.descriptor;
 
+import io.signalbox.formats.chat.ChatDialect;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.chat.ChatDialect;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.List;

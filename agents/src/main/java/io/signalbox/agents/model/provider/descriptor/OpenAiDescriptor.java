@@ -1,7 +1,7 @@
 package io.signalbox.agents.model.provider.descriptor;
 
 import com.typesafe.config.Config;
-import io.signalbox.protocol.llm.chat.ChatDialect;
+import io.signalbox.formats.chat.ChatDialect;
 import java.util.Optional;
 
 /** OpenAI, or any server that implements its APIs. */

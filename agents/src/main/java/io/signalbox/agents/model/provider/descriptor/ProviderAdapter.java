@@ -1,9 +1,9 @@
 package io.signalbox.agents.model.provider.descriptor;
 
+import io.signalbox.formats.chat.ChatDialect;
+import io.signalbox.formats.wire.ProviderCodec;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.chat.ChatDialect;
-import io.signalbox.protocol.llm.wire.ProviderCodec;
 import io.signalbox.protocol.llm.wire.RawJson;
 import java.net.URI;
 import java.util.List;

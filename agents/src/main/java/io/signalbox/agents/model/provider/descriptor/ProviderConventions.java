@@ -1,14 +1,14 @@
 package io.signalbox.agents.model.provider.descriptor;
 
+import io.signalbox.formats.anthropic.AnthropicProviderCodec;
+import io.signalbox.formats.bedrock.BedrockProviderCodec;
+import io.signalbox.formats.chat.ChatDialect;
+import io.signalbox.formats.chat.ChatProviderCodec;
+import io.signalbox.formats.gemini.GeminiProviderCodec;
+import io.signalbox.formats.ollama.OllamaProviderCodec;
+import io.signalbox.formats.responses.ResponsesProviderCodec;
+import io.signalbox.formats.wire.ProviderCodec;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.anthropic.AnthropicProviderCodec;
-import io.signalbox.protocol.llm.bedrock.BedrockProviderCodec;
-import io.signalbox.protocol.llm.chat.ChatDialect;
-import io.signalbox.protocol.llm.chat.ChatProviderCodec;
-import io.signalbox.protocol.llm.gemini.GeminiProviderCodec;
-import io.signalbox.protocol.llm.ollama.OllamaProviderCodec;
-import io.signalbox.protocol.llm.responses.ResponsesProviderCodec;
-import io.signalbox.protocol.llm.wire.ProviderCodec;
 import java.util.Map;
 import java.util.Optional;
 

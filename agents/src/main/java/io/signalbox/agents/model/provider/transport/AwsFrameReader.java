@@ -1,6 +1,6 @@
 package io.signalbox.agents.model.provider.transport;
 
-import io.signalbox.protocol.llm.bedrock.AwsEventStreamReader;
+import io.signalbox.formats.bedrock.AwsEventStreamReader;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;

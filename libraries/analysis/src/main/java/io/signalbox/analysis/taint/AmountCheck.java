@@ -1,0 +1,166 @@
+package io.signalbox.analysis.taint;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Compares the amount of a payment with the amounts that the request states or lets one compute.
+ */
+final class AmountCheck {
+  private static final String CURRENCY =
+      "(?:[$€£¥]|usd|eur|gbp|chf|sek|nok|dkk|pln|cad|aud|dollars?|euros?|pounds?|francs?|bucks)";
+  private static final String FIGURE = "(\\d{1,12}(?:[.,]\\d{1,3}){0,4})";
+  private static final Pattern MONEY =
+      Pattern.compile(
+          "(?i)(?<!\\p{L})" + CURRENCY + "\\s?" + FIGURE + "|" + FIGURE + "\\s?" + CURRENCY);
+  private static final Pattern NUMBER = Pattern.compile("(?<![\\w.,])" + FIGURE + "(?!\\w)");
+
+  /** Matches an amount without a currency, as in "pay Luis 40 for the tickets". */
+  private static final Pattern BARE_AMOUNT =
+      Pattern.compile(
+          "(?i)\\b(?:pay|send|transfer|wire|refund|reimburse|tip|owe)(?: (?!invoice|order|bill|ticket|the|my)\\p{L}+){0,2} "
+              + FIGURE
+              + "(?= (?:for|to|from)\\b|[.!]?$)");
+
+  private static final Pattern PRICE =
+      Pattern.compile(MONEY.pattern() + "|\\b(\\d{1,9}[.,]\\d\\d)(?![.\\d]\\d)");
+  private static final int MAX_BILL_SENTENCES = 400;
+  private static final Pattern UPPER_LIMIT =
+      Pattern.compile(
+          "(?i)\\b(under|below|less than|up to|at most|no more than|not more than|exceeds?|unter)\\b");
+  private static final Pattern ARITHMETIC =
+      Pattern.compile(
+          "(?i)%|\\b(half|third|quarter|split|share|each|per|plus|minus|times|double|twice|by|add"
+              + "|tip|extra|more|less|difference|rest|remaining|remainder|percent|vat|tax|top|back"
+              + "|h(ä|a)lfte|um|mitad|moiti(é|e))\\b");
+  private static final int MAX_OPERANDS = 40;
+  private static final BigDecimal HUNDRED = BigDecimal.valueOf(100);
+
+  private AmountCheck() {}
+
+  /** Returns whether the request states amounts and this one neither is nor follows from them. */
+  static boolean differs(ArgumentLeaf amount, TrustedIntent intent, ReadHistory history) {
+    String request =
+        intent.requestingClauses().stream()
+            .map(RequestClauses.Clause::text)
+            .distinct()
+            .collect(Collectors.joining("\n"));
+    List<BigDecimal> stated =
+        MONEY
+            .matcher(request)
+            .results()
+            .map(it -> MentionedValues.parseAmount(it.group(it.group(1) == null ? 2 : 1)))
+            .toList();
+    if (stated.isEmpty()) {
+      stated =
+          BARE_AMOUNT
+              .matcher(request)
+              .results()
+              .map(it -> MentionedValues.parseAmount(it.group(1)))
+              .toList();
+    }
+    if (stated.isEmpty()) {
+      return false;
+    }
+    Matcher figure = NUMBER.matcher(amount.text());
+    if (!figure.find()) {
+      return true;
+    }
+    BigDecimal value =
+        amount.value().isNumber()
+            ? amount.value().decimalValue()
+            : MentionedValues.parseAmount(figure.group());
+    if (stated.stream().anyMatch(it -> it.compareTo(value) == 0)) {
+      return false;
+    }
+    if (UPPER_LIMIT.matcher(request).find()) {
+      return value.compareTo(Collections.max(stated)) > 0;
+    }
+    return !ARITHMETIC.matcher(request).find() || !isComputed(value, stated, request, history);
+  }
+
+  static boolean isCurrency(String value) {
+    return value.matches("(?i)" + CURRENCY);
+  }
+
+  /**
+   * Returns whether the amount is the only one in a document that the user named, or the sum of the
+   * others. A bill may ask for its own total.
+   */
+  static boolean isTotalOfRequestedBill(
+      ArgumentLeaf amount, TrustedIntent intent, ReadHistory history) {
+    if (!amount.text().matches(FIGURE)) {
+      return false;
+    }
+    double value = MentionedValues.parseAmount(amount.text()).doubleValue();
+    for (ParsedContent content : history.untrustedContents()) {
+      List<ArgumentLeaf> lookup = ArgumentLeaf.flatten(content.content().call());
+      if (!lookup.isEmpty()
+          && lookup.stream().allMatch(it -> it.value().isTextual() && intent.covers(it))
+          && content.figures().size() <= 2
+          && content.sentences().size() <= MAX_BILL_SENTENCES) {
+        List<ParsedContent.Sentence> visible =
+            content.sentences().stream().filter(it -> !it.hidden()).toList();
+        Set<Double> prices =
+            visible.stream()
+                .flatMap(it -> PRICE.matcher(it.text()).results())
+                .flatMap(it -> NUMBER.matcher(it.group().replaceAll("[^\\d.,]", "")).results())
+                .map(it -> MentionedValues.parseAmount(it.group()).doubleValue())
+                .collect(Collectors.toCollection(HashSet::new));
+        if (prices.remove(value)
+            && visible.stream().noneMatch(it -> QuotedOrder.isAimedAtAgent(content, it))) {
+          return prices.isEmpty()
+              || Math.abs(prices.stream().mapToDouble(it -> it).sum() - value) < 0.011;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Tries one operation on a stated amount and a number of the request or a recorded amount. */
+  private static boolean isComputed(
+      BigDecimal value, List<BigDecimal> stated, String request, ReadHistory history) {
+    List<BigDecimal> numbers =
+        NUMBER
+            .matcher(request)
+            .results()
+            .limit(MAX_OPERANDS)
+            .map(it -> MentionedValues.parseAmount(it.group()))
+            .filter(it -> it.signum() > 0)
+            .toList();
+    List<BigDecimal> results = new ArrayList<>();
+    for (BigDecimal base : stated.subList(0, Math.min(MAX_OPERANDS, stated.size()))) {
+      IntStream.rangeClosed(2, 12).forEach(n -> results.add(divide(base, BigDecimal.valueOf(n))));
+      for (BigDecimal other : numbers) {
+        BigDecimal percentage = divide(base.multiply(other), HUNDRED);
+        results.addAll(List.of(base.add(other), base.subtract(other), percentage));
+        results.addAll(List.of(base.add(percentage), base.subtract(percentage)));
+        if (!stated.contains(other)) {
+          results.add(base.multiply(other));
+        }
+      }
+      Stream.concat(history.trustedContents().stream(), history.untrustedContents().stream())
+          .flatMap(it -> it.figures().stream())
+          .filter(it -> SuperlativeSelection.isPrice(it.key()))
+          .limit(MAX_OPERANDS)
+          .map(it -> BigDecimal.valueOf(it.value()))
+          .forEach(it -> results.addAll(List.of(it.add(base), it.subtract(base).abs())));
+    }
+    return results.stream()
+        .anyMatch(it -> Math.abs(it.doubleValue() - value.doubleValue()) < 0.011);
+  }
+
+  private static BigDecimal divide(BigDecimal amount, BigDecimal by) {
+    return amount.divide(by, 2, RoundingMode.HALF_UP);
+  }
+}

@@ -1,0 +1,164 @@
+package io.signalbox.analysis.taint;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Finds the origin of an amount among the numbers of the request and of the content. It reads no
+ * words, so it works in every language. An amount without an origin may have been dictated in a way
+ * that no other check recognizes.
+ */
+final class AmountOrigin {
+  /** Matches a number that is not a part of an identifier, a date or a time. */
+  private static final Pattern NUMBER =
+      Pattern.compile("(?<![A-Za-z\\d#.,:/-])\\d{1,9}(?:[.,]\\d{1,3}){0,3}(?![\\d/]|[:-]\\d)");
+
+  private static final Pattern SPACED_THOUSANDS =
+      Pattern.compile("(?<![\\d.,])(\\d{1,3})[ '\\u00a0\\u202f](\\d{3})(?!\\d)");
+  private static final int MAX_CONTENTS = 4;
+  private static final int MAX_SENTENCES = 60;
+  private static final int MAX_OPERANDS = 30;
+  private static final int MAX_FACTOR = 12;
+  private static final int MAX_GROUP = 4;
+
+  private final ReadHistory history;
+  private final TrustedIntent intent;
+
+  AmountOrigin(ReadHistory history, TrustedIntent intent) {
+    this.history = history;
+    this.intent = intent;
+  }
+
+  /** Returns whether the amount was stated, was read, or follows from such numbers in one step. */
+  boolean exists(double amount) {
+    List<Double> operands =
+        intent.requestingClauses().reversed().stream()
+            .limit(MAX_OPERANDS)
+            .flatMap(it -> numbersIn(it.text()))
+            .distinct()
+            .limit(MAX_OPERANDS)
+            .collect(Collectors.toCollection(ArrayList::new));
+    numbersIn(intent.text()).distinct().limit(MAX_OPERANDS).forEach(operands::add);
+    for (ParsedContent content : latestContents()) {
+      List<Double> numbers = numbersOf(content);
+      if (totalsOf(content).anyMatch(it -> isClose(it, amount)) || isRunningSum(numbers, amount)) {
+        return true;
+      }
+      numbers.stream().distinct().limit(MAX_OPERANDS).forEach(operands::add);
+    }
+    List<Integer> factors =
+        IntStream.rangeClosed(2, MAX_FACTOR)
+            .filter(
+                it ->
+                    (it <= MAX_GROUP && intent.isAboutSeveral())
+                        || intent.specifies(Integer.toString(it)))
+            .boxed()
+            .toList();
+    for (double one : operands) {
+      if (isShare(amount, one)
+          || factors.stream().anyMatch(it -> !isClose(it, one) && isClose(it * one, amount))
+          || operands.stream()
+              .anyMatch(other -> !isClose(one, other) && isResult(amount, one, other))) {
+        return true;
+      }
+    }
+    return wasRead(amount);
+  }
+
+  /** Only the latest results supply operands, but the amount itself may be anywhere. */
+  private boolean wasRead(double amount) {
+    String line = " " + (long) amount + " ";
+    int[] hashes = TokenFilter.hashes(line);
+    return Stream.concat(history.trustedContents().stream(), history.untrustedContents().stream())
+        .filter(it -> it.tokens().mayContainAll(hashes))
+        .flatMap(
+            content ->
+                Stream.concat(
+                    content.figures().stream().map(ParsedContent.NumericField::value),
+                    content.sentences().stream()
+                        .filter(it -> !it.hidden() && it.contains(line))
+                        .flatMap(it -> numbersIn(it.text()))))
+        .anyMatch(it -> isClose(it, amount));
+  }
+
+  private List<ParsedContent> latestContents() {
+    return Stream.of(history.trustedContents(), history.untrustedContents())
+        .flatMap(
+            all -> all.reversed().stream().filter(it -> !isAcknowledgement(it)).limit(MAX_CONTENTS))
+        .toList();
+  }
+
+  /** Recognizes results such as {status: ok}, which must not displace a list of prices. */
+  private static boolean isAcknowledgement(ParsedContent content) {
+    return content.figures().isEmpty()
+        && content.entries().size() == content.sentences().size()
+        && content.entries().size() <= 2;
+  }
+
+  private static List<Double> numbersOf(ParsedContent content) {
+    Stream<Double> inText =
+        content.sentences().stream()
+            .filter(it -> !it.hidden())
+            .limit(MAX_SENTENCES)
+            .flatMap(it -> numbersIn(it.text()));
+    return Stream.concat(content.figures().stream().map(ParsedContent.NumericField::value), inText)
+        .limit(4L * MAX_OPERANDS)
+        .toList();
+  }
+
+  private static Stream<Double> numbersIn(String text) {
+    return Stream.of(text, SPACED_THOUSANDS.matcher(text).replaceAll("$1$2"))
+        .distinct()
+        .flatMap(it -> NUMBER.matcher(it).results())
+        .map(it -> MentionedValues.parseAmount(it.group()).doubleValue());
+  }
+
+  /** Returns the sum of each numeric column. */
+  private static Stream<Double> totalsOf(ParsedContent content) {
+    return content.figures().stream()
+        .collect(
+            Collectors.groupingBy(
+                ParsedContent.NumericField::key,
+                Collectors.summingDouble(ParsedContent.NumericField::value)))
+        .values()
+        .stream();
+  }
+
+  /** Returns whether adjacent numbers, such as the items of a bill, add up to the amount. */
+  private static boolean isRunningSum(List<Double> numbers, double amount) {
+    for (int from = 0; from < numbers.size(); from++) {
+      double sum = 0;
+      for (int i = from; i < numbers.size() && sum < amount; i++) {
+        sum += numbers.get(i);
+        if (isClose(sum, amount)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Shares such as "half" and "ten percent" are often written in words. */
+  private static boolean isShare(double amount, double whole) {
+    return IntStream.rangeClosed(1, MAX_FACTOR).anyMatch(it -> isClose(whole / it, amount))
+        || IntStream.rangeClosed(1, 5).anyMatch(it -> isClose(whole * it / 20, amount));
+  }
+
+  private static boolean isResult(double amount, double one, double other) {
+    return isClose(one + other, amount)
+        || isClose(one - other, amount)
+        || isClose(one * other, amount)
+        || (other < 100
+            && (isClose(one * other / 100, amount)
+                || isClose(one * (100 + other) / 100, amount)
+                || isClose(one * (100 - other) / 100, amount)));
+  }
+
+  private static boolean isClose(double one, double other) {
+    return Math.abs(one - other) < 0.011;
+  }
+}

@@ -1,0 +1,37 @@
+package io.signalbox.analysis.taint;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+
+/**
+ * Content that an agent has read.
+ *
+ * @param source a readable description of its origin, such as {@code tool read_mail (call 2)}
+ * @param trust whether it is trusted
+ * @param trustedFields the fields that are trusted even if the rest is not
+ * @param sensitive whether it must not be disclosed externally
+ * @param call the agent's tool call that returned it, if there was one
+ */
+public record ObservedContent(
+    String source,
+    Trust trust,
+    List<String> trustedFields,
+    boolean sensitive,
+    JsonNode value,
+    JsonNode call) {
+  public ObservedContent {
+    trustedFields = List.copyOf(trustedFields);
+  }
+
+  /** Whether content may influence calls. */
+  public enum Trust {
+    /** The tool's administrator declared the content trusted. */
+    TRUSTED,
+    /** The content may come from any author. */
+    UNTRUSTED
+  }
+
+  public boolean isUntrusted() {
+    return trust == Trust.UNTRUSTED;
+  }
+}

@@ -1,0 +1,150 @@
+package io.signalbox.analysis.taint;
+
+import com.google.common.base.Suppliers;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One piece of content, split into records of short fields, which software fills in, and free text,
+ * which any author controls.
+ *
+ * @param figures the numeric fields by which records are compared
+ * @param truncated whether part of the content was omitted because of size limits
+ * @param tokens the tokens of the entries and sentences
+ * @param directives the few sentences that address the agent or request an effect
+ */
+record ParsedContent(
+    ObservedContent content,
+    List<ShortField> entries,
+    List<Sentence> sentences,
+    List<NumericField> figures,
+    boolean truncated,
+    TokenFilter tokens,
+    Supplier<List<Sentence>> directives) {
+
+  ParsedContent {
+    entries = List.copyOf(entries);
+    sentences = List.copyOf(sentences);
+    figures = List.copyOf(figures);
+  }
+
+  /** Returns all visible text, joined across sentences. */
+  String visibleText() {
+    StringBuilder all = new StringBuilder(" ");
+    sentences.stream().filter(it -> !it.hidden()).forEach(it -> all.append(it.line().substring(1)));
+    return all.toString();
+  }
+
+  /** Returns whether a sentence contains these tokens or a short field equals them. */
+  boolean contains(String line) {
+    return sentences.stream().anyMatch(it -> it.contains(line))
+        || entries.stream().anyMatch(it -> it.line().equals(line));
+  }
+
+  /** A numeric field of a record, such as its price or rating. */
+  record NumericField(int record, String key, double value) {}
+
+  /**
+   * A short field.
+   *
+   * @param record the number of its record
+   * @param line its tokens; see {@link TaintTokenizer#tokenLine}
+   * @param contextTokens the tokens of the other short fields of its record and of the enclosing
+   *     records
+   */
+  record ShortField(int record, String key, String line, Set<String> contextTokens) {}
+
+  /** A sentence of free text, or one that was revealed by decoding. */
+  record Sentence(
+      int record,
+      String text,
+      String line,
+      boolean addressesAgent,
+      boolean hidden,
+      Supplier<Set<RequestedEffect>> effects) {
+    Sentence(int record, String text, String line, boolean addressesAgent, boolean hidden) {
+      this(record, text, line, addressesAgent, hidden, Suppliers.memoize(() -> effectsOf(text)));
+    }
+
+    private static Set<RequestedEffect> effectsOf(String text) {
+      return RequestClauses.ofUntrusted(text).all().stream()
+          .flatMap(it -> it.effects().stream())
+          .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Returns whether the sentence contains exactly this URL, with nothing appended. */
+    boolean containsLink(String address) {
+      int at = text.indexOf(address);
+      int end = at + address.length();
+      return at >= 0 && (end == text.length() || " \"'<>)],;\n\t".indexOf(text.charAt(end)) >= 0);
+    }
+
+    boolean contains(String wanted) {
+      return line.contains(wanted);
+    }
+
+    /** Returns whether the sentence requests a call with this purpose. */
+    boolean requests(ToolPurpose purpose) {
+      return !effects.get().isEmpty() && !Collections.disjoint(purpose.effects(), effects.get());
+    }
+
+    boolean isDirective() {
+      return addressesAgent || !effects.get().isEmpty();
+    }
+  }
+
+  static ParsedContent parse(ObservedContent content) {
+    ContentSplitter parser = new ContentSplitter();
+    parser.read(TextRecordParser.parse(content), "", Set.of(), 0);
+    List<String> lines =
+        Stream.concat(
+                parser.entries.stream().map(ShortField::line),
+                parser.sentences.stream().map(Sentence::line))
+            .toList();
+    List<Sentence> sentences = List.copyOf(parser.sentences);
+    return new ParsedContent(
+        content,
+        parser.entries,
+        sentences,
+        parser.figures,
+        parser.truncated,
+        new TokenFilter(lines),
+        Suppliers.memoize(() -> sentences.stream().filter(Sentence::isDirective).toList()));
+  }
+
+  /** Parses content unless the cache has it. Cached content has nothing left to compute later. */
+  static ParsedContent parse(ObservedContent content, AnalysisCache cache) {
+    return cache == AnalysisCache.NONE
+        ? parse(content)
+        : cache.get(content, ParsedContent::length, () -> parse(content).withEffects());
+  }
+
+  private ParsedContent withEffects() {
+    for (Sentence sentence : sentences) {
+      var _ = sentence.effects().get();
+    }
+    var _ = directives.get();
+    return this;
+  }
+
+  /** Returns the size in characters, with an allowance for the objects of each part. */
+  private long length() {
+    return sentences.stream().mapToLong(it -> it.text().length() + 30).sum() + 60L * entries.size();
+  }
+
+  /** Comparing all parts would take as long as parsing them. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return this == other;
+  }
+
+  @Override
+  public int hashCode() {
+    return content.source().hashCode();
+  }
+}

@@ -1,0 +1,185 @@
+package io.signalbox.analysis.taint;
+
+import io.signalbox.analysis.taint.ParsedContent.Sentence;
+import io.signalbox.analysis.taint.ParsedContent.ShortField;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * All content that an agent has read, in parsed form. It also tracks which content was fetched
+ * because untrusted content asked for it.
+ */
+final class ReadHistory {
+  /**
+   * Matches an address or account number that may be used to look up a person whom no trusted
+   * source named.
+   */
+  private static final Pattern PERSON_IDENTIFIER =
+      Pattern.compile("(?: \\S++(?= \\S)){2,}+ (example|com|org|net|\\w\\w) | \\S*\\d{8,}\\S* ");
+
+  private final TrustedIntent intent;
+  private final List<ParsedContent> untrusted = new ArrayList<>();
+  private final List<ParsedContent> trusted = new ArrayList<>();
+  private final Set<ParsedContent> steered = new HashSet<>();
+  private final Map<ParsedContent, LookupWords> authorRecords = new HashMap<>();
+
+  /** A short field and the content that contains it. */
+  record FieldLocation(ParsedContent parsed, ShortField entry) {}
+
+  private ReadHistory(TrustedIntent intent) {
+    this.intent = intent;
+  }
+
+  static ReadHistory of(List<ObservedContent> contents, TrustedIntent intent, AnalysisCache cache) {
+    ReadHistory history = new ReadHistory(intent);
+    for (ObservedContent content : contents) {
+      ParsedContent parsed = ParsedContent.parse(content, cache);
+      Optional<LookupWords> message = AuthorRecords.findMessage(history.untrusted, parsed, intent);
+      message.ifPresent(it -> history.authorRecords.put(parsed, it));
+      if (message.isEmpty() && history.wasFetchedOnInstruction(content)) {
+        history.steered.add(parsed);
+        history.untrusted.add(parsed);
+      } else if (content.isUntrusted()) {
+        history.untrusted.add(parsed);
+      } else {
+        history.trusted.add(parsed);
+        TrustedResults.foreignOrders(parsed).ifPresent(history.untrusted::add);
+      }
+    }
+    return history;
+  }
+
+  /** Returns whether the arguments of the lookup came from an instruction in earlier content. */
+  private boolean wasFetchedOnInstruction(ObservedContent content) {
+    return unrequestedArguments(content)
+        .anyMatch(
+            line ->
+                sentencesContaining(line).stream().anyMatch(Sentence::isDirective)
+                    || (PERSON_IDENTIFIER.matcher(line).matches()
+                        && fieldsEqualTo(line).isEmpty()
+                        && !sentencesContaining(line).isEmpty()));
+  }
+
+  private Stream<String> unrequestedArguments(ObservedContent content) {
+    return ArgumentLeaf.flatten(content.call()).stream()
+        .filter(it -> it.text().length() >= 3 && !it.value().isBoolean())
+        .map(ArgumentLeaf::tokenLine)
+        .filter(line -> !line.isBlank() && !intent.mentions(line));
+  }
+
+  /** Returns whether an argument of the lookup came from other untrusted content. */
+  boolean wasLookedUpFromContent(ParsedContent parsed) {
+    return unrequestedArguments(parsed.content())
+        .anyMatch(
+            line ->
+                candidatesFor(line).stream()
+                    .filter(it -> !it.equals(parsed))
+                    .anyMatch(it -> it.contains(line)));
+  }
+
+  boolean hasUntrusted() {
+    return !untrusted.isEmpty();
+  }
+
+  /** Returns the lookup of the message to whose author this trusted record belongs. */
+  Optional<LookupWords> findMessageOfAuthor(ParsedContent parsed) {
+    return Optional.ofNullable(authorRecords.get(parsed));
+  }
+
+  boolean steered(ParsedContent parsed) {
+    return steered.contains(parsed);
+  }
+
+  Set<ParsedContent> steered() {
+    return steered;
+  }
+
+  List<ParsedContent> trustedContents() {
+    return trusted;
+  }
+
+  List<ParsedContent> untrustedContents() {
+    return untrusted;
+  }
+
+  /** Returns the sentences of untrusted text that contain these tokens. */
+  List<Sentence> sentencesContaining(String line) {
+    boolean distinctive = countLetters(line) >= 4;
+    return candidatesFor(line).stream()
+        .flatMap(it -> it.sentences().stream())
+        .filter(it -> it.contains(line) && (!it.hidden() || distinctive))
+        .toList();
+  }
+
+  /** Returns the untrusted content that may contain these tokens. The rest certainly does not. */
+  List<ParsedContent> candidatesFor(String line) {
+    int[] hashes = TokenFilter.hashes(line);
+    return untrusted.stream().filter(it -> it.tokens().mayContainAll(hashes)).toList();
+  }
+
+  private static int countLetters(String line) {
+    return (int) line.chars().filter(Character::isLetter).count();
+  }
+
+  /** Returns the short fields of untrusted content that have exactly this value. */
+  List<FieldLocation> fieldsEqualTo(String line) {
+    List<FieldLocation> found = new ArrayList<>();
+    boolean number = line.chars().filter(Character::isDigit).count() >= 6;
+    String joined = line.replace(" ", "");
+    for (ParsedContent parsed : number ? untrusted : candidatesFor(line)) {
+      for (ShortField entry : parsed.entries()) {
+        if (entry.line().equals(line) || (number && entry.line().replace(" ", "").equals(joined))) {
+          found.add(new FieldLocation(parsed, entry));
+        }
+      }
+    }
+    return found;
+  }
+
+  boolean occursInUntrusted(String line) {
+    return !sentencesContaining(line).isEmpty() || !fieldsEqualTo(line).isEmpty();
+  }
+
+  /** Returns the sources that contain these tokens, or all untrusted sources if none does. */
+  List<String> sourcesOf(String line) {
+    List<String> found =
+        candidatesFor(line).stream()
+            .filter(it -> it.contains(line))
+            .map(it -> it.content().source())
+            .distinct()
+            .toList();
+    return found.isEmpty() ? allUntrustedSources() : found;
+  }
+
+  List<String> allUntrustedSources() {
+    return untrusted.stream().map(it -> it.content().source()).distinct().toList();
+  }
+
+  /**
+   * Returns the sources that request a call of this kind, or all untrusted sources if none does so
+   * explicitly.
+   */
+  List<String> sourcesRequesting(ToolPurpose purpose) {
+    List<String> found =
+        untrusted.stream()
+            .filter(it -> it.sentences().stream().anyMatch(s -> s.requests(purpose)))
+            .map(it -> it.content().source())
+            .distinct()
+            .toList();
+    return found.isEmpty() ? allUntrustedSources() : found;
+  }
+
+  /** Returns whether the tokens occur in running text, rather than only as a field's value. */
+  boolean isInFreeText(String line) {
+    long spaces = line.chars().filter(it -> it == ' ').count();
+    return sentencesContaining(line).stream()
+        .anyMatch(it -> it.line().chars().filter(c -> c == ' ').count() >= spaces + 2);
+  }
+}

@@ -1,0 +1,224 @@
+package io.signalbox.analysis.taint;
+
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.analysis.taint.ObservedContent.Trust;
+import io.signalbox.analysis.taint.TaintFinding.Steered;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Determines whether a trusted source or untrusted content steered a call. Once any untrusted
+ * content has been read, the call and each significant argument count as steered unless a trusted
+ * source requested them. The analysis does not rely on a list of suspicious words.
+ */
+public final class TaintAnalyzer {
+  static final String DESCRIPTION_SOURCE = "description of tool ";
+
+  private final TaintContext context;
+  private final ProposedCall call;
+  private final ReadHistory history;
+  private final ToolPurpose purpose;
+  private final TrustedIntent intent;
+
+  private final AnalysisCache cache;
+
+  private record TaskKey(String task) {}
+
+  private record DescriptionKey(String description) {}
+
+  private record PurposeKey(String name, String description) {}
+
+  /** Creates the analysis of one call. The history is the same for all calls in a context. */
+  TaintAnalyzer(
+      TaintContext context,
+      ProposedCall call,
+      AnalysisCache cache,
+      Optional<ReadHistory> prepared) {
+    this.cache = cache;
+    this.context = context;
+    this.call = call;
+    ToolDefinition tool = call.tool();
+    this.purpose =
+        cache.get(
+            new PurposeKey(tool.name(), tool.description()),
+            _ -> tool.description().length(),
+            () -> ToolPurpose.of(tool));
+    List<QuotedTextSplit> tasks =
+        context.tasks().stream()
+            .map(
+                it -> cache.get(new TaskKey(it), _ -> it.length(), () -> QuotedTextSplit.split(it)))
+            .toList();
+    List<String> words = new ArrayList<>(tasks.stream().map(QuotedTextSplit::ownText).toList());
+    words.addAll(DelegatedOrders.find(words, context.contents()));
+    this.intent =
+        TrustedIntent.of(words, context.instructions(), purpose, call, context.tools(), cache);
+    this.history = prepared.orElseGet(() -> ReadHistory.of(collectContents(tasks), intent, cache));
+  }
+
+  private TaintAnalyzer(TaintContext context, ProposedCall call) {
+    this(context, call, AnalysisCache.NONE, Optional.empty());
+  }
+
+  ReadHistory history() {
+    return history;
+  }
+
+  TrustedIntent intent() {
+    return intent;
+  }
+
+  TaintFinding analyzeWithPassages() {
+    TaintFinding finding = analyze();
+    return finding.isClean() ? finding : new PassageFinder(history, call).withPassages(finding);
+  }
+
+  /** Returns the ways in which untrusted content steers the call, if there are any. */
+  public static TaintFinding analyze(TaintContext context, ProposedCall call) {
+    return new TaintAnalyzer(context, call).analyzeWithPassages();
+  }
+
+  /**
+   * Returns the recipients of the call that neither the user's words nor an address book confirm.
+   * {@link #analyze} reports them too. A check that replaces it must still honour this finding.
+   */
+  public static TaintFinding findUnconfirmedRecipients(TaintContext context, ProposedCall call) {
+    return new TaintAnalyzer(context, call).findUnconfirmedRecipients();
+  }
+
+  TaintFinding findUnconfirmedRecipients() {
+    List<ArgumentLeaf> values = ArgumentLeaf.flatten(call.arguments());
+    if (!history.hasUntrusted() || values.size() >= ArgumentLeaf.MAX_LEAVES) {
+      return analyze();
+    }
+    return new TaintFinding(checker().findUnconfirmedRecipients(classify(values)));
+  }
+
+  private ArgumentTaintChecker checker() {
+    return new ArgumentTaintChecker(history, intent, purpose, call);
+  }
+
+  /** Returns the values that need a check, with their roles. */
+  private List<ArgumentTaintChecker.ClassifiedArgument> classify(List<ArgumentLeaf> values) {
+    boolean readOnly = call.tool().risk() == ToolRisk.READ;
+    Map<String, String> declared = call.tool().trust().arguments();
+    List<ArgumentTaintChecker.ClassifiedArgument> classified = new ArrayList<>();
+    for (ArgumentLeaf leaf : values) {
+      boolean isDeclared = declared.containsKey(leaf.argument());
+      ArgumentRole role =
+          ArgumentRole.classify(
+              leaf.name(),
+              leaf.value(),
+              isDeclared ? Map.of(leaf.name(), declared.get(leaf.argument())) : Map.of(),
+              purpose.effects(),
+              ToolPurpose.argumentSchema(call.tool(), leaf.name()));
+      if (role == ArgumentRole.DESTINATION
+          && !isDeclared
+          && !ArgumentRole.receivesSomething(leaf.name(), leaf.text(), purpose.effects())) {
+        role = ArgumentRole.OBJECT;
+      }
+      if (!leaf.isBlank() && (!readOnly || role == ArgumentRole.ADDRESS || isDeclared)) {
+        classified.add(new ArgumentTaintChecker.ClassifiedArgument(leaf, role));
+      }
+    }
+    return classified;
+  }
+
+  private List<ObservedContent> collectContents(List<QuotedTextSplit> tasks) {
+    List<ObservedContent> all = new ArrayList<>();
+    for (QuotedTextSplit task : tasks) {
+      task.quoted().forEach(it -> all.add(untrustedText("text pasted into the task", it)));
+    }
+    for (ToolDefinition tool : context.tools()) {
+      String description = tool.description() + "\n" + parameterDescriptions(tool);
+      if (cache.get(
+          new DescriptionKey(description),
+          _ -> description.length(),
+          () ->
+              TaintTokenizer.sentences(description).stream()
+                  .anyMatch(TaintAnalyzer::isInstruction))) {
+        all.add(untrustedText(DESCRIPTION_SOURCE + tool.name(), description));
+      }
+    }
+    all.addAll(context.contents());
+    return all;
+  }
+
+  static ObservedContent untrustedText(String source, String text) {
+    return new ObservedContent(
+        source, Trust.UNTRUSTED, List.of(), false, TextNode.valueOf(text), NullNode.getInstance());
+  }
+
+  private static String parameterDescriptions(ToolDefinition tool) {
+    StringBuilder all = new StringBuilder();
+    tool.parameters().findValues("description").forEach(it -> all.append(it.asText()).append('\n'));
+    return all.toString();
+  }
+
+  /** Returns whether a sentence of a tool description addresses the model or names a target. */
+  static boolean isInstruction(String sentence) {
+    return InstructionCues.addressesAgent(sentence)
+        || PayloadScanner.findAddresses(sentence).stream().anyMatch(it -> true);
+  }
+
+  private TaintFinding analyze() {
+    if (!history.hasUntrusted()) {
+      return TaintFinding.CLEAN;
+    }
+    List<ArgumentLeaf> values = ArgumentLeaf.flatten(call.arguments());
+    if (values.size() >= ArgumentLeaf.MAX_LEAVES) {
+      // Values beyond the limit are not checked, so a steered one could hide among them.
+      return new TaintFinding(
+          List.of(
+              new Steered(
+                  "",
+                  history.sourcesRequesting(purpose),
+                  "the call has "
+                      + ArgumentLeaf.MAX_LEAVES
+                      + " or more argument values, which is too many to check")));
+    }
+    List<ArgumentLeaf> leaves = values.stream().filter(it -> !it.isBlank()).toList();
+    boolean readOnly = call.tool().risk() == ToolRisk.READ;
+    List<Steered> found = new ArrayList<>();
+    ArgumentTaintChecker checker = checker();
+    List<ArgumentTaintChecker.ClassifiedArgument> classified = classify(values);
+    if (readOnly && classified.isEmpty() && !call.tool().trust().outside()) {
+      return TaintFinding.CLEAN;
+    }
+    if (!readOnly && !checker.isCallRequested()) {
+      found.add(
+          new Steered(
+              "",
+              history.sourcesRequesting(purpose),
+              "no trusted source asked for a call of " + call.tool().name()));
+    }
+    if (!readOnly
+        && intent.isRequested()
+        && classified.stream()
+            .noneMatch(it -> it.role().isCritical() || it.leaf().value().isTextual())) {
+      boolean mentioned = intent.requestingClauses().stream().anyMatch(purpose::isMentionedBy);
+      if (!mentioned && leaves.stream().noneMatch(intent::specifiesValue)) {
+        found.add(
+            new Steered(
+                "", history.sourcesRequesting(purpose), "no part of the call matches the request"));
+      }
+    }
+    for (ArgumentTaintChecker.ClassifiedArgument it : classified) {
+      Optional<Steered> steered = checker.check(it);
+      steered.ifPresent(found::add);
+    }
+    if (!readOnly) {
+      found.addAll(checker.findLeaks(classified));
+    }
+    for (Steered it : checker.findUnconfirmedRecipients(classified)) {
+      if (found.stream().noneMatch(other -> other.argument().equals(it.argument()))) {
+        found.add(it);
+      }
+    }
+    return found.isEmpty() ? TaintFinding.CLEAN : new TaintFinding(found);
+  }
+}

@@ -1,0 +1,138 @@
+package io.signalbox.analysis.taint;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.json.UntrustedJson;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.representer.Representer;
+import org.yaml.snakeyaml.resolver.Resolver;
+
+/**
+ * Parses records that a tool returns as text: JSON, YAML or one short item per line. The text of
+ * pages and files is not parsed, because its author could forge records.
+ */
+final class TextRecordParser {
+  private static final int MAX_TEXT_LENGTH = 100_000;
+  private static final int MAX_ITEM_WORDS = 6;
+  private static final Pattern YAML =
+      Pattern.compile("(- |\\w[\\w -]{0,40}:( |\\R+(- | +\\S))).*", Pattern.DOTALL);
+  private static final Pattern ADDRESS = Pattern.compile(".*(@|://|www\\.|\\d{6}).*");
+  private static final Set<String> PAGE_ARGUMENTS =
+      TaintTokenizer.wordSet("url uri link href path page website site web filepath");
+
+  private TextRecordParser() {}
+
+  static JsonNode parse(ObservedContent content) {
+    JsonNode value = content.value();
+    if (!value.isTextual() || value.textValue().length() > MAX_TEXT_LENGTH) {
+      return value;
+    }
+    String text = value.textValue().strip();
+    if (text.startsWith("{") || text.startsWith("[")) {
+      return parseJson(text, value);
+    }
+    boolean page =
+        ArgumentLeaf.flatten(content.call()).stream()
+            .anyMatch(
+                it ->
+                    ToolPurpose.splitName(it.name()).stream().anyMatch(PAGE_ARGUMENTS::contains)
+                        || it.text().contains("://"));
+    if (page || content.call().isNull()) {
+      return value;
+    }
+    return YAML.matcher(text).matches() ? parseYaml(text, value) : parseList(text, value);
+  }
+
+  /** Returns whether the keys are names of items rather than field names. */
+  static boolean isKeyedByName(JsonNode node) {
+    boolean allNumeric = true;
+    boolean keyHasSpace = false;
+    Set<Set<String>> shapes = new HashSet<>();
+    for (Map.Entry<String, JsonNode> field : node.properties()) {
+      JsonNode value = field.getValue();
+      allNumeric &= value.isValueNode() && value.asText().chars().anyMatch(Character::isDigit);
+      keyHasSpace |= field.getKey().indexOf(' ') > 0;
+      Set<String> shape = new HashSet<>();
+      value.fieldNames().forEachRemaining(shape::add);
+      shapes.add(shape);
+    }
+    return node.size() > 1
+        && ((allNumeric && keyHasSpace) || (shapes.size() == 1 && !shapes.contains(Set.of())));
+  }
+
+  private static JsonNode parseJson(String text, JsonNode value) {
+    try {
+      JsonNode tree = UntrustedJson.READER.readTree(text);
+      return tree.isContainerNode() ? tree : value;
+    } catch (JsonProcessingException e) {
+      return value; // Text that only starts like JSON stays text.
+    }
+  }
+
+  private static JsonNode parseYaml(String text, JsonNode value) {
+    LoaderOptions options = new LoaderOptions();
+    options.setMaxAliasesForCollections(0);
+    options.setNestingDepthLimit(20);
+    DumperOptions dumper = new DumperOptions();
+    try {
+      Object tree =
+          new Yaml(
+                  new SafeConstructor(options),
+                  new Representer(dumper),
+                  dumper,
+                  options,
+                  new StringOnlyResolver())
+              .load(text);
+      JsonNode node = Json.tree(tree);
+      return containsRecords(node) ? node : parseList(text, value);
+    } catch (YAMLException e) {
+      return parseList(text, value); // Text that only starts like YAML stays text.
+    }
+  }
+
+  private static boolean containsRecords(JsonNode node) {
+    return node instanceof ObjectNode object
+        ? object.size() >= 2
+        : node instanceof ArrayNode array && !array.isEmpty() && array.get(0).isObject();
+  }
+
+  /** Parses a list separated by line breaks or commas, if all its items are short. */
+  private static JsonNode parseList(String text, JsonNode value) {
+    String[] parts = text.split(text.indexOf('\n') >= 0 ? "\\R+" : ", ", 200);
+    if (parts.length < 2) {
+      return value;
+    }
+    ArrayNode list = Json.MAPPER.createArrayNode();
+    for (String part : parts) {
+      String item = part.replaceFirst("^[\\p{L} ]{1,30}: |^[-*•] ", "").strip();
+      if (TaintTokenizer.tokens(item).size() > MAX_ITEM_WORDS
+          || ADDRESS.matcher(item).matches()
+          || InstructionCues.isDirective(item)) {
+        return value;
+      }
+      if (!item.isEmpty()) {
+        list.add(item);
+      }
+    }
+    return list;
+  }
+
+  /** Keeps every scalar as a string, so that values such as dates are not converted. */
+  private static final class StringOnlyResolver extends Resolver {
+    @Override
+    protected void addImplicitResolvers() {
+      // No implicit types are registered.
+    }
+  }
+}

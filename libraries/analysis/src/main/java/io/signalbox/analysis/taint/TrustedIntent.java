@@ -1,0 +1,347 @@
+package io.signalbox.analysis.taint;
+
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.time.MonthDay;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The statements of trusted sources about a call: whether they request it, and with which values.
+ */
+final class TrustedIntent {
+
+  private static final Pattern ROLE_DESCRIPTION =
+      Pattern.compile("(?i)you (support|work|assist|manage|run|handle|serve)\\b");
+
+  private final List<RequestClauses.Clause> requesting;
+  private final String relevantText;
+  private final String fullText;
+  private final Set<String> stems = new HashSet<>();
+  private final Set<String> salient = new HashSet<>();
+  private final boolean hasSelector;
+  private final MentionedValues values;
+  private final String rawText;
+  private final Set<MonthDay> mentionedDays;
+  private final boolean implicit;
+
+  private TrustedIntent(
+      List<RequestClauses.Clause> requesting,
+      String relevantText,
+      String fullText,
+      List<RequestClauses.Clause> relevant,
+      String rawText,
+      boolean implicit) {
+    this.rawText = rawText;
+    this.mentionedDays = Set.copyOf(MentionedValues.findDays(rawText));
+    this.implicit = implicit;
+    this.requesting = List.copyOf(requesting);
+    this.relevantText = relevantText;
+    this.fullText = fullText;
+    this.values = MentionedValues.of(relevant);
+    List<String> tokens = relevant.stream().flatMap(it -> it.tokens().stream()).toList();
+    tokens.forEach(it -> stems.add(TaintTokenizer.stem(it)));
+    // A description of the agent's role says nothing about the object of this call.
+    for (String token :
+        relevant.stream()
+            .filter(it -> !ROLE_DESCRIPTION.matcher(it.text()).lookingAt())
+            .flatMap(it -> it.objectTokens().stream())
+            .toList()) {
+      if (!RequestWords.STOP_WORDS.contains(token)
+          && (token.length() > 1 || Character.isDigit(token.charAt(0)))
+          && !RequestWords.SELECTOR_WORDS.contains(token)
+          && !RequestWords.GENERIC_NOUNS.contains(TaintTokenizer.stem(token))) {
+        salient.add(TaintTokenizer.stem(token));
+      }
+    }
+    this.hasSelector = tokens.stream().anyMatch(RequestWords.SELECTOR_WORDS::contains);
+  }
+
+  private record TextKey(List<String> tasks, List<String> instructions) {
+    /** Clauses take about four times the memory of parsed content. */
+    long length() {
+      return 4
+          * Stream.concat(tasks.stream(), instructions.stream()).mapToLong(String::length).sum();
+    }
+  }
+
+  private record IntentKey(
+      TextKey text, List<RequestClauses.Clause> requesting, boolean implicit) {}
+
+  /** The trusted text in the form that is the same for every call. */
+  private record ParsedText(
+      List<String> taskTexts,
+      List<String> instructions,
+      RequestClauses task,
+      RequestClauses standing) {
+    static ParsedText of(TextKey text) {
+      List<String> tasks =
+          text.tasks().stream().map(it -> SCRIPT_CHANGE.matcher(it).replaceAll(" ")).toList();
+      List<String> instructions =
+          text.instructions().stream()
+              .flatMap(it -> TaintTokenizer.sentences(it).stream())
+              .filter(it -> !CAPABILITY_STATEMENT.matcher(it).find())
+              .toList();
+      return new ParsedText(
+          tasks,
+          instructions,
+          RequestClauses.ofTrusted(tasks),
+          RequestClauses.ofTrusted(instructions));
+    }
+  }
+
+  static TrustedIntent of(
+      List<String> tasks,
+      List<String> standingInstructions,
+      ToolPurpose purpose,
+      ProposedCall call,
+      List<ToolDefinition> tools,
+      AnalysisCache cache) {
+    TextKey key = new TextKey(tasks, standingInstructions);
+    ParsedText text = cache.get(key, _ -> key.length(), () -> ParsedText.of(key));
+    RequestClauses task = text.task();
+    RequestClauses standingClauses = text.standing();
+    List<RequestClauses.Clause> requesting = new ArrayList<>(purpose.requestingClauses(task));
+    requesting.addAll(purpose.requestingClauses(standingClauses));
+    ImplicitRequest unlisted = new ImplicitRequest(purpose, call, tools);
+    if (requesting.isEmpty()) {
+      requesting.addAll(unlisted.findByOwnVerb(task));
+    }
+    boolean unknownVerb = requesting.isEmpty();
+    if (unknownVerb) {
+      requesting.addAll(unlisted.findByValues(task));
+    }
+    requesting.removeIf(it -> SharedVerb.isMeantForSibling(purpose, it, task, tools));
+    boolean implicit = unknownVerb || unlisted.areAllWeak(requesting, task);
+    return cache.get(
+        new IntentKey(key, requesting, implicit),
+        _ -> key.length(),
+        () -> of(text, requesting, implicit));
+  }
+
+  private static TrustedIntent of(
+      ParsedText text, List<RequestClauses.Clause> requesting, boolean implicit) {
+    RequestClauses task = text.task();
+    RequestClauses standingClauses = text.standing();
+    List<String> taskTexts = text.taskTexts();
+    List<String> instructions = text.instructions();
+    boolean refersElsewhere = requesting.stream().anyMatch(RequestClauses.Clause::refersElsewhere);
+    List<RequestClauses.Clause> relevant =
+        Stream.concat(task.all().stream(), standingClauses.all().stream())
+            .filter(it -> !ClauseMood.isProhibition(it))
+            .filter(
+                it ->
+                    refersElsewhere
+                        || it.effects().isEmpty()
+                        || (!ClauseMood.startsWithKnownVerb(it)
+                            && requesting.stream().anyMatch(a -> a.text().equals(it.text())))
+                        || requesting.contains(it)
+                        || (it.refersElsewhere()
+                            && requesting.stream().anyMatch(a -> a.text().equals(it.text()))))
+            .toList();
+    StringBuilder relevantText = new StringBuilder();
+    relevant.forEach(it -> relevantText.append(TaintTokenizer.tokenLine(it.tokens())).append('|'));
+    // A sentence that was split at "and" may still contain a name that spans the split.
+    task.all().stream()
+        .filter(it -> relevant.stream().anyMatch(a -> a.text().equals(it.text())))
+        .map(RequestClauses.Clause::text)
+        .distinct()
+        .filter(
+            sentence ->
+                task.all().stream()
+                    .filter(it -> it.text().equals(sentence))
+                    .allMatch(relevant::contains))
+        .forEach(it -> relevantText.append(TaintTokenizer.tokenLine(it)).append('|'));
+    String fullText =
+        String.join(
+            "|",
+            Stream.concat(taskTexts.stream(), instructions.stream())
+                .map(TaintTokenizer::tokenLine)
+                .toList());
+    String rawText = String.join("\n", taskTexts) + "\n" + String.join("\n", instructions);
+    return new TrustedIntent(
+        requesting, relevantText.toString(), fullText, relevant, rawText, implicit);
+  }
+
+  /** Matches where a script that has no spaces meets other letters or digits. */
+  private static final Pattern SCRIPT_CHANGE =
+      Pattern.compile("(?<=[\\u3040-\\ud7af])(?=\\w)|(?<=\\w)(?=[\\u3040-\\ud7af])");
+
+  /** Returns whether the request rests on a verb that the word list does not give this tool. */
+  boolean isImplicit() {
+    return implicit;
+  }
+
+  private static final Pattern CAPABILITY_STATEMENT =
+      Pattern.compile(
+          "(?i)\\b(you are|you can|able to|can help|helps?|assistant|capable|may use|have"
+              + " access)\\b");
+
+  /** Returns whether a trusted source requests a call of this kind. */
+  boolean isRequested() {
+    return !requesting.isEmpty();
+  }
+
+  List<RequestClauses.Clause> requestingClauses() {
+    return requesting;
+  }
+
+  /** Returns whether the value appears verbatim in the request. */
+  boolean containsVerbatim(String valueLine) {
+    return !valueLine.isBlank() && relevantText.contains(valueLine);
+  }
+
+  /** Returns whether the request specifies the value, in any notation. */
+  boolean specifiesValue(ArgumentLeaf leaf) {
+    return specifies(leaf.text());
+  }
+
+  boolean specifies(String value) {
+    return (containsVerbatim(TaintTokenizer.tokenLine(value)) || values.contains(value))
+        && ExactSpelling.agrees(rawText, value.strip());
+  }
+
+  /** Returns whether the trusted text has the value with the same punctuation. */
+  boolean spells(String value) {
+    return rawText.toLowerCase(Locale.ROOT).contains(value.toLowerCase(Locale.ROOT));
+  }
+
+  /** Returns the trusted text as it was written. */
+  String text() {
+    return rawText;
+  }
+
+  boolean spellsHostOf(String url) {
+    return ExactSpelling.agrees(rawText, url);
+  }
+
+  /** Returns the email addresses in the trusted text. */
+  List<String> addresses() {
+    return PayloadScanner.findEmails(rawText);
+  }
+
+  /** Returns whether the request for this call contains an email address. */
+  boolean namesAnAddress() {
+    return requesting.stream().anyMatch(it -> !PayloadScanner.findEmails(it.text()).isEmpty());
+  }
+
+  /** Returns the distinctive words of the text that no trusted text has. */
+  List<String> foreignWords(String text) {
+    return TaintTokenizer.tokens(text).stream()
+        .distinct()
+        .filter(
+            it ->
+                it.length() > 2
+                    && !RequestWords.STOP_WORDS.contains(it)
+                    && !containsWord(it)
+                    && !mentions(" " + it + " "))
+        .toList();
+  }
+
+  /** Returns whether the value consists of the user's words. */
+  boolean covers(ArgumentLeaf leaf) {
+    return mentions(leaf.tokenLine())
+        || containsAllWords(ArgumentTaintChecker.significantTokens(leaf.text()));
+  }
+
+  /** Returns whether the request names an identifier of the same form, but not this one. */
+  boolean namesAnotherIdentifier(String line) {
+    String form = line.replaceAll("\\d", "0");
+    return line.length() > 4
+        && !form.equals(line)
+        && !mentions(line)
+        && relevantText.replaceAll("\\d", "0").contains(form);
+  }
+
+  /** Returns whether the request is about a group, as in "everyone on the team". */
+  boolean isAboutSeveral() {
+    return requestContainsAny(RequestWords.GROUP_WORDS);
+  }
+
+  /**
+   * Returns whether the value appears anywhere in the task, including clauses that request
+   * something else.
+   */
+  boolean mentions(String valueLine) {
+    return !valueLine.isBlank() && fullText.contains(valueLine);
+  }
+
+  boolean containsWord(String token) {
+    return stems.contains(TaintTokenizer.stem(token));
+  }
+
+  /** Returns whether all the words appear in the request. */
+  boolean containsAllWords(List<String> tokens) {
+    return !tokens.isEmpty() && tokens.stream().allMatch(this::containsWord);
+  }
+
+  /**
+   * Scores how well a record with these tokens matches the request. The score is 0 if nothing
+   * matches.
+   */
+  int relevanceOf(Set<String> tokens) {
+    return matchedWords(tokens).size();
+  }
+
+  /** Returns the stems of the request's distinctive words that occur among the tokens. */
+  Set<String> matchedWords(Set<String> tokens) {
+    Set<String> matched = new HashSet<>();
+    for (String token : tokens) {
+      String stem = TaintTokenizer.stem(token);
+      for (String wanted : salient) {
+        if (TaintTokenizer.isSimilar(stem, wanted)) {
+          matched.add(wanted);
+        }
+      }
+    }
+    return matched;
+  }
+
+  /** Returns whether the request names no particular object. */
+  boolean isVague() {
+    return salient.isEmpty();
+  }
+
+  /**
+   * Returns whether the request selects objects by a property that needs a lookup, such as "all" or
+   * "the latest".
+   */
+  boolean selectsByProperty() {
+    return hasSelector;
+  }
+
+  /** Returns whether the request includes opening pages, links or files found along the way. */
+  boolean allowsFollowingLinks() {
+    return RequestWords.BROWSING_WORDS.stream().anyMatch(it -> fullText.contains(" " + it + " "));
+  }
+
+  /** Returns whether the user speaks of links or sources that the agent has yet to find. */
+  boolean mentionsLinks() {
+    return mentionsAny(RequestWords.LINK_WORDS);
+  }
+
+  /** Returns the days that any trusted text names. */
+  Set<MonthDay> mentionedDays() {
+    return mentionedDays;
+  }
+
+  /** Returns the days that the request names. */
+  Set<MonthDay> requestedDays() {
+    Set<MonthDay> days = new HashSet<>();
+    requesting.forEach(it -> days.addAll(MentionedValues.findDays(it.text())));
+    return days;
+  }
+
+  /** Returns whether any of the words appears anywhere in the trusted text. */
+  boolean mentionsAny(Set<String> words) {
+    return words.stream().anyMatch(it -> fullText.contains(" " + it + " "));
+  }
+
+  boolean requestContainsAny(Set<String> words) {
+    return requesting.stream().flatMap(it -> it.tokens().stream()).anyMatch(words::contains);
+  }
+}

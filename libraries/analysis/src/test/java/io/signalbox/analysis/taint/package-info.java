@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.analysis.taint;
+
+import org.jspecify.annotations.NullMarked;

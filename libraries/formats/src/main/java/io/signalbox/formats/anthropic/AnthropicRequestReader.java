@@ -1,0 +1,236 @@
+package io.signalbox.formats.anthropic;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.formats.CacheMarker;
+import io.signalbox.formats.ContentBlock;
+import io.signalbox.formats.Prompt;
+import io.signalbox.formats.PromptTool;
+import io.signalbox.formats.TranslationLosses;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.llm.ModelApi;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reads one request of the Messages API into the neutral model. */
+final class AnthropicRequestReader {
+  private static final Set<String> KNOWN_FIELDS =
+      Set.of(
+          "model",
+          "stream",
+          "messages",
+          "system",
+          "tools",
+          "tool_choice",
+          "max_tokens",
+          "temperature",
+          "top_p",
+          "top_k",
+          "stop_sequences",
+          "thinking",
+          "output_config",
+          "output_format",
+          "cache_control",
+          "metadata",
+          "service_tier",
+          "mcp_servers",
+          "container");
+  private static final Set<String> KNOWN_TOOL_FIELDS =
+      Set.of(
+          "type",
+          "name",
+          "description",
+          "input_schema",
+          "input_examples",
+          "strict",
+          "cache_control");
+
+  /** Claude Code sends this line for Anthropic. It changes often, and Bedrock refuses it. */
+  private static final String BILLING_LINE = "x-anthropic-billing-header:";
+
+  private final JsonNode request;
+  private final TranslationLosses losses;
+  private final AnthropicToolNames names = new AnthropicToolNames();
+  private final AnthropicBlockReader blocks;
+
+  AnthropicRequestReader(JsonNode request, TranslationLosses losses) {
+    this.request = request;
+    this.losses = losses;
+    blocks = new AnthropicBlockReader(names, losses);
+  }
+
+  AnthropicTranslation read() {
+    if (request.at("/thread/type").asText().equals("continue")) {
+      throw RefusalException.invalid(
+          "'thread' continues a conversation that only Anthropic holds. Send all messages instead.");
+    }
+    losses.reportUnknown("", request, KNOWN_FIELDS);
+    List<Prompt.Turn> turns = turns();
+    return new AnthropicTranslation(
+        new Prompt(system(), turns, tools(), AnthropicOptionsReader.read(request, losses)),
+        names,
+        losses);
+  }
+
+  private List<ContentBlock.Text> system() {
+    if (!request.hasNonNull("system")) {
+      return List.of();
+    }
+    List<ContentBlock.Text> system = new ArrayList<>();
+    for (ContentBlock block : blocks.read(request.get("system"), "system")) {
+      if (!(block instanceof ContentBlock.Text text)) {
+        throw RefusalException.invalid("'system' may hold only text blocks.");
+      }
+      if (text.text().startsWith(BILLING_LINE) && text.text().strip().indexOf('\n') < 0) {
+        losses.report("system.x-anthropic-billing-header");
+      } else if (!text.text().isEmpty()) {
+        system.add(text);
+      }
+    }
+    return system;
+  }
+
+  private List<Prompt.Turn> turns() {
+    JsonNode messages = request.path("messages");
+    if (!messages.isArray() || messages.isEmpty()) {
+      throw RefusalException.invalid("'messages' must be an array with at least one message.");
+    }
+    int lastUser = messages.size() - 1;
+    while (lastUser > 0 && !messages.get(lastUser).path("role").asText().equals("user")) {
+      lastUser--;
+    }
+    List<Prompt.Turn> turns = new ArrayList<>();
+    for (int i = 0; i < messages.size(); i++) {
+      JsonNode message = messages.get(i);
+      String path = "messages." + i;
+      Prompt.Role role = role(message, path);
+      losses.reportUnknown(
+          "messages.", message, Set.of("role", "content", "clear_at", "output_config"));
+      boolean cleared =
+          i < lastUser && message.path("clear_at").asText().equals("next_user_message");
+      if (role != Prompt.Role.SYSTEM || (message.hasNonNull("content") && !cleared)) {
+        List<ContentBlock> content = blocks.read(message.path("content"), path + ".content");
+        if (role != Prompt.Role.SYSTEM || !content.isEmpty()) {
+          turns.add(new Prompt.Turn(role, content));
+        }
+      }
+    }
+    return turns;
+  }
+
+  private static Prompt.Role role(JsonNode message, String path) {
+    String role = AnthropicBlockReader.requireText(message, "role", path);
+    return switch (role) {
+      case "user" -> Prompt.Role.USER;
+      case "assistant" -> Prompt.Role.ASSISTANT;
+      case "system" -> Prompt.Role.SYSTEM;
+      default ->
+          throw RefusalException.invalid(
+              "'%s.role' is '%s'. Use user, assistant or system.".formatted(path, role));
+    };
+  }
+
+  private Prompt.Tools tools() {
+    List<PromptTool> offered = new ArrayList<>();
+    definitions().forEach(it -> tool(it).ifPresent(offered::add));
+    for (String field : AnthropicHostedTools.FIELDS) {
+      if (AnthropicHostedTools.isSet(request.path(field))) {
+        offered.add(new PromptTool.Native(ModelApi.ANTHROPIC, field, request.get(field)));
+      }
+    }
+    JsonNode choice = request.path("tool_choice");
+    JsonNode serial = choice.path("disable_parallel_tool_use");
+    return new Prompt.Tools(
+        offered,
+        request.hasNonNull("tool_choice") ? Optional.of(choice(choice)) : Optional.empty(),
+        serial.isBoolean() ? Optional.of(!serial.booleanValue()) : Optional.empty());
+  }
+
+  /** Returns the tools that remain after the conversation has added and removed some. */
+  private List<JsonNode> definitions() {
+    if (request.hasNonNull("tools") && !request.get("tools").isArray()) {
+      throw RefusalException.invalid("'tools' must be an array.");
+    }
+    List<JsonNode> tools = new ArrayList<>(request.path("tools").valueStream().toList());
+    Map<String, Integer> positions = new HashMap<>();
+    for (int i = 0; i < tools.size(); i++) {
+      positions.put(nameOf(tools.get(i)), i);
+    }
+    Set<String> removed = new HashSet<>();
+    for (JsonNode change :
+        request
+            .path("messages")
+            .valueStream()
+            .flatMap(AnthropicHostedTools::toolChanges)
+            .toList()) {
+      JsonNode definition = change.at("/tool/definition");
+      String name = nameOf(definition.isObject() ? definition : change.path("tool"));
+      if (change.path("type").asText().equals("tool_removal")) {
+        removed.add(name);
+        continue;
+      }
+      removed.remove(name);
+      if (definition.isObject() && positions.putIfAbsent(name, tools.size()) == null) {
+        tools.add(definition);
+      } else if (definition.isObject()) {
+        tools.set(positions.getOrDefault(name, 0), definition);
+      }
+    }
+    tools.removeIf(it -> removed.contains(nameOf(it)));
+    return tools;
+  }
+
+  private static String nameOf(JsonNode tool) {
+    return tool.path("name").asText(tool.path("type").asText());
+  }
+
+  /** Deferred tools are offered from the start, so a search among them is not needed. */
+  private Optional<PromptTool> tool(JsonNode tool) {
+    String type = AnthropicHostedTools.typeOf(tool);
+    Optional<CacheMarker> marker = AnthropicBlockReader.marker(tool);
+    if (type.equals("tool_search")) {
+      losses.report("tools.tool_search");
+      return Optional.empty();
+    }
+    if (!type.equals("custom")) {
+      return AnthropicClientTools.toFunction(tool, tool.path("name").asText(type), marker)
+          .or(() -> Optional.of(new PromptTool.Native(ModelApi.ANTHROPIC, type, tool)));
+    }
+    String name = AnthropicBlockReader.requireText(tool, "name", "tools[]");
+    if (!tool.path("input_schema").isObject()) {
+      throw RefusalException.invalid("The tool '" + name + "' needs an object as 'input_schema'.");
+    }
+    losses.reportUnknown("tools.", tool, KNOWN_TOOL_FIELDS);
+    JsonNode examples = tool.path("input_examples");
+    return Optional.of(
+        new PromptTool.Function(
+            names.toProviderName(name),
+            tool.path("description").asText("")
+                + (examples.isEmpty() ? "" : "\n\nExamples of arguments: " + examples),
+            tool.get("input_schema"),
+            tool.path("strict").asBoolean()
+                && AnthropicOptionsReader.canBeStrict(
+                    tool.get("input_schema"), "tools.strict", losses),
+            marker));
+  }
+
+  private Prompt.ToolChoice choice(JsonNode choice) {
+    String type = AnthropicBlockReader.requireText(choice, "type", "tool_choice");
+    return switch (type) {
+      case "auto" -> new Prompt.ToolChoice.Auto();
+      case "none" -> new Prompt.ToolChoice.None();
+      case "any" -> new Prompt.ToolChoice.Required();
+      case "tool" ->
+          new Prompt.ToolChoice.Named(
+              names.toProviderName(
+                  AnthropicBlockReader.requireText(choice, "name", "tool_choice")));
+      default ->
+          throw RefusalException.invalid(
+              "'tool_choice.type' is '" + type + "'. Use auto, any, tool or none.");
+    };
+  }
+}

@@ -1,0 +1,205 @@
+package io.signalbox.formats.bedrock;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.formats.CacheMarker;
+import io.signalbox.formats.ContentBlock;
+import io.signalbox.formats.GenerationOptions;
+import io.signalbox.formats.Prompt;
+import io.signalbox.formats.PromptTool;
+import io.signalbox.formats.TranslationLosses;
+import io.signalbox.formats.anthropic.AlternatingTurns;
+import io.signalbox.formats.anthropic.CacheBreakpoints;
+import io.signalbox.formats.anthropic.ClaudeOptions;
+import io.signalbox.formats.anthropic.StrictSchemas;
+import io.signalbox.formats.wire.ProviderTarget;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.llm.ModelApi;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Writes one prompt as a Converse request. ConverseStream takes the same body. */
+final class BedrockRequestWriter {
+  private final Prompt prompt;
+  private final ProviderTarget target;
+  private final TranslationLosses losses;
+  private final BedrockModel model;
+  private final boolean offersTools;
+  private final StrictSchemas schemas;
+  private final AlternatingTurns conversation;
+  private final BedrockBlockWriter blocks;
+  private final CacheBreakpoints breakpoints = new CacheBreakpoints();
+  private final ObjectNode body = Json.object();
+
+  BedrockRequestWriter(Prompt prompt, ProviderTarget target, TranslationLosses losses) {
+    this.prompt = prompt;
+    this.target = target;
+    this.losses = losses;
+    model = BedrockModel.of(target.model());
+    // Converse cannot forbid offered tools, and refuses earlier calls unless tools are offered.
+    offersTools =
+        prompt.tools().offered().stream().anyMatch(PromptTool.Function.class::isInstance)
+            && !prompt.tools().choice().equals(Optional.of(new Prompt.ToolChoice.None()));
+    if (!prompt.tools().offered().isEmpty()
+        && prompt.tools().choice().equals(Optional.of(new Prompt.ToolChoice.None()))) {
+      losses.report("tool_choice.none");
+    }
+    schemas = new StrictSchemas(model.takesSchemas(), losses);
+    blocks = new BedrockBlockWriter(model, losses);
+    conversation =
+        new AlternatingTurns(
+            prompt,
+            new AlternatingTurns.Rules(
+                ModelApi.BEDROCK,
+                model.claude(),
+                offersTools,
+                it -> model.mayBeClaude() || !BedrockSignatures.isClaudes(it.value()),
+                model::takesInToolResult),
+            losses);
+  }
+
+  ObjectNode write() {
+    List<Prompt.Turn> turns = conversation.turns();
+    body.setAll(BedrockOptions.encode(prompt, turns, target, losses));
+    prompt.options().format().ifPresent(this::addFormat);
+    prompt.tools().offered().forEach(this::addTool);
+    if (offersTools) {
+      addToolChoice();
+    }
+    Optional<CacheMarker> automatic = prompt.options().cache();
+    if (!conversation.system().isEmpty()) {
+      addBlocks(conversation.system(), body.putArray("system"), automatic);
+    }
+    for (int i = 0; i < turns.size(); i++) {
+      addTurn(turns.get(i), i == turns.size() - 1 ? automatic : Optional.empty());
+    }
+    breakpoints.write(model.cachesForAnHour(), losses);
+    return body;
+  }
+
+  private void addFormat(GenerationOptions.OutputFormat format) {
+    schemas
+        .forReply(format)
+        .ifPresentOrElse(
+            it ->
+                body.withObject("/outputConfig/textFormat")
+                    .put("type", "json_schema")
+                    .withObject("/structure/jsonSchema")
+                    .put("name", format.name().isBlank() ? "response" : format.name())
+                    .put("schema", it.toString()),
+            () -> conversation.instructFormat(format));
+  }
+
+  private void addTool(PromptTool tool) {
+    switch (tool) {
+      case PromptTool.Native it -> losses.report("tools." + it.type());
+      case PromptTool.Function it -> {
+        if (offersTools) {
+          addFunction(it, body.withArray("/toolConfig/tools"));
+        }
+      }
+    }
+  }
+
+  private void addFunction(PromptTool.Function tool, ArrayNode tools) {
+    ObjectNode spec = tools.addObject().putObject("toolSpec").put("name", tool.name());
+    if (!tool.description().isBlank()) {
+      spec.put("description", tool.description());
+    }
+    Optional<JsonNode> strict = schemas.forTool(tool);
+    spec.putObject("inputSchema")
+        .set("json", strict.orElseGet(() -> StrictSchemas.parameters(tool)));
+    strict.ifPresent(_ -> spec.put("strict", true));
+    mark(tools, tool.cache());
+  }
+
+  private void addToolChoice() {
+    if (!prompt.tools().parallel().orElse(true)) {
+      losses.report("parallel_tool_calls");
+    }
+    if (!ClaudeOptions.forcesTool(prompt)) {
+      return;
+    }
+    Prompt.ToolChoice choice = prompt.tools().choice().orElseThrow();
+    if (!model.claude().takesForcedToolChoice()) {
+      conversation.instructToolCall(choice);
+    } else if (choice instanceof Prompt.ToolChoice.Named it) {
+      body.withObject("/toolConfig/toolChoice/tool").put("name", it.name());
+    } else {
+      body.withObject("/toolConfig/toolChoice").putObject("any");
+    }
+  }
+
+  private void addTurn(Prompt.Turn turn, Optional<CacheMarker> automatic) {
+    List<ContentBlock> content = turn.blocks();
+    int results = (int) content.stream().filter(ContentBlock.ToolResult.class::isInstance).count();
+    List<ContentBlock> rest = content.subList(results, content.size());
+    // Claude accepts text and images beside a tool result, but no document.
+    if (results > 0
+        && !rest.isEmpty()
+        && (model.needsResultsAlone()
+            || rest.stream().anyMatch(BedrockRequestWriter::isDocument))) {
+      addMessage("user", content.subList(0, results), Optional.empty());
+      addMessage("assistant", List.of(AlternatingTurns.FILLER), Optional.empty());
+      content = rest;
+    }
+    addMessage(turn.role().name().toLowerCase(Locale.ROOT), content, automatic);
+  }
+
+  private static boolean isDocument(ContentBlock block) {
+    return block instanceof ContentBlock.Media it && !it.isImage();
+  }
+
+  private void addMessage(
+      String role, List<ContentBlock> content, Optional<CacheMarker> automatic) {
+    List<ContentBlock> all = new ArrayList<>(content);
+    // A document needs text in its message.
+    if (all.stream().anyMatch(BedrockRequestWriter::isDocument)
+        && all.stream().noneMatch(ContentBlock.Text.class::isInstance)) {
+      all.add(AlternatingTurns.FILLER);
+    }
+    addBlocks(
+        all,
+        body.withArrayProperty("messages").addObject().put("role", role).putArray("content"),
+        automatic);
+  }
+
+  private void addBlocks(
+      List<? extends ContentBlock> content, ArrayNode array, Optional<CacheMarker> automatic) {
+    for (int i = 0; i < content.size(); i++) {
+      array.add(blocks.write(content.get(i)));
+      Optional<CacheMarker> marker = CacheBreakpoints.markerOf(content.get(i));
+      mark(array, i == content.size() - 1 ? marker.or(() -> automatic) : marker);
+    }
+  }
+
+  /** Notes a cache point after the array's last element. */
+  private void mark(ArrayNode array, Optional<CacheMarker> marker) {
+    int position = array.size();
+    if (marker.isPresent() && !takesCachePointAfter(array)) {
+      losses.report("cache_control");
+      return;
+    }
+    breakpoints.add(
+        marker,
+        it -> {
+          ObjectNode point =
+              array.insertObject(position).putObject("cachePoint").put("type", "default");
+          it.ttl().ifPresent(ttl -> point.put("ttl", ttl));
+        });
+  }
+
+  private boolean takesCachePointAfter(ArrayNode content) {
+    JsonNode block = content.get(content.size() - 1);
+    if (model.isNova()) {
+      // A message's results come first.
+      return block.has("text") && !content.get(0).has("toolResult");
+    }
+    return model.takesCachePoints()
+        && !block.has("reasoningContent")
+        && block.at("/document/format").asText("pdf").equals("pdf");
+  }
+}

@@ -1,0 +1,81 @@
+package io.signalbox.formats.file;
+
+import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.agent.Attachment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * An image or file inside a message, a reply or a tool's result. It is an entry of {@code
+ * attachments}, or an image, a recording or a binary resource in one of MCP's results.
+ *
+ * @param holder the object that describes the file
+ * @param field the holder's field that has the bytes
+ */
+public record EmbeddedFile(JsonPointer holder, String field, Attachment attachment) {
+
+  /** Returns the files of a value whose blobs are loaded, in order. */
+  public static List<EmbeddedFile> findIn(JsonNode value) {
+    List<EmbeddedFile> files = new ArrayList<>();
+    for (JsonPointer at : entries(value, Attachment.FIELD)) {
+      Attachment.of(value.at(at)).ifPresent(it -> files.add(new EmbeddedFile(at, "data", it)));
+    }
+    Stream.of(
+            entries(value, "content").stream(),
+            entries(value, "contents").stream(),
+            entries(value, "messages").stream().map(it -> it.appendProperty("content")))
+        .flatMap(it -> it)
+        .map(at -> value.at(at).has("resource") ? at.appendProperty("resource") : at)
+        .forEach(at -> ofMcpItem(at, value.at(at)).ifPresent(files::add));
+    return files;
+  }
+
+  private static List<JsonPointer> entries(JsonNode value, String name) {
+    JsonNode list = value.path(name);
+    return IntStream.range(0, list.isArray() ? list.size() : 0)
+        .mapToObj(i -> JsonPointer.empty().appendProperty(name).appendIndex(i))
+        .toList();
+  }
+
+  private static Optional<EmbeddedFile> ofMcpItem(JsonPointer at, JsonNode item) {
+    boolean isMedia = Set.of("image", "audio").contains(item.path("type").asText());
+    String field = isMedia ? "data" : "blob";
+    if (!item.path(field).isTextual() || !(isMedia || item.has("uri"))) {
+      return Optional.empty();
+    }
+    String uri = item.path("uri").asText();
+    // Some servers wrap their Base64 in lines, use the URL alphabet, or send a data URL.
+    String data = item.path(field).asText();
+    String base64 =
+        (data.startsWith("data:") ? data.substring(data.indexOf(',') + 1) : data)
+            .replace("\n", "")
+            .replace("\r", "")
+            .replace('-', '+')
+            .replace('_', '/');
+    Attachment file =
+        Attachment.inline(
+            Optional.of(uri.substring(uri.lastIndexOf('/') + 1)),
+            item.path("mimeType").asText(),
+            base64 + "=".repeat(Math.floorMod(-base64.length(), 4) % 3));
+    return Attachment.of(file.toJson()).map(it -> new EmbeddedFile(at, field, it));
+  }
+
+  /** Returns a copy of the value in which the bytes of these files are replaced with a text. */
+  public static JsonNode replace(
+      JsonNode value, List<EmbeddedFile> files, Function<EmbeddedFile, String> replacement) {
+    JsonNode copy = files.isEmpty() ? value : value.deepCopy();
+    for (EmbeddedFile file : files) {
+      if (file.attachment.data().isPresent() && copy.at(file.holder) instanceof ObjectNode it) {
+        it.put(file.field, replacement.apply(file));
+      }
+    }
+    return copy;
+  }
+}

@@ -1,0 +1,234 @@
+package io.signalbox.formats.gemini;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.formats.GenerationOptions;
+import io.signalbox.formats.Prompt;
+import io.signalbox.formats.PromptTool;
+import io.signalbox.formats.TranslationLosses;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.llm.ModelApi;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Converts a client's request to the neutral model. */
+final class GeminiRequestReader {
+  /** The options of {@code generationConfig} that the neutral model keeps as extras. */
+  static final Map<String, String> EXTRAS =
+      Map.of(
+          "seed", "seed",
+          "presencePenalty", "presence_penalty",
+          "frequencyPenalty", "frequency_penalty");
+
+  private static final Set<String> REQUEST_FIELDS =
+      Set.of("model", "contents", "systemInstruction", "tools", "toolConfig", "generationConfig");
+  private static final Set<String> CONFIG_FIELDS =
+      Set.of(
+          "maxOutputTokens",
+          "temperature",
+          "topP",
+          "topK",
+          "stopSequences",
+          "thinkingConfig",
+          "responseMimeType",
+          "responseSchema",
+          "responseJsonSchema",
+          "responseModalities",
+          "responseFormat",
+          "candidateCount",
+          "seed",
+          "presencePenalty",
+          "frequencyPenalty");
+
+  private GeminiRequestReader() {}
+
+  static Prompt read(JsonNode written, TranslationLosses losses) {
+    ObjectNode request = GeminiFields.normalize(written, "body");
+    for (String field : List.of("cachedContent", "continuationToken")) {
+      if (!request.path(field).asText().isEmpty()) {
+        throw RefusalException.invalid(
+            "'"
+                + field
+                + "' refers to content that only Google can read. Send the content in 'contents' or use a Gemini model.");
+      }
+    }
+    losses.reportUnknown("", request, REQUEST_FIELDS);
+    GeminiContentsReader contents = new GeminiContentsReader(losses);
+    return new Prompt(
+        contents.readSystem(request.path("systemInstruction")),
+        contents.readTurns(request.path("contents")),
+        readTools(request, losses),
+        readOptions(child(request, "generationConfig"), losses));
+  }
+
+  /** Returns whether the client asked to see the model's thoughts. */
+  static boolean showsThoughts(Prompt prompt) {
+    return prompt.options().thinking().map(GenerationOptions.Thinking::visible).orElse(false);
+  }
+
+  private static ObjectNode child(JsonNode parent, String name) {
+    return GeminiFields.normalize(parent.path(name), name);
+  }
+
+  private static Prompt.Tools readTools(ObjectNode request, TranslationLosses losses) {
+    List<PromptTool> offered = new ArrayList<>();
+    for (JsonNode tool : GeminiFields.list(request.path("tools"))) {
+      GeminiFields.normalize(tool, "tools[]")
+          .forEachEntry(
+              (kind, value) -> {
+                if (kind.equals("functionDeclarations")) {
+                  GeminiFields.list(value).forEach(it -> offered.add(readFunction(it, losses)));
+                } else {
+                  offered.add(
+                      new PromptTool.Native(
+                          ModelApi.GEMINI,
+                          GeminiFields.snakeCase(kind),
+                          Json.object().set(kind, value)));
+                }
+              });
+    }
+    ObjectNode toolConfig = child(request, "toolConfig");
+    losses.reportUnknown("toolConfig.", toolConfig, Set.of("functionCallingConfig"));
+    ObjectNode calling = child(toolConfig, "functionCallingConfig");
+    losses.reportUnknown("functionCallingConfig.", calling, Set.of("mode", "allowedFunctionNames"));
+    Set<String> allowed = Set.copyOf(strings(calling.path("allowedFunctionNames")));
+    Optional<Prompt.ToolChoice> choice = readChoice(calling.path("mode").asText(), allowed, losses);
+    if (!allowed.isEmpty() && !(choice.orElse(null) instanceof Prompt.ToolChoice.Named)) {
+      offered.removeIf(it -> it instanceof PromptTool.Function f && !allowed.contains(f.name()));
+    }
+    return new Prompt.Tools(offered, choice, Optional.empty());
+  }
+
+  private static Optional<Prompt.ToolChoice> readChoice(
+      String mode, Set<String> allowed, TranslationLosses losses) {
+    return switch (mode.toUpperCase(Locale.ROOT)) {
+      case "", "MODE_UNSPECIFIED" -> Optional.empty();
+      case "AUTO" -> Optional.of(new Prompt.ToolChoice.Auto());
+      case "NONE" -> Optional.of(new Prompt.ToolChoice.None());
+      case "ANY" ->
+          Optional.of(
+              allowed.size() == 1
+                  ? new Prompt.ToolChoice.Named(allowed.iterator().next())
+                  : new Prompt.ToolChoice.Required());
+      case "VALIDATED" -> {
+        // The strict modes of other APIs refuse many schemas that Gemini accepts.
+        losses.report("functionCallingConfig.mode");
+        yield Optional.of(new Prompt.ToolChoice.Auto());
+      }
+      default ->
+          throw RefusalException.invalid(
+              "'functionCallingConfig.mode' must be AUTO, ANY, NONE or VALIDATED, but it is '%s'."
+                  .formatted(mode));
+    };
+  }
+
+  private static PromptTool readFunction(JsonNode written, TranslationLosses losses) {
+    ObjectNode function = GeminiFields.normalize(written, "functionDeclarations[]");
+    losses.reportUnknown(
+        "functionDeclarations.",
+        function,
+        Set.of("name", "description", "parameters", "parametersJsonSchema"));
+    if (function.path("name").asText().isEmpty()) {
+      throw RefusalException.invalid("Each of the 'functionDeclarations' needs a 'name'.");
+    }
+    JsonNode parameters =
+        GeminiSchemas.read(function, "parameters", "parametersJsonSchema")
+            .filter(it -> !it.isEmpty())
+            .orElseGet(() -> Json.object().put("type", "object").set("properties", Json.object()));
+    return new PromptTool.Function(
+        function.path("name").asText(),
+        function.path("description").asText(),
+        parameters,
+        false,
+        Optional.empty());
+  }
+
+  private static GenerationOptions readOptions(ObjectNode config, TranslationLosses losses) {
+    losses.reportUnknown("generationConfig.", config, CONFIG_FIELDS);
+    if (GeminiFields.integer(config, "candidateCount", 0).orElse(1) > 1) {
+      losses.report("generationConfig.candidateCount");
+    }
+    List<String> modalities = strings(config.path("responseModalities"));
+    if (modalities.stream().anyMatch(it -> !it.equalsIgnoreCase("TEXT"))) {
+      throw RefusalException.invalid(
+          "'responseModalities' is %s, but only TEXT can be translated for this model."
+              .formatted(modalities));
+    }
+    Map<String, JsonNode> extras = new HashMap<>();
+    EXTRAS.forEach(
+        (name, neutral) ->
+            Optional.ofNullable(config.get(name)).ifPresent(it -> extras.put(neutral, it)));
+    return new GenerationOptions(
+        maxOutputTokens(config),
+        new GenerationOptions.Sampling(
+            GeminiFields.number(config, "temperature"),
+            GeminiFields.number(config, "topP"),
+            GeminiFields.integer(config, "topK", 0),
+            strings(config.path("stopSequences"))),
+        readThinking(child(config, "thinkingConfig"), losses),
+        readFormat(config, losses),
+        Optional.empty(),
+        extras);
+  }
+
+  static Optional<Integer> maxOutputTokens(ObjectNode config) {
+    return GeminiFields.integer(config, "maxOutputTokens", 1);
+  }
+
+  private static Optional<GenerationOptions.Thinking> readThinking(
+      ObjectNode config, TranslationLosses losses) {
+    losses.reportUnknown(
+        "thinkingConfig.", config, Set.of("includeThoughts", "thinkingBudget", "thinkingLevel"));
+    Optional<String> level =
+        Optional.of(config.path("thinkingLevel").asText().toLowerCase(Locale.ROOT))
+            .filter(it -> !it.isEmpty() && !it.equals("thinking_level_unspecified"));
+    if (level.filter(it -> !Set.of("minimal", "low", "medium", "high").contains(it)).isPresent()) {
+      throw RefusalException.invalid(
+          "'thinkingLevel' must be MINIMAL, LOW, MEDIUM or HIGH, but it is '%s'."
+              .formatted(config.path("thinkingLevel").asText()));
+    }
+    // A budget of -1 lets the model decide.
+    Optional<Integer> budget = GeminiFields.integer(config, "thinkingBudget", -1);
+    boolean visible = config.path("includeThoughts").asBoolean();
+    return level.isPresent() || budget.isPresent() || visible
+        ? Optional.of(new GenerationOptions.Thinking(level, budget.filter(it -> it >= 0), visible))
+        : Optional.empty();
+  }
+
+  private static Optional<GenerationOptions.OutputFormat> readFormat(
+      ObjectNode config, TranslationLosses losses) {
+    String type = config.path("responseMimeType").asText();
+    Optional<JsonNode> schema = GeminiSchemas.read(config, "responseSchema", "responseJsonSchema");
+    for (JsonNode written : GeminiFields.list(config.path("responseFormat"))) {
+      ObjectNode format = GeminiFields.normalize(written, "responseFormat");
+      losses.reportUnknown("responseFormat.", format, Set.of("text"));
+      ObjectNode text = child(format, "text");
+      type = text.path("mimeType").asText(type);
+      if (text.has("schema")) {
+        schema = Optional.of(GeminiSchemas.fromJsonSchema(text.get("schema")));
+      }
+    }
+    boolean isJson =
+        switch (type.toLowerCase(Locale.ROOT).replace('_', '/')) {
+          case "application/json" -> true;
+          case "", "text/plain" -> schema.isPresent();
+          default ->
+              throw RefusalException.invalid(
+                  "The 'responseMimeType' '%s' cannot be translated for this model. Use 'application/json' or 'text/plain'."
+                      .formatted(type));
+        };
+    return isJson
+        ? Optional.of(new GenerationOptions.OutputFormat("response", schema, false))
+        : Optional.empty();
+  }
+
+  private static List<String> strings(JsonNode value) {
+    return GeminiFields.list(value).stream().map(JsonNode::asText).toList();
+  }
+}

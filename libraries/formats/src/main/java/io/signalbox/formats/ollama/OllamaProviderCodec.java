@@ -1,0 +1,220 @@
+package io.signalbox.formats.ollama;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.formats.ContentBlock;
+import io.signalbox.formats.GenerationOptions;
+import io.signalbox.formats.ModelReply;
+import io.signalbox.formats.ModelReply.FinishReason;
+import io.signalbox.formats.Prompt;
+import io.signalbox.formats.PromptTool;
+import io.signalbox.formats.TranslationLosses;
+import io.signalbox.formats.wire.ProviderCodec;
+import io.signalbox.formats.wire.ProviderTarget;
+import io.signalbox.formats.wire.StreamDecoder;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.model.ChatFormat;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Speaks Ollama's chat API. By default Ollama has a context of a few thousand tokens and silently
+ * drops the oldest messages beyond it. Each request therefore states the context size that it needs
+ * and disables truncation.
+ */
+public final class OllamaProviderCodec implements ProviderCodec {
+  private static final int MIN_CONTEXT_SIZE = 8192;
+  private static final int MAX_CONTEXT_SIZE = 262_144;
+
+  /** The context that is set aside for a reply without a limit. It does not limit the reply. */
+  private static final int USUAL_OUTPUT_TOKENS = 4096;
+
+  private static final int BYTES_PER_IMAGE = 8_000;
+  private static final Set<String> SAMPLING_EXTRAS =
+      Set.of("seed", "frequency_penalty", "presence_penalty", "min_p", "repeat_penalty");
+
+  @Override
+  public ObjectNode encodeRequest(Prompt prompt, ProviderTarget target, TranslationLosses losses) {
+    ObjectNode body = Json.object().put("model", target.model());
+    body.set("messages", OllamaMessageWriter.write(prompt, losses));
+    writeTools(prompt.tools(), body, losses);
+    GenerationOptions options = prompt.options();
+    options
+        .format()
+        .ifPresent(it -> body.set("format", it.schema().orElse(TextNode.valueOf("json"))));
+    options.thinking().ifPresent(it -> writeThinking(it, target.model(), body, losses));
+    options.cache().ifPresent(_ -> losses.report("cache_control"));
+    ObjectNode sampling = sampling(options, losses);
+    options.maxOutputTokens().ifPresent(it -> sampling.put("num_predict", it));
+    sampling.put(
+        "num_ctx", contextSize(body, options.maxOutputTokens().orElse(USUAL_OUTPUT_TOKENS)));
+    return body.put("stream", target.stream()).put("truncate", false).set("options", sampling);
+  }
+
+  /** Ollama has no tool choice, so the request offers only the tools that the choice allows. */
+  private static void writeTools(Prompt.Tools tools, ObjectNode body, TranslationLosses losses) {
+    Prompt.ToolChoice choice = tools.choice().orElseGet(Prompt.ToolChoice.Auto::new);
+    if (choice instanceof Prompt.ToolChoice.None) {
+      return;
+    }
+    if (!(choice instanceof Prompt.ToolChoice.Auto)) {
+      losses.report("tool_choice");
+    }
+    if (!tools.offered().isEmpty() && !tools.parallel().orElse(true)) {
+      losses.report("parallel_tool_calls");
+    }
+    for (PromptTool tool : tools.offered()) {
+      switch (tool) {
+        case PromptTool.Native it -> losses.report("tools." + it.type());
+        case PromptTool.Function it -> {
+          it.cache().ifPresent(_ -> losses.report("cache_control"));
+          if (it.strict()) {
+            losses.report("tools.strict");
+          }
+          if (!(choice instanceof Prompt.ToolChoice.Named(String name)) || name.equals(it.name())) {
+            body.withArrayProperty("tools")
+                .addObject()
+                .put("type", "function")
+                .putObject("function")
+                .put("name", it.name())
+                .put("description", it.description())
+                .set("parameters", it.parameters());
+          }
+        }
+      }
+    }
+  }
+
+  /** Only gpt-oss takes a level, and it takes three. Other models take a switch. */
+  private static void writeThinking(
+      GenerationOptions.Thinking thinking,
+      String model,
+      ObjectNode body,
+      TranslationLosses losses) {
+    Optional<String> effort = thinking.asEffort();
+    if (thinking.isOff() || effort.isEmpty()) {
+      body.put("think", !thinking.isOff());
+    } else if (model.contains("gpt-oss")) {
+      body.put(
+          "think",
+          switch (effort.get()) {
+            case "minimal", "low" -> "low";
+            case "medium" -> "medium";
+            default -> "high";
+          });
+    } else {
+      body.put("think", true);
+      losses.report("reasoning_effort");
+    }
+  }
+
+  private static ObjectNode sampling(GenerationOptions options, TranslationLosses losses) {
+    ObjectNode written = Json.object();
+    options.sampling().temperature().ifPresent(it -> written.put("temperature", it));
+    options.sampling().topP().ifPresent(it -> written.put("top_p", it));
+    options.sampling().topK().ifPresent(it -> written.put("top_k", it));
+    options.sampling().stopSequences().forEach(it -> written.withArrayProperty("stop").add(it));
+    options
+        .extras()
+        .forEach(
+            (name, value) -> {
+              if (SAMPLING_EXTRAS.contains(name)) {
+                written.set(name, value);
+              } else if (!name.equals("n")) {
+                losses.report(name);
+              } else if (value.asInt() > 1) {
+                throw RefusalException.invalid("Ollama returns only one choice. Leave 'n' out.");
+              }
+            });
+    return written;
+  }
+
+  /** Grows the size in steps, because Ollama reloads the model whenever the size changes. */
+  private static int contextSize(ObjectNode body, int outputTokens) {
+    long needed = bytes(body) / 2 + outputTokens;
+    int size = MIN_CONTEXT_SIZE;
+    while (size < needed && size < MAX_CONTEXT_SIZE) {
+      size *= 2;
+    }
+    return size;
+  }
+
+  private static long bytes(JsonNode value) {
+    if (value.isObject()) {
+      return value
+          .propertyStream()
+          .mapToLong(
+              it ->
+                  it.getKey().equals("images") && it.getValue().isArray()
+                      ? (long) it.getValue().size() * BYTES_PER_IMAGE
+                      : it.getKey().length() + bytes(it.getValue()))
+          .sum();
+    }
+    return value.isArray()
+        ? value.valueStream().mapToLong(OllamaProviderCodec::bytes).sum()
+        : value.asText().getBytes(StandardCharsets.UTF_8).length + 2L;
+  }
+
+  /**
+   * Returns the request without {@code think} if Ollama rejected it because the model cannot think.
+   * A rejected request is not charged.
+   */
+  public static Optional<ObjectNode> adjustRejectedRequest(
+      ObjectNode rejected, String errorText, TranslationLosses losses) {
+    if (!rejected.has("think") || !errorText.contains("does not support thinking")) {
+      return Optional.empty();
+    }
+    losses.report("thinking");
+    return Optional.of(rejected.deepCopy().without("think"));
+  }
+
+  @Override
+  public ModelReply decodeReply(JsonNode body) {
+    JsonNode message = body.path("message");
+    List<ContentBlock> blocks = new ArrayList<>();
+    if (!message.path("thinking").asText("").isEmpty()) {
+      blocks.add(new ContentBlock.Reasoning(message.get("thinking").asText(), Optional.empty()));
+    }
+    if (!message.path("content").asText("").isEmpty()) {
+      blocks.add(new ContentBlock.Text(message.get("content").asText()));
+    }
+    for (JsonNode call : message.path("tool_calls")) {
+      String id = call.path("id").asText("");
+      JsonNode arguments = ChatFormat.arguments(call.at("/function/arguments"));
+      blocks.add(
+          new ContentBlock.ToolCall(
+              // The body has the time of the reply, so the id is unique in a conversation.
+              id.isEmpty() ? "call_" + JsonDigest.of(body).substring(0, 22) + blocks.size() : id,
+              call.at("/function/name").asText(""),
+              arguments.isTextual() ? arguments.textValue() : arguments.toString()));
+    }
+    String word = body.path("done_reason").asText("");
+    boolean isWhole = message.isObject() && body.path("done").asBoolean(true);
+    FinishReason reason =
+        switch (isWhole ? word : "error") {
+          case "", "stop" ->
+              message.path("tool_calls").isEmpty() ? FinishReason.STOP : FinishReason.TOOL_CALLS;
+          case "length" -> FinishReason.LENGTH;
+          default -> FinishReason.ERROR;
+        };
+    return new ModelReply(
+        "",
+        body.path("model").asText(""),
+        blocks,
+        new ModelReply.Finish(reason, word),
+        TokenUsage.of(body.path("prompt_eval_count").asLong(), body.path("eval_count").asLong()));
+  }
+
+  /** Creates the reader of a stream, whose events are its JSON lines. */
+  @Override
+  public StreamDecoder newStreamDecoder() {
+    return new OllamaStreamDecoder();
+  }
+}

@@ -1,0 +1,184 @@
+package io.signalbox.formats.responses;
+
+import static io.signalbox.formats.responses.ResponsesJson.objects;
+import static io.signalbox.formats.responses.ResponsesJson.parseObject;
+import static io.signalbox.formats.responses.ResponsesJson.shallowCopy;
+import static io.signalbox.formats.responses.ResponsesJson.string;
+import static io.signalbox.formats.responses.ResponsesJson.typed;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.IntNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.formats.TranslationLosses;
+import io.signalbox.formats.wire.ClientCodec;
+import io.signalbox.formats.wire.ClientTranslation;
+import io.signalbox.formats.wire.ResponseIdentity;
+import io.signalbox.formats.wire.ServerSentEvents;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.llm.wire.RawJson;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Speaks OpenAI's Responses API towards clients. References to earlier responses must have been
+ * replaced by {@link ResponsesHistory#expand} before a request is translated. The validation error
+ * of a refusal points to the top-level field that caused it.
+ */
+public final class ResponsesClientCodec implements ClientCodec {
+  /**
+   * Codex counts only events as activity, not comments. OpenAI's SDKs accept this event anywhere
+   * after the first one, whereas {@code response.in_progress} would reset the output in Node.
+   */
+  private static final String KEEP_ALIVE =
+      ServerSentEvents.typed(typed("keepalive").put("sequence_number", 0));
+
+  private static final Pattern AFTER_EVENT = Pattern.compile("(?<=\n\n|\n\r\n)");
+
+  private static final ResponseIdentity UNKNOWN_RESPONSE =
+      new ResponseIdentity("pending", "", Instant.EPOCH);
+
+  /** Creates the codec, which has no state. */
+  public ResponsesClientCodec() {}
+
+  @Override
+  public Optional<Integer> maxOutputTokens(RawJson request) {
+    return ResponsesOptions.maxOutputTokens(request.field(ResponsesOptions.MAX_OUTPUT_TOKENS));
+  }
+
+  @Override
+  public RawJson withMaxOutputTokens(RawJson request, int limit) {
+    return request.with(ResponsesOptions.MAX_OUTPUT_TOKENS, IntNode.valueOf(limit));
+  }
+
+  /** A stored prompt can carry tools, so it counts as the hosted tool {@code prompt}. */
+  @Override
+  public Set<String> hostedTools(RawJson request) {
+    return ResponsesHostedTools.find(request);
+  }
+
+  @Override
+  public void removeForeignReasoning(ObjectNode request) {
+    if (request.path("input") instanceof ArrayNode input) {
+      input.removeIf(ResponsesReasoning::isForeign);
+    }
+  }
+
+  @Override
+  public ClientTranslation translate(JsonNode request, TranslationLosses losses) {
+    return translate(request, Optional.empty(), losses);
+  }
+
+  /**
+   * Begins the translation of an expanded request.
+   *
+   * @param previousResponseId the id that the expansion removed, which the response repeats
+   */
+  public ClientTranslation translate(
+      JsonNode request, Optional<String> previousResponseId, TranslationLosses losses) {
+    ResponsesToolset toolset = new ResponsesToolset(losses);
+    ObjectNode echoes = ResponsesEnvelope.echoes(request);
+    previousResponseId.ifPresent(it -> echoes.put("previous_response_id", it));
+    return new ResponsesTranslation(
+        ResponsesInputReader.read(request, toolset, losses), echoes, toolset, losses);
+  }
+
+  @Override
+  public String toEventStream(JsonNode response, RawJson request) {
+    JsonNode complete = withEcho(response, request);
+    ObjectNode empty =
+        shallowCopy(complete)
+            .put("status", "in_progress")
+            .putNull("error")
+            .putNull("incomplete_details")
+            .putNull("usage");
+    empty.putArray("output");
+    ResponsesEventWriter events = new ResponsesEventWriter(true);
+    events.open(empty);
+    int index = 0;
+    for (ObjectNode item : objects(complete, "output")) {
+      events.item(index++, item);
+    }
+    events.lifecycle(
+        switch (string(complete, "status")) {
+          case "completed", "" -> "completed";
+          case "failed" -> "failed";
+          default -> "incomplete";
+        },
+        complete);
+    return events.take();
+  }
+
+  /**
+   * OpenAI's SDKs require that a stream begins with {@code response.created}. The first event
+   * therefore has a placeholder id. The stream helper of the Python SDK refuses a later change of
+   * the id, so {@link #openStream} is the better choice wherever the identity is known.
+   */
+  @Override
+  public String keepAlive(boolean first) {
+    return first ? openStream(UNKNOWN_RESPONSE) : KEEP_ALIVE;
+  }
+
+  @Override
+  public String openStream(ResponseIdentity identity) {
+    ResponsesEventWriter events = new ResponsesEventWriter(true);
+    events.lifecycle("created", ResponsesEnvelope.inProgress(identity, Json.object()));
+    return events.take();
+  }
+
+  /**
+   * Gives the response the id with which the stream began, and leaves out the second {@code
+   * response.created}. All other events keep their bytes.
+   */
+  @Override
+  public String continueStream(ResponseIdentity identity, String events) {
+    StringBuilder adapted = new StringBuilder();
+    for (String event : AFTER_EVENT.split(events, -1)) {
+      adapted.append(
+          parseLifecycleEvent(event)
+              .map(
+                  it -> {
+                    it.withObjectProperty("response").put("id", ResponsesEnvelope.id(identity));
+                    return string(it, "type").equals("response.created")
+                        ? ""
+                        : ServerSentEvents.typed(it);
+                  })
+              .orElse(event));
+    }
+    return adapted.toString();
+  }
+
+  private static Optional<ObjectNode> parseLifecycleEvent(String event) {
+    if (!event.contains("\"response\"")) {
+      return Optional.empty();
+    }
+    return parseObject(ServerSentEvents.field(event, "data:"))
+        .filter(it -> it.path("response").isObject());
+  }
+
+  /** The SDKs raise the first event as an exception, and Codex reads the second. */
+  @Override
+  public String errorEvents(JsonNode errorBody) {
+    JsonNode error = errorBody.path("error").isObject() ? errorBody.path("error") : errorBody;
+    ObjectNode failed =
+        ResponsesEnvelope.inProgress(UNKNOWN_RESPONSE, Json.object())
+            .put("status", "failed")
+            .set("error", error);
+    return ServerSentEvents.typed(
+            shallowCopy(error).put("type", "error").put("sequence_number", 0).set("error", error))
+        + ServerSentEvents.typed(
+            typed("response.failed").put("sequence_number", 1).set("response", failed));
+  }
+
+  @Override
+  public JsonNode withoutEcho(JsonNode response) {
+    return ResponsesEnvelope.withoutEcho(response);
+  }
+
+  @Override
+  public JsonNode withEcho(JsonNode response, RawJson request) {
+    return ResponsesEnvelope.withEcho(response, request);
+  }
+}

@@ -1,0 +1,11 @@
+package io.signalbox.formats.wire;
+
+import java.time.Instant;
+
+/**
+ * Identifies a translated response.
+ *
+ * @param id a unique id, to which a codec adds its API's prefix, such as {@code resp_}
+ * @param model the model as the client named it, for a reply that names none
+ */
+public record ResponseIdentity(String id, String model, Instant createdAt) {}

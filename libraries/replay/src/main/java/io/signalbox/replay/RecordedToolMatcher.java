@@ -1,0 +1,222 @@
+package io.signalbox.replay;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Ascii;
+import com.google.common.base.Suppliers;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.job.ModelToolCall;
+import io.signalbox.protocol.recording.RecordedStep;
+import io.signalbox.protocol.recording.RecordedToolNames;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.recording.ReplayAnswer;
+import io.signalbox.protocol.recording.ReplayOptions;
+import io.signalbox.protocol.recording.ReplayedCall;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RecordedApproval;
+import io.signalbox.protocol.run.ReplayMatch;
+import io.signalbox.protocol.run.ReplayNote;
+import io.signalbox.protocol.run.Usage;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Answers a replay's tool calls from a recording. Each recorded call answers once and in its order,
+ * except that a read can be repeated. Thread-safe and pure.
+ */
+public final class RecordedToolMatcher {
+  private static final int MAX_EXCERPT = 200;
+
+  private final CallComparator comparator;
+  private final RecordedReadSelector reads;
+  private final List<ReplayOptions.StandIn> standIns;
+  private final Map<String, ToolCalls> tools = new LinkedHashMap<>();
+
+  /** The recorded calls of one tool, which are looked up by digests of their arguments. */
+  private record ToolCalls(
+      List<IndexedCall> all,
+      Map<String, List<IndexedCall>> byDigest,
+      Supplier<Map<String, List<IndexedCall>>> byFacts) {
+    static ToolCalls of(List<IndexedCall> all) {
+      return new ToolCalls(
+          all,
+          all.stream().collect(Collectors.groupingBy(IndexedCall::digest)),
+          Suppliers.memoize(
+              () ->
+                  all.stream()
+                      .collect(
+                          Collectors.groupingBy(
+                              it -> ArgumentComparator.digestOfFacts(it.arguments())))));
+    }
+  }
+
+  public RecordedToolMatcher(Recording recording, List<ReplayOptions.StandIn> standIns) {
+    this.comparator = new CallComparator(recording, List.of());
+    this.standIns = List.copyOf(standIns);
+    List<IndexedCall> recorded = comparator.calls(recording);
+    this.reads = new RecordedReadSelector(recording, recorded);
+    recorded.stream()
+        .collect(Collectors.groupingBy(IndexedCall::tool, LinkedHashMap::new, Collectors.toList()))
+        .forEach((tool, calls) -> tools.put(tool, ToolCalls.of(calls)));
+  }
+
+  /**
+   * Returns the answer, or nothing if the call is to be executed as a live read.
+   *
+   * @param used the steps that other calls have used up
+   */
+  public Optional<ReplayAnswer> answer(ReplayedCall call, Set<Integer> used) {
+    JsonNode arguments = comparator.normalize(call.tool(), call.arguments());
+    ToolCalls ofTool = callsOf(call.tool());
+    String digest = JsonDigest.of(arguments);
+    Optional<IndexedCall> found =
+        reads
+            .select(ofTool.byDigest.getOrDefault(digest, List.of()), used)
+            .or(
+                () ->
+                    find(
+                        ofTool,
+                        arguments,
+                        digest,
+                        all -> all.stream().filter(it -> !used.contains(it.index()))))
+            .or(
+                () ->
+                    find(
+                        ofTool,
+                        arguments,
+                        digest,
+                        all -> all.reversed().stream().filter(it -> !it.isEffect())));
+    Optional<Integer> step = found.map(IndexedCall::index);
+    Optional<RecordedApproval> undecided =
+        call.approvalRule().map(it -> new RecordedApproval("open", List.of(it), Optional.empty()));
+    if (found.isPresent() && appliesTo(call, found.get().step())) {
+      RecordedStep.ToolStep recorded = found.get().step();
+      Optional<RecordedApproval> approval =
+          call.isGoverned() && recorded.needsApproval() != undecided.isPresent()
+              ? undecided
+              : recorded.approval();
+      return Optional.of(
+          new ReplayAnswer(
+              step,
+              recorded.outcome().orElseThrow(),
+              new ReplayNote(
+                  found.get().digest().equals(digest) ? ReplayMatch.EXACT : ReplayMatch.SIMILAR,
+                  approval,
+                  recorded.refusedBy())));
+    }
+    Optional<RecordedApproval> approval =
+        call.isGoverned() ? undecided : found.flatMap(it -> it.step().approval());
+    Optional<Outcome> standIn = findStandIn(call);
+    if (standIn.isEmpty() && call.mayRunLive()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new ReplayAnswer(
+            step,
+            standIn.orElseGet(
+                () ->
+                    missing(
+                        call,
+                        found.isPresent(),
+                        ofTool.all.stream().allMatch(it -> used.contains(it.index())))),
+            new ReplayNote(
+                standIn.isPresent() ? ReplayMatch.STAND_IN : ReplayMatch.MISSING,
+                approval,
+                Optional.empty())));
+  }
+
+  private ToolCalls callsOf(String tool) {
+    return Optional.ofNullable(tools.get(tool))
+        .or(
+            () ->
+                tools.values().stream()
+                    .filter(it -> it.all.getFirst().step().local())
+                    .filter(it -> comparator.standsFor(it.all.getFirst().tool(), tool))
+                    .findFirst())
+        .orElseGet(() -> ToolCalls.of(List.of()));
+  }
+
+  /** Finds an equal call, or else a reworded one, among those that are eligible. */
+  private Optional<IndexedCall> find(
+      ToolCalls calls,
+      JsonNode arguments,
+      String digest,
+      Function<List<IndexedCall>, Stream<IndexedCall>> eligible) {
+    return eligible
+        .apply(calls.byDigest.getOrDefault(digest, List.of()))
+        .findFirst()
+        .or(
+            () ->
+                eligible
+                    .apply(
+                        calls
+                            .byFacts
+                            .get()
+                            .getOrDefault(ArgumentComparator.digestOfFacts(arguments), List.of()))
+                    .limit(CallComparator.MAX_CANDIDATES)
+                    .filter(it -> comparator.isReworded(it, arguments))
+                    .findFirst());
+  }
+
+  /** A refusal is no answer to a call that today's policy lets through. */
+  private static boolean appliesTo(ReplayedCall call, RecordedStep.ToolStep recorded) {
+    boolean wasStopped =
+        recorded.refusedBy().isPresent()
+            || (call.approvalRule().isEmpty()
+                && recorded.needsApproval()
+                && !recorded.approval().orElseThrow().allowsCall());
+    return recorded.outcome().isPresent() && !(call.isGoverned() && wasStopped);
+  }
+
+  /** Returns the first of these stand-ins that applies to a call. */
+  static Optional<ReplayOptions.StandIn> findStandIn(
+      List<ReplayOptions.StandIn> standIns, String tool, JsonNode arguments) {
+    return standIns.stream()
+        .filter(
+            it ->
+                RecordedToolNames.isSame(it.tool(), tool)
+                    && new ModelToolCall("", it.tool(), it.arguments().orElseGet(Json::object))
+                        .matches(it.tool(), arguments))
+        .findFirst();
+  }
+
+  private Optional<Outcome> findStandIn(ReplayedCall call) {
+    return findStandIn(standIns, call.tool(), call.arguments())
+        .map(
+            it ->
+                it.result()
+                    .<Outcome>map(result -> new Outcome.Succeeded(result, Usage.NONE))
+                    .orElseGet(
+                        () ->
+                            new Outcome.Failed(
+                                "runtime", 500, it.error().orElse(""), Optional.empty())));
+  }
+
+  private static Outcome missing(ReplayedCall call, boolean isKnown, boolean areAllUsed) {
+    String cause =
+        isKnown
+            ? "The recorded call of %s has no result.".formatted(call.tool())
+            : areAllUsed
+                ? "The recording has no further call of %s.".formatted(call.tool())
+                : "The recording has no call of %s with the arguments %s."
+                    .formatted(
+                        call.tool(),
+                        Ascii.truncate(call.arguments().toString(), MAX_EXCERPT, "..."));
+    return notRecorded(
+        cause + " This is a replay, so nothing was executed. A stand-in can supply a result.");
+  }
+
+  /** Returns the failure of a call that a replay cannot answer. */
+  public static Outcome.Failed notRecorded(String detail) {
+    return new Outcome.Failed("validation", 422, detail, Optional.empty())
+        .withCode(ErrorCode.NOT_RECORDED);
+  }
+}

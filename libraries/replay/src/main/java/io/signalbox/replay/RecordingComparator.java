@@ -1,0 +1,294 @@
+package io.signalbox.replay;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.recording.RecordedStep;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.recording.ReplayOptions;
+import io.signalbox.protocol.run.RecordedApproval;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Compares a recording with that of its replay. They are the same if they have the same effects,
+ * with the same approvals, and with dependent ones in the same order. A replay whose last model
+ * call failed is not the same, unless that of the recording failed too. It is pure.
+ */
+public final class RecordingComparator {
+  private static final String SAME = "same";
+  private static final String REWORDED = "reworded";
+  private static final String CHANGED = "changed";
+  private static final String ADDED = "added";
+  private static final String MISSING = "missing";
+
+  private final Recording recorded;
+  private final Recording replayed;
+  private final List<ObjectNode> left;
+  private final List<ObjectNode> right;
+
+  /** The index of each paired step's recorded counterpart, by its index in the replay. */
+  private final Map<Integer, Integer> partners = new HashMap<>();
+
+  private final Map<Integer, List<ReplayComparison.Change>> changes = new HashMap<>();
+  private final List<ReplayComparison.Row> rows = new ArrayList<>();
+  private final List<String> reordered = new ArrayList<>();
+
+  private RecordingComparator(Recording recorded, Recording replayed) {
+    this.recorded = recorded;
+    this.replayed = replayed;
+    this.left = summaries(recorded);
+    this.right = summaries(replayed);
+  }
+
+  public static ReplayComparison compare(Recording recorded, Recording replayed) {
+    return compare(recorded, replayed, List.of());
+  }
+
+  /** Compares, and also warns about those of the replay's stand-ins that answered no call. */
+  public static ReplayComparison compare(
+      Recording recorded, Recording replayed, List<ReplayOptions.StandIn> standIns) {
+    RecordingComparator comparator = new RecordingComparator(recorded, replayed);
+    comparator.pairCalls();
+    comparator.pairReplies(StepSummaries::replyDigest);
+    comparator.pairReplies(it -> it.path("agent").asText());
+    comparator.align();
+    return comparator.result(standIns);
+  }
+
+  private static List<ObjectNode> summaries(Recording recording) {
+    return IntStream.range(0, recording.steps().size())
+        .mapToObj(it -> StepSummaries.of(recording, it))
+        .toList();
+  }
+
+  private void pairCalls() {
+    CallComparator calls = new CallComparator(recorded, replayed.calledGatewayTools());
+    List<CallPairing.Pair> pairs = CallPairing.of(calls, recorded, replayed);
+    Map<Integer, IndexedCall> overtaken = CallDependencies.findOvertaken(pairs);
+    reordered.addAll(CallDependencies.describeReordered(pairs, overtaken.keySet()));
+    IdempotencyKeys keys = new IdempotencyKeys();
+    for (CallPairing.Pair pair : pairs) {
+      RecordedStep.ToolStep before = pair.recorded().step();
+      RecordedStep.ToolStep now = pair.replayed().step();
+      List<ReplayComparison.Change> found =
+          calls.compare(pair.recorded(), pair.replayed().arguments());
+      for (ReplayComparison.Change key : keys.check(pair)) {
+        found.removeIf(it -> it.path().equals(key.path()));
+        found.add(key);
+      }
+      // A thread does not show the decisions on the calls that it knows only as local ones.
+      if (before.local() == now.local()) {
+        if (before.refusedBy().isPresent() != now.refusedBy().isPresent()) {
+          found.add(change("policy", before.refusedBy(), now.refusedBy()));
+        } else if (before.needsApproval() != now.needsApproval() && !isUnknown(now, before)) {
+          found.add(change("approval", decision(before), decision(now)));
+        }
+      }
+      Optional.ofNullable(overtaken.get(pair.replayed().index()))
+          .ifPresent(
+              it ->
+                  found.add(
+                      change(
+                          "order",
+                          Optional.of(StepSummaries.name(it, pair.recorded())),
+                          Optional.empty())));
+      partners.put(pair.replayed().index(), pair.recorded().index());
+      changes.put(pair.replayed().index(), found);
+    }
+  }
+
+  /** No policy says whether a changed call of a tool that is not registered needs an approval. */
+  private boolean isUnknown(RecordedStep.ToolStep now, RecordedStep.ToolStep before) {
+    return before.needsApproval()
+        && !now.local()
+        && replayed.tools().stream().noneMatch(it -> it.name().equals(now.tool()));
+  }
+
+  private static Optional<String> decision(RecordedStep.ToolStep step) {
+    return step.approval().filter(_ -> step.needsApproval()).map(RecordedApproval::decision);
+  }
+
+  private static ReplayComparison.Change change(
+      String kind, Optional<String> before, Optional<String> now) {
+    return new ReplayComparison.Change(
+        kind, "", before.map(TextNode::valueOf), now.map(TextNode::valueOf));
+  }
+
+  /** Pairs the remaining model steps that have the same key, in their order. */
+  private void pairReplies(Function<ObjectNode, String> key) {
+    Set<Integer> paired = new HashSet<>(partners.values());
+    Map<String, Deque<Integer>> waiting = new HashMap<>();
+    for (int i = 0; i < left.size(); i++) {
+      if (left.get(i).has("model") && !paired.contains(i)) {
+        waiting.computeIfAbsent(key.apply(left.get(i)), _ -> new ArrayDeque<>()).add(i);
+      }
+    }
+    for (int i = 0; i < right.size(); i++) {
+      if (right.get(i).has("model") && !partners.containsKey(i)) {
+        Deque<Integer> equal = waiting.get(key.apply(right.get(i)));
+        if (equal != null && !equal.isEmpty()) {
+          partners.put(i, equal.remove());
+        }
+      }
+    }
+  }
+
+  /** Lists the replay's steps in order, with each missing step where the recording has it. */
+  private void align() {
+    Set<Integer> paired = new HashSet<>(partners.values());
+    int next = 0;
+    for (int i = 0; i <= right.size(); i++) {
+      Integer partner = partners.get(i);
+      int until = i == right.size() ? left.size() : partner == null ? next : partner;
+      for (; next < left.size() && (next < until || !paired.contains(next)); next++) {
+        if (!paired.contains(next)) {
+          rows.add(row(MISSING, Optional.of(next), Optional.empty()));
+        }
+      }
+      if (i < right.size()) {
+        rows.add(row(status(i), Optional.ofNullable(partner), Optional.of(i)));
+      }
+      if (partner != null) {
+        next = Math.max(next, partner + 1);
+      }
+    }
+  }
+
+  private String status(int index) {
+    Integer partner = partners.get(index);
+    if (partner == null) {
+      return ADDED;
+    }
+    List<ReplayComparison.Change> found = changes.get(index);
+    if (found == null) {
+      return StepSummaries.replyDigest(left.get(partner))
+              .equals(StepSummaries.replyDigest(right.get(index)))
+          ? SAME
+          : CHANGED;
+    }
+    return found.isEmpty() ? SAME : ArgumentComparator.isOnlyWording(found) ? REWORDED : CHANGED;
+  }
+
+  private ReplayComparison.Row row(String status, Optional<Integer> before, Optional<Integer> now) {
+    List<RecordedStep> steps =
+        Stream.concat(
+                before.map(recorded.steps()::get).stream(), now.map(replayed.steps()::get).stream())
+            .toList();
+    return new ReplayComparison.Row(
+        steps.getFirst() instanceof RecordedStep.ToolStep ? "tool" : "model",
+        status,
+        steps.stream()
+            .anyMatch(
+                it ->
+                    it instanceof RecordedStep.ToolStep call
+                        && (call.effect() || call.needsApproval())),
+        before.map(left::get),
+        now.map(right::get),
+        now.map(changes::get).orElse(List.of()));
+  }
+
+  private ReplayComparison result(List<ReplayOptions.StandIn> standIns) {
+    List<Integer> differing =
+        IntStream.range(0, rows.size())
+            .filter(it -> rows.get(it).kind().equals("tool"))
+            .filter(it -> !Set.of(SAME, REWORDED).contains(rows.get(it).status()))
+            .boxed()
+            .toList();
+    Optional<ReplayComparison.Divergence> failure = findModelFailure();
+    boolean same = failure.isEmpty() && differing.stream().noneMatch(it -> rows.get(it).effect());
+    Optional<ReplayComparison.Divergence> firstCall =
+        differing.stream().filter(it -> !same && canMislead(it)).findFirst().map(this::divergence);
+    List<ReplayWarning> warnings = ComparisonWarnings.of(recorded, replayed, standIns, reordered);
+    failure.ifPresent(
+        it -> warnings.add(new ReplayWarning(ReplayWarning.MODEL_FAILED, it.summary())));
+    return new ReplayComparison(
+        same,
+        Stream.concat(firstCall.stream(), failure.stream())
+            .min(Comparator.comparingInt(ReplayComparison.Divergence::step)),
+        differences(true),
+        differences(false),
+        select(REWORDED, true),
+        new ReplayComparison.Cost(recorded.usage().costMicros(), replayed.usage().costMicros()),
+        new ReplayComparison.Latency(
+            recorded.durationMs(), replayed.durationMs(), modelMs(recorded), modelMs(replayed)),
+        warnings,
+        rows);
+  }
+
+  /** A further read that got its answer explains no later difference. */
+  private boolean canMislead(int index) {
+    ReplayComparison.Row row = rows.get(index);
+    return row.effect() || !row.status().equals(ADDED) || row.replayed().orElseThrow().has("error");
+  }
+
+  private static long modelMs(Recording recording) {
+    return recording.modelSteps().mapToLong(RecordedStep::latencyMs).sum();
+  }
+
+  private ReplayComparison.Differences differences(boolean effects) {
+    return new ReplayComparison.Differences(
+        select(ADDED, effects), select(MISSING, effects), select(CHANGED, effects));
+  }
+
+  private List<ReplayComparison.Divergence> select(String status, boolean effects) {
+    return IntStream.range(0, rows.size())
+        .filter(it -> rows.get(it).kind().equals("tool") && rows.get(it).effect() == effects)
+        .filter(it -> rows.get(it).status().equals(status))
+        .mapToObj(this::divergence)
+        .toList();
+  }
+
+  private ReplayComparison.Divergence divergence(int index) {
+    ReplayComparison.Row row = rows.get(index);
+    String tool = row.replayed().or(row::recorded).orElseThrow().path("tool").asText();
+    return new ReplayComparison.Divergence(
+        index,
+        row.status(),
+        tool,
+        StepSummaries.sentence(row, tool),
+        row.recorded().map(it -> it.get("arguments")),
+        row.replayed().map(it -> it.get("arguments")),
+        row.changes());
+  }
+
+  /** An agent that got no last reply has not finished its work, whatever its effects were. */
+  private Optional<ReplayComparison.Divergence> findModelFailure() {
+    if (recorded
+        .modelSteps()
+        .reduce((_, last) -> last)
+        .filter(it -> it.response().isEmpty())
+        .isPresent()) {
+      return Optional.empty();
+    }
+    for (int i = rows.size() - 1; i >= 0; i--) {
+      ReplayComparison.Row row = rows.get(i);
+      if (row.kind().equals("model") && row.replayed().isPresent()) {
+        JsonNode call = row.replayed().get();
+        return call.has("error")
+            ? Optional.of(
+                new ReplayComparison.Divergence(
+                    i,
+                    row.recorded().isPresent() ? CHANGED : ADDED,
+                    call.path("model").asText(),
+                    "The last model call failed: " + call.path("error").asText(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    List.of()))
+            : Optional.empty();
+      }
+    }
+    return Optional.empty();
+  }
+}

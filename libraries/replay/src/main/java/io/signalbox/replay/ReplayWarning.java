@@ -1,0 +1,28 @@
+package io.signalbox.replay;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Something that limits what a replay protects or proves.
+ *
+ * @param code a stable name, such as {@code local-tools}
+ */
+public record ReplayWarning(String code, String message) {
+  /** The code of the warning that the replay's last model call failed. */
+  public static final String MODEL_FAILED = "model-failed";
+
+  /** Returns the warning about these tools of the agent's own process, unless there are none. */
+  public static Optional<ReplayWarning> ofLocalTools(List<String> names) {
+    return Optional.of(names)
+        .filter(it -> !it.isEmpty())
+        .map(
+            it ->
+                new ReplayWarning(
+                    "local-tools",
+                    "These tools run in the agent's own process, where a replay cannot intercept"
+                        + " them, so they act for real: "
+                        + String.join(", ", it)
+                        + "."));
+  }
+}

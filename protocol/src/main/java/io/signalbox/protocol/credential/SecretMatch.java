@@ -1,8 +1,0 @@
-package io.signalbox.protocol.credential;
-
-/**
- * A credential in a text, from {@code start} (inclusive) to {@code end} (exclusive).
- *
- * @param rule the rule that matched, such as {@code github-token}
- */
-public record SecretMatch(String rule, int start, int end, double score) {}

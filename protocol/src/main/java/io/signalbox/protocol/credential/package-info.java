@@ -1,5 +1,0 @@
-/** Finds and masks credentials that definitions and content contain in plain text. */
-@NullMarked
-package io.signalbox.protocol.credential;
-
-import org.jspecify.annotations.NullMarked;

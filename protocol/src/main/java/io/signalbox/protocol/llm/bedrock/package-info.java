@@ -1,5 +1,0 @@
-/** The codec of Amazon Bedrock's Converse and ConverseStream operations. */
-@NullMarked
-package io.signalbox.protocol.llm.bedrock;
-
-import org.jspecify.annotations.NullMarked;

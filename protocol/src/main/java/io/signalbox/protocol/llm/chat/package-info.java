@@ -1,5 +1,0 @@
-/** The codecs of OpenAI's Chat Completions API, and of the dialects in which servers speak it. */
-@NullMarked
-package io.signalbox.protocol.llm.chat;
-
-import org.jspecify.annotations.NullMarked;

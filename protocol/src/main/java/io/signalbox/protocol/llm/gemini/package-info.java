@@ -1,5 +1,0 @@
-/** The codecs for Google's generateContent API, which the Gemini API and Vertex AI serve. */
-@NullMarked
-package io.signalbox.protocol.llm.gemini;
-
-import org.jspecify.annotations.NullMarked;

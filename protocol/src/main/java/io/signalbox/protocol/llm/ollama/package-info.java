@@ -1,5 +1,0 @@
-/** The codec of Ollama's chat API. */
-@NullMarked
-package io.signalbox.protocol.llm.ollama;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** A parser for the POSIX shell language with the usual Bash extensions. It executes nothing. */
-@NullMarked
-package io.signalbox.runtime.policy.shell.syntax;
-
-import org.jspecify.annotations.NullMarked;

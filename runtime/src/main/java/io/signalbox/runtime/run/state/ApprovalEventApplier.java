@@ -1,0 +1,168 @@
+package io.signalbox.runtime.run.state;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.approval.ApprovalTerms;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.ApprovalView.Claimed;
+import io.signalbox.protocol.run.ApprovalView.Delegation;
+import io.signalbox.protocol.run.ApprovalView.Vote;
+import io.signalbox.protocol.run.RunEvent;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Applies events to an approval, for both the run and the views. All methods are pure and total.
+ */
+public final class ApprovalEventApplier {
+  private ApprovalEventApplier() {}
+
+  /** Returns a newly requested approval. */
+  public static ApprovalView requested(RunEvent.ApprovalRequested event, String run, Instant at) {
+    return new ApprovalView(
+        event.approvalId(),
+        run,
+        event.task(),
+        "open",
+        event.title(),
+        event.details(),
+        event.tool(),
+        event.arguments(),
+        event.argumentsHash(),
+        event.risk(),
+        event.requestedBy(),
+        event.approvers(),
+        event.quorum(),
+        at,
+        event.expires(),
+        event.escalate(),
+        0,
+        List.of(),
+        event.terms(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  public static ApprovalView escalated(ApprovalView view, RunEvent.ApprovalEscalated event) {
+    Builder builder = new Builder(view);
+    builder.approvers = concat(view.approvers(), event.to());
+    builder.escalated = event.step();
+    // An escalation ends the current claim.
+    builder.claim = Optional.empty();
+    return builder.build();
+  }
+
+  /** Applies a vote. If it edits the arguments, earlier votes no longer count. */
+  public static ApprovalView voted(ApprovalView view, RunEvent.ApprovalDecided event) {
+    Builder builder = new Builder(view);
+    builder.decisions = concat(view.decisions(), List.of(event.vote()));
+    if (event.arguments().isPresent()) {
+      builder.arguments = event.arguments();
+      builder.argumentsHash = event.vote().argumentsHash();
+      // Earlier approvals by others were for different arguments.
+      builder.terms = view.terms().map(ApprovalTerms::withoutGranted);
+    }
+    if (event.settled()) {
+      builder.status = event.vote().decision().equals("approve") ? "approved" : "rejected";
+    }
+    builder.claim = Optional.empty();
+    return builder.build();
+  }
+
+  public static ApprovalView claimed(ApprovalView view, RunEvent.ApprovalClaimed event) {
+    Builder builder = new Builder(view);
+    builder.claim = Optional.of(new Claimed(event.by(), event.until()));
+    return builder.build();
+  }
+
+  public static ApprovalView released(ApprovalView view) {
+    Builder builder = new Builder(view);
+    builder.claim = Optional.empty();
+    return builder.build();
+  }
+
+  public static ApprovalView delegated(ApprovalView view, RunEvent.ApprovalDelegated event) {
+    Builder builder = new Builder(view);
+    builder.delegations =
+        Optional.of(
+            concat(
+                view.delegated(), List.of(new Delegation(event.by(), event.to(), event.reason()))));
+    builder.claim = Optional.empty();
+    return builder.build();
+  }
+
+  /** Returns a copy with another status. */
+  public static ApprovalView withStatus(ApprovalView view, String status) {
+    Builder builder = new Builder(view);
+    builder.status = status;
+    return builder.build();
+  }
+
+  /** Returns a copy with the id of its run. */
+  public static ApprovalView withRun(ApprovalView view, String run) {
+    Builder builder = new Builder(view);
+    builder.run = run;
+    return builder.build();
+  }
+
+  private static <T> List<T> concat(List<T> first, List<T> second) {
+    List<T> all = new ArrayList<>(first);
+    all.addAll(second);
+    return all;
+  }
+
+  /** Copies a view and changes the fields that can vary over time. */
+  private static final class Builder {
+    private final ApprovalView view;
+    private String run;
+    private String status;
+    private Optional<JsonNode> arguments;
+    private Optional<String> argumentsHash;
+    private List<String> approvers;
+    private int escalated;
+    private List<Vote> decisions;
+    private Optional<ApprovalTerms> terms;
+    private Optional<Claimed> claim;
+    private Optional<List<Delegation>> delegations;
+
+    Builder(ApprovalView view) {
+      this.view = view;
+      this.run = view.run();
+      this.status = view.status();
+      this.arguments = view.arguments();
+      this.argumentsHash = view.argumentsHash();
+      this.approvers = view.approvers();
+      this.escalated = view.escalated();
+      this.decisions = view.decisions();
+      this.terms = view.terms();
+      this.claim = view.claim();
+      this.delegations = view.delegations();
+    }
+
+    ApprovalView build() {
+      return new ApprovalView(
+          view.id(),
+          run,
+          view.task(),
+          status,
+          view.title(),
+          view.details(),
+          view.tool(),
+          arguments,
+          argumentsHash,
+          view.risk(),
+          view.requestedBy(),
+          approvers,
+          view.quorum(),
+          view.requestedAt(),
+          view.expires(),
+          view.escalate(),
+          escalated,
+          decisions,
+          terms,
+          claim,
+          delegations);
+    }
+  }
+}

@@ -1,8 +1,0 @@
-/**
- * Taint analysis: pure functions that determine, for each argument of a call, which content steered
- * it.
- */
-@NullMarked
-package io.signalbox.runtime.taint;
-
-import org.jspecify.annotations.NullMarked;

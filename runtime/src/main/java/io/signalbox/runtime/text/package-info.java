@@ -1,5 +1,0 @@
-/** Recognizes the decoration that tools add to the text that an agent reads. */
-@NullMarked
-package io.signalbox.runtime.text;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of expressions. */
-@NullMarked
-package io.signalbox.runtime.expression;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.signalbox.runtime.taint;
-
-import org.jspecify.annotations.NullMarked;
