@@ -8,6 +8,7 @@ import io.signalbox.http.evaluation.SuiteEndpoints;
 import io.signalbox.http.jobs.JobRoutes;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.llm.ModelEndpoints;
+import io.signalbox.http.llm.ModelRequestService;
 import io.signalbox.http.llm.ModelRunAuthorizer;
 import io.signalbox.http.mcp.McpEndpoints;
 import io.signalbox.http.mcp.McpOriginPolicy;
@@ -92,6 +93,14 @@ final class ApiEndpoints {
             ClientConnections.of(system),
             dependencies.sharedServices(),
             LiveExchanges.of(system));
+    ModelRequestService models =
+        new ModelRequestService(
+            system,
+            jobs,
+            streamLimiter,
+            dependencies.models(),
+            dependencies.sharedServices().threads(),
+            clock);
     ConsoleSessionCookie cookie = new ConsoleSessionCookie(settings.publicUrl());
     PersonalKeyRoutes personalKeys =
         new PersonalKeyRoutes(modules, RequestAuthenticator::credentialOf);
@@ -111,14 +120,7 @@ final class ApiEndpoints {
                                 dependencies.suites().suites(), new DefinitionGuard(modules))
                             ::loadForReplay)
                     .endpoints(),
-                new ModelEndpoints(
-                        system,
-                        jobs,
-                        streamLimiter,
-                        dependencies.models(),
-                        dependencies.sharedServices().threads(),
-                        clock)
-                    .endpoints(),
+                new ModelEndpoints(modules, models).endpoints(),
                 new A2aEndpoint(
                         modules,
                         starter,
@@ -141,10 +143,11 @@ final class ApiEndpoints {
             system,
             dependencies.suites(),
             jobs,
-            dependencies.models(),
+            models,
+            mcp.jobTools(jobs),
             dependencies.sharedServices().callLog(),
             new RequestAuthenticator(modules.access())::hasAccess,
             clock);
-    return Stream.concat(core.stream(), rest.withFilters(modules, suites.endpoints(core))).toList();
+    return Stream.concat(core.stream(), rest.withFilters(modules, suites.endpoints())).toList();
   }
 }

@@ -165,6 +165,26 @@ public record ApiCall(
     return new ApiCall(request, endpoint, path, principal, other, seed);
   }
 
+  /** Returns the same request with a further attribute. */
+  public <T> ApiCall withAttribute(AttributeKey<T> key, T value) {
+    return new ApiCall(request.addAttribute(key, value), endpoint, path, principal, body, seed);
+  }
+
+  /** Returns the same request with other values of its parameters. */
+  public ApiCall withPath(Map<String, String> other) {
+    return new ApiCall(request, endpoint, other, principal, body, seed);
+  }
+
+  /**
+   * Returns the call for work that outlives its request. It keeps the caller and the audit of its
+   * readings, and drops the connection, headers, query, body and idempotency key.
+   */
+  public ApiCall detach() {
+    HttpRequest bare = HttpRequest.create().addAttribute(ContentReadings.KEY, readings());
+    return new ApiCall(
+        bare, endpoint, path, principal, ByteString.emptyByteString(), Optional.empty());
+  }
+
   public ApiCall withIdempotencySeed(String value) {
     return new ApiCall(request, endpoint, path, principal, body, Optional.of(value));
   }

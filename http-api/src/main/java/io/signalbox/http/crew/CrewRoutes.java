@@ -1,5 +1,6 @@
 package io.signalbox.http.crew;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -96,21 +97,25 @@ public final class CrewRoutes {
   }
 
   private ApiResponse put(ApiCall call) {
-    CatalogReply.Saved saved = save(modules, call);
+    return storedResponse(call, save(modules, call, call.path("name"), call.json()));
+  }
+
+  /** Returns the response for a crew that was saved. It blocks. */
+  public ApiResponse storedResponse(ApiCall call, CatalogReply.Saved saved) {
     ObjectNode body = toJson(call, saved.resource());
     return saved.created()
         ? ApiResponse.created("/v1/crews/" + call.path("name"), body)
         : ApiResponse.ok(body);
   }
 
-  /** Checks the definition in a request, and sends it to the catalog. It blocks. */
-  public static CatalogReply.Saved save(ModuleClients modules, ApiCall call) {
-    String name = call.path("name");
+  /** Checks a definition, and sends it to the catalog. It blocks. */
+  public static CatalogReply.Saved save(
+      ModuleClients modules, ApiCall call, String name, JsonNode body) {
     if (!NAME.matcher(name).matches()) {
       throw ProblemException.invalid(
           "A crew name must have at most 63 letters, digits and dashes.");
     }
-    if (!(call.json() instanceof ObjectNode definition)
+    if (!(body.deepCopy() instanceof ObjectNode definition)
         || !definition.path("name").asText(name).equals(name)) {
       throw ProblemException.invalid(
           "The body must be a JSON object. If it has a name, the name must match the path.");

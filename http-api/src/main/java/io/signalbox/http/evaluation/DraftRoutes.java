@@ -20,7 +20,6 @@ import io.signalbox.protocol.suite.DraftStore;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.text.credential.PlainCredentials;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -33,12 +32,7 @@ import java.util.Optional;
  * @param kind {@code agent} or {@code crew}
  */
 record DraftRoutes(
-    String kind,
-    DraftService drafts,
-    InternalRequests requests,
-    Runnable requireUpgradedCluster,
-    InstantSource clock) {
-  private static final Duration PUBLISH_TIMEOUT = Duration.ofSeconds(30);
+    String kind, DraftService drafts, Runnable requireUpgradedCluster, InstantSource clock) {
 
   List<HttpEndpoint> endpoints() {
     String permission = kind.equals(DefinitionDraft.AGENT) ? "agent" : "workflow";
@@ -187,10 +181,7 @@ record DraftRoutes(
             it -> {
               throw ProblemException.conflict(it);
             });
-    ApiResponse saved =
-        requests.send(call, "PUT " + root(), call.path(), draft.definition(), PUBLISH_TIMEOUT);
-    drafts.store().delete(key, draft.digest());
-    return saved;
+    return drafts.publish(call, key, draft);
   }
 
   private ApiResponse getRequirement(ApiCall call) {

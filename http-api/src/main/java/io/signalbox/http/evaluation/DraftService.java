@@ -2,9 +2,11 @@ package io.signalbox.http.evaluation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.crew.CrewRoutes;
 import io.signalbox.http.rest.agent.AgentRoutes;
+import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.access.AccessLevel;
@@ -18,7 +20,6 @@ import io.signalbox.protocol.suite.DraftStore;
 import io.signalbox.protocol.suite.Evaluation;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.tool.InternalTools;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -40,12 +41,23 @@ record DraftService(ModuleClients modules, DraftStore store) {
                                 || it instanceof CatalogCommand.PutCrew
                             ? new CatalogCommand.Stage(it, isRunnable)
                             : it));
-    ApiCall put =
-        InternalRequests.request(call, call.endpoint(), Map.of("name", key.name()), definition);
-    return (isAgent(key)
-            ? Blocking.await(AgentRoutes.save(staging, put))
-            : CrewRoutes.save(staging, put))
-        .resource();
+    return save(staging, call, key, definition).resource();
+  }
+
+  /** Makes a draft live as a change by the caller, and answers as a PUT of its definition does. */
+  ApiResponse publish(ApiCall call, DraftStore.Key key, DefinitionDraft draft) {
+    CatalogReply.Saved saved = save(modules, call, key, draft.definition());
+    store.delete(key, draft.digest());
+    return isAgent(key)
+        ? new NamedResourceHandler(modules, key.kind()).storedResponse(saved)
+        : new CrewRoutes(modules).storedResponse(call, saved);
+  }
+
+  private static CatalogReply.Saved save(
+      ModuleClients modules, ApiCall call, DraftStore.Key key, JsonNode definition) {
+    return isAgent(key)
+        ? Blocking.await(AgentRoutes.save(modules, call, key.name(), definition))
+        : CrewRoutes.save(modules, call, key.name(), definition);
   }
 
   DefinitionGuard guard() {

@@ -143,10 +143,9 @@ record EvaluationRoutes(
                         it.rule() instanceof SuiteCheck.Judge judge
                             ? Stream.of(judge.model())
                             : Stream.empty()))
-        .forEach(it -> trials.subjects().requests().requireModel(call, it));
-    if (settings.subject().name().isEmpty()
-        && !call.caller().rights().allowsInAnyNamespace("mcp:write")) {
-      throw ProblemException.notPermitted("mcp:write");
+        .forEach(it -> trials.subjects().client().models().requireModel(call, it));
+    if (settings.subject().name().isEmpty()) {
+      TrialJobClient.requirePermission(call);
     }
     return settings.subject().name().map(_ -> drafts.resolve(call, settings.subject()));
   }
@@ -161,7 +160,7 @@ record EvaluationRoutes(
       Optional<TrialDefinitions> definition,
       EvaluationStore.Lease lease) {
     if (!isExternal(evaluation)) {
-      ApiCall detached = InternalRequests.detach(call);
+      ApiCall detached = TrialRuns.detach(call);
       driver.start(
           call,
           evaluation,

@@ -120,12 +120,10 @@ record ModelComparisonRoutes(
             EvaluationRequest.STANDARD_TIMEOUT);
     int maxTurns = fields.integer("maxTurns", 200, 1, MAX_TURNS);
     fields.validate();
-    if (!call.caller().rights().allowsInAnyNamespace("mcp:write")) {
-      throw ProblemException.notPermitted("mcp:write");
-    }
+    TrialJobClient.requirePermission(call);
     long began = System.nanoTime();
     Recording recording = trials.jobs().replays().recordings().ofThread(call, call.path("id"));
-    trials.subjects().requests().requireModel(call, model);
+    trials.subjects().client().models().requireModel(call, model);
     List<Integer> answered =
         IntStream.range(0, recording.steps().size())
             .filter(
@@ -171,14 +169,14 @@ record ModelComparisonRoutes(
                     Set.copyOf(recording.source().runs())),
                 Duration.ofNanos(System.nanoTime() - began));
     lookup.store().create(call.tenant(), comparison, List.of(link), lease);
-    ApiCall detached = InternalRequests.detach(call);
+    ApiCall detached = TrialRuns.detach(call);
     String job = open(detached, comparison, link, recording);
     driver.start(
         call,
         comparison,
         lease,
         turn -> compare(detached, comparison, recording, turn, steps.get(turn - 1)),
-        () -> trials.subjects().endJob(detached, job));
+        () -> trials.subjects().client().end(detached, job));
     return respond(call, comparison, 201)
         .withHeader("Location", "/v1/model-comparisons/" + comparison.id());
   }
@@ -230,7 +228,7 @@ record ModelComparisonRoutes(
       response =
           trials
               .subjects()
-              .requests()
+              .client()
               .askModel(
                   call,
                   TrialRuns.name(comparison, trial),

@@ -3,6 +3,7 @@ package io.signalbox.http.evaluation;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.llm.ModelRequestService;
 import io.signalbox.http.runs.RunEntityClient;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.http.runs.SingleTaskRunner;
@@ -24,7 +25,7 @@ import java.util.regex.Pattern;
  * block.
  */
 record ModelJudge(
-    RunStarter starter, RunEntityClient runs, InternalRequests requests, SuiteStore suites) {
+    RunStarter starter, RunEntityClient runs, ModelRequestService models, SuiteStore suites) {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** Longer work is not shortened, because the part that is cut could be the faulty one. */
@@ -44,7 +45,7 @@ record ModelJudge(
       SuiteCheck check,
       SuiteCheck.Judge judge,
       JsonNode work) {
-    requests.requireModel(call, judge.model());
+    models.requireModel(call, judge.model());
     if (work.toString().length() > MAX_WORK_LENGTH) {
       return unanswered(
           check,
@@ -59,7 +60,7 @@ record ModelJudge(
     JsonNode input =
         Json.object().put("model", judge.model()).set("request", prompt.request(judge, work));
     RunView asked =
-        InternalRequests.await(
+        TrialRuns.await(
             starter.startAs(
                 call,
                 run,

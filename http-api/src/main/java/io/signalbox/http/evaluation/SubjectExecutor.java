@@ -36,9 +36,8 @@ import java.util.Optional;
 
 /** Executes the recording, an agent or a crew in the replay of a trial. Methods block. */
 record SubjectExecutor(
-    JobService jobs, InternalRequests requests, SuiteStore suites, InstantSource clock) {
+    JobService jobs, TrialJobClient client, SuiteStore suites, InstantSource clock) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-  private static final Duration END_TIMEOUT = Duration.ofSeconds(30);
 
   /**
    * How a subject ended.
@@ -211,9 +210,9 @@ record SubjectExecutor(
       Duration timeout = Duration.between(clock.instant(), deadline);
       switch (recording.steps().get(i)) {
         case RecordedStep.ModelStep it when it.response().isPresent() ->
-            requests.askModel(call, job, it.api(), it.model(), recording.request(i), timeout);
+            client.askModel(call, job, it.api(), it.model(), recording.request(i), timeout);
         case RecordedStep.ToolStep it when !it.local() ->
-            requests.callTool(call, job, i, it, timeout);
+            client.callTool(call, job, i, it, timeout);
         case RecordedStep.ModelStep _, RecordedStep.ToolStep _ -> {}
       }
     }
@@ -222,24 +221,19 @@ record SubjectExecutor(
         && !recording.steps().isEmpty()) {
       sendFailedCall(call, job, recording, Duration.between(clock.instant(), deadline));
     }
-    endJob(call, job);
+    client.end(call, job);
   }
 
   private void sendFailedCall(ApiCall call, String job, Recording recording, Duration timeout) {
     int last = recording.steps().size() - 1;
     RecordedStep.ModelStep step = (RecordedStep.ModelStep) recording.steps().get(last);
     try {
-      requests.askModel(call, job, step.api(), step.model(), recording.request(last), timeout);
+      client.askModel(call, job, step.api(), step.model(), recording.request(last), timeout);
     } catch (ProblemException | RefusalException e) {
       // The recorded failure is expected, but a refusal before the call reached the replay is not.
       if (jobs.replays().replayed(call.tenant(), job + ".job").steps().isEmpty()) {
         throw e;
       }
     }
-  }
-
-  void endJob(ApiCall call, String job) {
-    requests.send(
-        call, "DELETE " + JobService.PATH, Map.of("job", job), Json.object(), END_TIMEOUT);
   }
 }

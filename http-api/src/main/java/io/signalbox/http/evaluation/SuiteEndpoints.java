@@ -3,6 +3,8 @@ package io.signalbox.http.evaluation;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.jobs.JobService;
+import io.signalbox.http.llm.ModelRequestService;
+import io.signalbox.http.mcp.JobToolService;
 import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.suite.CaseSaver;
@@ -11,7 +13,6 @@ import io.signalbox.http.suite.CheckExpressions;
 import io.signalbox.http.suite.SuiteAccess;
 import io.signalbox.http.suite.SuiteFileRoutes;
 import io.signalbox.http.suite.SuiteRoutes;
-import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.suite.DefinitionDraft;
 import io.signalbox.protocol.suite.SuiteServices;
 import io.signalbox.protocol.thread.CallLog;
@@ -30,25 +31,26 @@ public record SuiteEndpoints(
     ActorSystem<?> system,
     SuiteServices services,
     JobService jobs,
-    ModelDirectory models,
+    ModelRequestService models,
+    JobToolService tools,
     CallLog callLog,
     Predicate<ApiCall> hasAccess,
     InstantSource clock) {
-  /** Returns the routes. Evaluations send their requests to the given endpoints. */
-  public List<HttpEndpoint> endpoints(List<HttpEndpoint> others) {
+  public List<HttpEndpoint> endpoints() {
     ModuleClients modules = jobs.modules();
     SuiteAccess access = new SuiteAccess(services.suites(), new DefinitionGuard(modules));
     CheckExpressions expressions = new CheckExpressions(modules, clock);
-    InternalRequests requests = new InternalRequests(system, others, models);
+
     TrialRunner trials =
         new TrialRunner(
             access,
             services.evaluations(),
             jobs,
-            new SubjectExecutor(jobs, requests, services.suites(), clock),
+            new SubjectExecutor(
+                jobs, new TrialJobClient(jobs, models, tools), services.suites(), clock),
             new TrialGrader(
                 expressions,
-                new ModelJudge(jobs.starter(), modules.runs(), requests, services.suites())));
+                new ModelJudge(jobs.starter(), modules.runs(), models, services.suites())));
     EvaluationLookup lookup = new EvaluationLookup(services.evaluations(), trials);
     EvaluationDriver driver = new EvaluationDriver(system, services.evaluations(), hasAccess);
     DraftService drafts = new DraftService(modules, services.drafts());
@@ -68,9 +70,9 @@ public record SuiteEndpoints(
             new TrialRoutes(lookup, trials).endpoints(),
             new ModelComparisonRoutes(lookup, trials, driver, callLog).endpoints(),
             new ModelComparisonListRoutes(services.evaluations(), callLog).endpoints(),
-            new DraftRoutes(DefinitionDraft.AGENT, drafts, requests, requireUpgradedCluster, clock)
+            new DraftRoutes(DefinitionDraft.AGENT, drafts, requireUpgradedCluster, clock)
                 .endpoints(),
-            new DraftRoutes(DefinitionDraft.CREW, drafts, requests, requireUpgradedCluster, clock)
+            new DraftRoutes(DefinitionDraft.CREW, drafts, requireUpgradedCluster, clock)
                 .endpoints())
         .flatMap(List::stream)
         .toList();

@@ -159,7 +159,7 @@ record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
             .jobs()
             .replays()
             .openJob(
-                InternalRequests.detach(call),
+                TrialRuns.detach(call),
                 TrialRuns.name(evaluation, trial),
                 started.get().recording(),
                 started.get().options());
@@ -185,11 +185,11 @@ record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
     fields.validate();
     Trial trial = require(call, evaluation);
     if (skips) {
-      trials.leaveOut(InternalRequests.detach(call), evaluation, trial);
+      trials.leaveOut(TrialRuns.detach(call), evaluation, trial);
     } else if (trial.status() == Trial.Status.PENDING) {
       throw ProblemException.conflict("The trial has not been started.");
     } else if (trial.status() == Trial.Status.RUNNING) {
-      trials.finish(InternalRequests.detach(call), evaluation, trial, result, error);
+      trials.finish(TrialRuns.detach(call), evaluation, trial, result, error);
     }
     return respond(call, evaluation, Json.object());
   }

@@ -186,7 +186,7 @@ record TrialRunner(
         .ifPresent(
             started -> {
               try {
-                subjects.endJob(call, TrialRuns.name(evaluation, trial));
+                subjects.client().end(call, TrialRuns.name(evaluation, trial));
                 grade(call, evaluation, started, result, failure);
               } catch (ProblemException | RefusalException e) {
                 fail(call, evaluation, trial, ProblemMapper.toProblem(e));

@@ -3,6 +3,7 @@ package io.signalbox.http.evaluation;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.RunEntityClient;
+import io.signalbox.http.runs.RunStarter;
 import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.quota.EvaluationRuns;
@@ -15,13 +16,27 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 
-/** Names and ends the runs of trials. Methods that are not static block. */
+/** Names and ends the runs of trials. Methods that read or await a run block. */
 record TrialRuns(RunEntityClient runs) {
   private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
   private static final Set<String> GENERAL_TITLES =
       Set.of(
           WorkflowError.COMMUNICATION_TITLE, "Runtime error", "Upstream error", "Validation error");
+
+  /** Returns the call in which trials run. Only it may start runs with their reserved IDs. */
+  static ApiCall detach(ApiCall call) {
+    return call.detach().withAttribute(RunStarter.EVALUATION, true);
+  }
+
+  /** Waits for a step of a trial, or fails with 408. */
+  static <T> T await(CompletionStage<T> step, Duration timeout) {
+    if (!Blocking.awaitDone(step.toCompletableFuture(), timeout)) {
+      throw ProblemException.of(408, "timeout", "There was no answer within " + timeout + ".");
+    }
+    return Blocking.await(step);
+  }
 
   static boolean usesJob(Evaluation evaluation) {
     Evaluation.Kind kind = evaluation.settings().subject().kind();

@@ -221,15 +221,7 @@ public record JobRoutes(
         .filter(
             it ->
                 call.caller().membership().separated() || it.principal().equals(call.caller().id()))
-        .map(
-            it ->
-                new ApiCall(
-                    call.request().addAttribute(RunStarter.INHERITED_OWNER, it),
-                    call.endpoint(),
-                    call.path(),
-                    call.principal(),
-                    call.body(),
-                    call.seed()))
+        .map(it -> call.withAttribute(RunStarter.INHERITED_OWNER, it))
         .orElse(call);
   }
 }

@@ -185,7 +185,8 @@ public record JobService(
     return job;
   }
 
-  ApiResponse end(ApiCall call) {
+  /** Ends the caller's job, unless it has ended already. */
+  public ApiResponse end(ApiCall call) {
     if (!requireOwned(call).status().ended()) {
       Blocking.await(
           modules
@@ -262,6 +263,7 @@ public record JobService(
 
   private static Optional<String> processId(ApiCall call) {
     return call.header("Signalbox-Process")
+        .or(() -> call.request().getAttribute(RunStarter.EVALUATION).map(_ -> "evaluation"))
         .map(it -> JobRequest.PROCESS + ResourceNames.requireValid("process", it))
         .or(
             () ->

@@ -46,16 +46,29 @@ final class ModelRequestParser {
 
   private ModelRequestParser() {}
 
-  static ModelEndpointRequest chat(ApiCall call) {
-    RawJson body = body(call);
+  /** Parses a request whose body names the model. The call supplies the provider's headers. */
+  static ModelEndpointRequest parse(ModelApi api, ApiCall call, byte[] json) {
+    RawJson body = scan(json);
+    ClientRequest request =
+        switch (api) {
+          case CHAT, BEDROCK, OLLAMA -> chat(call, body);
+          case RESPONSES -> responses(call, body);
+          case EMBEDDINGS -> embeddings(body.without("messages").without("stream"));
+          case ANTHROPIC -> anthropic(call, body);
+          case GEMINI ->
+              request(api, requireContents(body), Map.of()).withBody(body.without("model"));
+        };
+    return new ModelEndpointRequest(request, AdmittedRequest.Form.RESPONSE);
+  }
+
+  private static ClientRequest chat(ApiCall call, RawJson body) {
     requireMessages(body);
     Stream.of("max_tokens", "max_completion_tokens", "n")
         .forEach(it -> requirePositive(it, body.field(it)));
-    return response(request(ModelApi.CHAT, body, headers(call, "openai-beta")));
+    return request(ModelApi.CHAT, body, headers(call, "openai-beta"));
   }
 
-  static ModelEndpointRequest responses(ApiCall call) {
-    RawJson body = body(call);
+  private static ClientRequest responses(ApiCall call, RawJson body) {
     if (!body.span("input")
         .map(it -> body.bytes()[it.start()])
         .map(ModelRequestParser::startsInput)
@@ -71,15 +84,14 @@ final class ModelRequestParser {
       }
     }
     requirePositive("max_output_tokens", body.field("max_output_tokens"));
-    return response(request(ModelApi.RESPONSES, body, headers(call, "openai-beta")));
+    return request(ModelApi.RESPONSES, body, headers(call, "openai-beta"));
   }
 
   private static boolean startsInput(byte first) {
     return first == '"' || first == '[';
   }
 
-  static ModelEndpointRequest embeddings(ApiCall call) {
-    RawJson body = body(call).without("messages").without("stream");
+  private static ClientRequest embeddings(RawJson body) {
     List<RawJson.Span> inputs = body.elements("input");
     if (inputs.isEmpty() && !body.field("input").isTextual()) {
       throw ModelProblems.invalidParameter("input", "must be a string or a non-empty array");
@@ -91,16 +103,13 @@ final class ModelRequestParser {
           "has %d entries, but the limit is %d. Split the request."
               .formatted(inputs.size(), MAX_EMBEDDING_INPUTS));
     }
-    return response(request(ModelApi.EMBEDDINGS, body, Map.of()));
-  }
-
-  static ModelEndpointRequest messages(ApiCall call) {
-    return response(anthropic(call, body(call)));
+    return request(ModelApi.EMBEDDINGS, body, Map.of());
   }
 
   static ModelEndpointRequest countTokens(ApiCall call) {
     return new ModelEndpointRequest(
-        anthropic(call, body(call).without("stream")), AdmittedRequest.Form.TOKEN_COUNT);
+        anthropic(call, scan(call.jsonBytes()).without("stream")),
+        AdmittedRequest.Form.TOKEN_COUNT);
   }
 
   private static ClientRequest anthropic(ApiCall call, RawJson body) {
@@ -125,9 +134,9 @@ final class ModelRequestParser {
                   + " MODEL:countTokens.")
           .withCode(ErrorCode.ENDPOINT_NOT_FOUND);
     }
-    RawJson body = body(call).without("model");
-    if (!counts && body.span("contents").isEmpty()) {
-      throw ModelProblems.invalidParameter("contents", "is required");
+    RawJson body = scan(call.jsonBytes()).without("model");
+    if (!counts) {
+      requireContents(body);
     }
     boolean sendsEvents = streams && call.query("alt").equals(Optional.of("sse"));
     return new ModelEndpointRequest(
@@ -144,14 +153,17 @@ final class ModelRequestParser {
                 : AdmittedRequest.Form.RESPONSE);
   }
 
-  private static ModelEndpointRequest response(ClientRequest request) {
-    return new ModelEndpointRequest(request, AdmittedRequest.Form.RESPONSE);
+  private static RawJson requireContents(RawJson body) {
+    if (body.span("contents").isEmpty()) {
+      throw ModelProblems.invalidParameter("contents", "is required");
+    }
+    return body;
   }
 
-  private static RawJson body(ApiCall call) {
+  private static RawJson scan(byte[] json) {
     RawJson body;
     try {
-      body = RawJson.scanRequest(call.jsonBytes());
+      body = RawJson.scanRequest(json);
     } catch (RefusalException e) {
       throw ProblemException.malformed(e.refusal().detail());
     }

@@ -6,18 +6,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
-import io.signalbox.http.core.HexDigests;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.StreamingResponses;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RefusalException;
-import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +27,7 @@ import java.util.function.UnaryOperator;
  */
 record JobToolEndpoint(
     McpOriginPolicy originPolicy,
-    McpCatalog catalog,
+    JobToolService tools,
     JobService jobs,
     LongLivedConnectionLimiter streamLimiter) {
   private static final String PATH = JobService.PATH + "/mcp";
@@ -44,12 +40,6 @@ record JobToolEndpoint(
   private static final Duration HOLD_WITH_PROGRESS = Duration.ofSeconds(25);
   private static final Duration MAX_HOLD = Duration.ofHours(1);
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
-
-  /** The fields of {@code _meta} in which clients pass on the id that the model gave a call. */
-  private static final List<String> CALL_ID_FIELDS =
-      List.of("io.signalbox/callId", "claudecode/toolUseId");
-
-  private static final int MAX_CALL_ID_LENGTH = 300;
 
   List<HttpEndpoint> endpoints() {
     return List.of(
@@ -145,19 +135,11 @@ record JobToolEndpoint(
 
   /** Omits output schemas, because clients would validate a "not done yet" result against them. */
   private JsonNode listTools(ApiCall call) {
-    ArrayNode tools = new JobToolResolver(catalog, jobs).list(call);
-    tools.forEach(it -> ((ObjectNode) it).remove(List.of("execution", "outputSchema")));
+    ArrayNode listed = tools.list(call);
+    listed.forEach(it -> ((ObjectNode) it).remove(List.of("execution", "outputSchema")));
     return McpVersionAdapter.adaptList(
         call.header(VERSION_HEADER).orElse(McpJsonRpc.VERSIONS.getLast()),
-        Json.object().set("tools", tools));
-  }
-
-  private static Optional<String> callId(JsonNode params) {
-    return CALL_ID_FIELDS.stream()
-        .map(it -> params.path("_meta").path(it).asText(""))
-        .filter(it -> !it.isEmpty())
-        .findFirst()
-        .map(it -> it.length() > MAX_CALL_ID_LENGTH ? HexDigests.sha256(it) : it);
+        Json.object().set("tools", listed));
   }
 
   private ApiResponse callTool(
@@ -166,27 +148,7 @@ record JobToolEndpoint(
     Duration hold =
         JobService.durationParameter(call, "hold", MAX_HOLD)
             .orElse(token.isMissingNode() ? HOLD : HOLD_WITH_PROGRESS);
-    long deadline = System.nanoTime() + hold.toNanos();
-    JobRequest.ToolClient client =
-        new JobRequest.ToolClient(
-            callId(params), JsonDigest.of(id), Instant.now().plus(hold), Optional.empty());
-    JsonNode arguments =
-        params.path("arguments").isObject() ? params.path("arguments") : Json.object();
-    JobToolResolver.Target target =
-        new JobToolResolver(catalog, jobs).find(call, params, arguments);
-    JobRequest.Tool request =
-        new JobRequest.Tool(
-            target.name(),
-            params.path("name").asText(),
-            arguments,
-            target.child(),
-            Optional.ofNullable(params.path("_meta").path("io.signalbox/key").textValue())
-                .map(HexDigests::sha256),
-            Optional.of(client),
-            Optional.empty());
-    PendingJobToolCall pending =
-        new PendingJobToolCall(
-            jobs, call, request, target.raw(), deadline, interrupts(call, params));
+    PendingJobToolCall pending = tools.begin(call, id, params, hold, interrupts(call, params));
     Optional<JsonNode> earlyResult =
         pending.await(token.isMissingNode() ? HOLD : PROGRESS_INTERVAL);
     if (earlyResult.isPresent()) {

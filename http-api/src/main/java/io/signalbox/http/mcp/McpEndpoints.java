@@ -63,8 +63,14 @@ public record McpEndpoints(
                     stateless,
                     catalog)
                 .endpoints().stream(),
-            new JobToolEndpoint(new McpOriginPolicy(host, settings), catalog, jobs, streamLimiter)
+            new JobToolEndpoint(
+                    new McpOriginPolicy(host, settings), jobTools(jobs), jobs, streamLimiter)
                 .endpoints().stream())
         .toList();
+  }
+
+  /** Returns the service behind the MCP endpoint of jobs. */
+  public JobToolService jobTools(JobService jobs) {
+    return new JobToolService(new McpCatalog(jobs.modules(), unconfiguredTools), jobs);
   }
 }

@@ -140,10 +140,10 @@ public record RestEndpoints(
     return Stream.concat(features.stream(), files.endpoints().stream()).toList();
   }
 
-  /** Applies owners to these routes, and adds warnings about unknown references to drafts. */
+  /** Applies owners to these routes, and adds warnings about unknown references. */
   public Stream<HttpEndpoint> withFilters(ModuleClients modules, List<HttpEndpoint> others) {
     return others.stream()
-        .map(new ReferenceFilter(referenceChecker(modules))::wrapDraft)
+        .map(new ReferenceFilter(referenceChecker(modules))::wrap)
         .map(new OwnershipFilter(modules)::wrap);
   }
 

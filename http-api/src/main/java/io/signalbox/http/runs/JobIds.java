@@ -101,16 +101,7 @@ public final class JobIds {
     return find(runs, call, call.path(JobRequest.JOB), call.caller().id())
         .thenCompose(
             run ->
-                requireSameEndUser(runs, call, run)
-                    .thenApply(
-                        _ ->
-                            new ApiCall(
-                                call.request().addAttribute(RUN, run),
-                                call.endpoint(),
-                                call.path(),
-                                call.principal(),
-                                call.body(),
-                                call.seed())));
+                requireSameEndUser(runs, call, run).thenApply(_ -> call.withAttribute(RUN, run)));
   }
 
   /** Fails if the request names an end user, and the job was opened for another one or for none. */

@@ -7,6 +7,7 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.protocol.llm.ModelApi;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,14 +22,16 @@ class ModelRequestParserTest {
   private static ModelEndpointRequest parseWith(String field) {
     ByteString body =
         ByteString.fromString("{\"model\":\"m\",\"input\":\"Hello\",\"" + field + "\":\"x\"}");
-    return ModelRequestParser.responses(
+    return ModelRequestParser.parse(
+        ModelApi.RESPONSES,
         new ApiCall(
             HttpRequest.POST("/v1/responses").withEntity(ContentTypes.APPLICATION_JSON, body),
             HttpEndpoint.post("/v1/responses", _ -> new CompletableFuture<ApiResponse>()),
             Map.of(),
             Optional.empty(),
             body,
-            Optional.empty()));
+            Optional.empty()),
+        body.toArray());
   }
 
   @ParameterizedTest

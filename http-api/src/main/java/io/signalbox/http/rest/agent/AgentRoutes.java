@@ -83,14 +83,15 @@ public final class AgentRoutes {
   }
 
   private CompletionStage<ApiResponse> put(ApiCall call) {
-    return save(modules, call).thenApply(agents::storedResponse);
+    return save(modules, call, ResourceNames.requireValid("agent", call.path("name")), call.json())
+        .thenApply(agents::storedResponse);
   }
 
-  /** Checks the definition in a request and its author, and sends it to the catalog. */
-  public static CompletionStage<CatalogReply.Saved> save(ModuleClients modules, ApiCall call) {
-    String name = ResourceNames.requireValid("agent", call.path("name"));
+  /** Checks a definition and its author, and sends it to the catalog. */
+  public static CompletionStage<CatalogReply.Saved> save(
+      ModuleClients modules, ApiCall call, String name, JsonNode definition) {
     return new NamedResourceHandler(modules, "agent")
-        .readDefinition(call, name)
+        .readDefinition(call, name, definition)
         .thenCompose(fields -> store(modules, call, parseAgent(name, fields)));
   }
 

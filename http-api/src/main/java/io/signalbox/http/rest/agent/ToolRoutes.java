@@ -126,7 +126,7 @@ public final class ToolRoutes {
   private CompletionStage<ApiResponse> put(ApiCall call) {
     String name = ResourceNames.requireValid("tool", call.path("name"));
     return tools
-        .readDefinition(call, name)
+        .readDefinition(call, name, call.json())
         .thenApply(fields -> parseTool(name, fields))
         .thenCompose(
             tool -> secrets.require(call, secretsOf(tool)).thenCompose(_ -> store(call, tool)));

@@ -46,7 +46,14 @@ public record OwnershipFilter(ModuleClients modules) {
 
   /** The routes that answer with the definition or with a list of its versions. */
   private static final Set<String> SHOWS =
-      Set.of("GET ", "GET /{version}", "PUT ", "POST ", "POST /rollback", "POST /import");
+      Set.of(
+          "GET ",
+          "GET /{version}",
+          "PUT ",
+          "POST ",
+          "POST /rollback",
+          "POST /publish",
+          "POST /import");
 
   /** Returns the endpoint itself, unless it concerns a definition. */
   public HttpEndpoint wrap(HttpEndpoint endpoint) {

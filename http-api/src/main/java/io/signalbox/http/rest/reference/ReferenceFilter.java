@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
 public record ReferenceFilter(ReferenceChecker checker) {
   private static final Logger log = LoggerFactory.getLogger(ReferenceFilter.class);
   private static final Pattern RESOURCE_ROUTE =
-      Pattern.compile("/v1/([a-z-]+)(/\\{namespace})?(/\\{name})?(/\\{version}|/rollback)?");
+      Pattern.compile(
+          "/v1/([a-z-]+)(/\\{namespace})?(/\\{name})?(/\\{version}|/rollback|/publish)?");
 
   private static final Pattern DRAFT_ROUTE =
       Pattern.compile("(?:GET|PUT) /v1/(agent|crew)s/\\{name}/draft");
@@ -40,11 +41,11 @@ public record ReferenceFilter(ReferenceChecker checker) {
   /** The kinds that are deleted only with a confirmation while they are in use. */
   private static final Set<String> PROTECTED_KINDS = Set.of(ResourceId.SECRET, ResourceId.PROVIDER);
 
-  /** Returns the endpoint itself, unless it saves or deletes a resource. */
+  /** Returns the endpoint itself, unless it saves or deletes a resource or answers with a draft. */
   public HttpEndpoint wrap(HttpEndpoint endpoint) {
     Matcher route = RESOURCE_ROUTE.matcher(endpoint.pattern());
     if (!route.matches()) {
-      return endpoint;
+      return wrapDraft(endpoint);
     }
     String kind = HttpEndpoint.permissionKind(route.group(1));
     boolean isUsable = ReferenceRoutes.USABLE_KINDS.contains(kind);
@@ -61,7 +62,7 @@ public record ReferenceFilter(ReferenceChecker checker) {
   }
 
   /** Returns the endpoint itself, unless it answers with a draft, which then gets its warnings. */
-  public HttpEndpoint wrapDraft(HttpEndpoint endpoint) {
+  private HttpEndpoint wrapDraft(HttpEndpoint endpoint) {
     Matcher route = DRAFT_ROUTE.matcher(endpoint.method() + " " + endpoint.pattern());
     if (!route.matches()) {
       return endpoint;

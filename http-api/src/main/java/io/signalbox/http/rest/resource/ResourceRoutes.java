@@ -153,7 +153,9 @@ public final class ResourceRoutes<T> {
     if (kind.hasConfidentialBody()) {
       requireWellFormed(call);
     }
-    return resources.readDefinition(call, name).thenCompose(fields -> store(call, name, fields));
+    return resources
+        .readDefinition(call, name, call.json())
+        .thenCompose(fields -> store(call, name, fields));
   }
 
   private static void requireWellFormed(ApiCall call) {

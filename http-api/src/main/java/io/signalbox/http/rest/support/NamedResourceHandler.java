@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.support;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -65,10 +66,11 @@ public final class NamedResourceHandler {
                     : CompletableFuture.failedStage(failure));
   }
 
-  /** Reads the definition in a request, which must not contain a credential in plain text. */
-  public CompletionStage<JsonFieldReader> readDefinition(ApiCall call, String name) {
+  /** Reads a definition, which must not contain a credential in plain text. */
+  public CompletionStage<JsonFieldReader> readDefinition(
+      ApiCall call, String name, JsonNode definition) {
     return DefinitionCredentials.accept(
-            kind, call.json(), () -> find(call, name).thenApply(it -> (ObjectNode) it.body()))
+            kind, definition, () -> find(call, name).thenApply(it -> (ObjectNode) it.body()))
         .thenApply(JsonFieldReader::of);
   }
 

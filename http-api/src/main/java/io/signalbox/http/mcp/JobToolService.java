@@ -2,33 +2,57 @@ package io.signalbox.http.mcp;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.HexDigests;
+import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.http.runs.SessionLocator;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.tool.ToolRisk;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Lists and finds the tools of a job. A replay also has the tools of its recording, so it works on
+ * Lists and calls the tools of a job. A replay also has the tools of its recording, so it works on
  * a gateway where they are not registered. Methods block.
  */
-record JobToolResolver(McpCatalog catalog, JobService jobs) {
+public final class JobToolService {
+  /** The fields of {@code _meta} in which clients pass on the id that the model gave a call. */
+  private static final List<String> CALL_ID_FIELDS =
+      List.of("io.signalbox/callId", "claudecode/toolUseId");
+
+  private static final int MAX_CALL_ID_LENGTH = 300;
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+
+  private final McpCatalog catalog;
+  private final JobService jobs;
+
+  JobToolService(McpCatalog catalog, JobService jobs) {
+    this.catalog = catalog;
+    this.jobs = jobs;
+  }
+
   /**
    * The tool that a request names.
    *
    * @param child the child run to start, if the tool is an agent or a workflow
    * @param raw whether its results are already in the protocol's format
    */
-  record Target(String name, Optional<JsonNode> child, boolean raw) {}
+  private record Target(String name, Optional<JsonNode> child, boolean raw) {}
 
   ArrayNode list(ApiCall call) {
     ArrayNode tools = Blocking.await(catalog.tools(call));
@@ -49,7 +73,59 @@ record JobToolResolver(McpCatalog catalog, JobService jobs) {
     return tools;
   }
 
-  Target find(ApiCall call, JsonNode params, JsonNode arguments) {
+  /**
+   * Calls a tool in the caller's job, and returns the result in the format of MCP, or the JSON-RPC
+   * error if the job refuses the call.
+   *
+   * @param id distinguishes the caller's requests
+   * @param hold how long to wait before the call is reported as still running
+   */
+  public JsonNode call(ApiCall call, int id, String tool, JsonNode arguments, Duration hold) {
+    JsonNode params = Json.object().put("name", tool).set("arguments", arguments);
+    try {
+      PendingJobToolCall pending = begin(call, IntNode.valueOf(id), params, hold, false);
+      Optional<JsonNode> result = Optional.empty();
+      while (result.isEmpty()) {
+        result = pending.await(POLL_INTERVAL);
+      }
+      return result.get();
+    } catch (McpRequestException | ProblemException | RefusalException e) {
+      return McpRequestException.of(e).toRpcError(IntNode.valueOf(id));
+    }
+  }
+
+  /** Prepares the call that the parameters of a {@code tools/call} request describe. */
+  PendingJobToolCall begin(
+      ApiCall call, JsonNode id, JsonNode params, Duration hold, boolean interrupts) {
+    long deadline = System.nanoTime() + hold.toNanos();
+    JobRequest.ToolClient client =
+        new JobRequest.ToolClient(
+            callId(params), JsonDigest.of(id), Instant.now().plus(hold), Optional.empty());
+    JsonNode arguments =
+        params.path("arguments").isObject() ? params.path("arguments") : Json.object();
+    Target target = find(call, params, arguments);
+    JobRequest.Tool request =
+        new JobRequest.Tool(
+            target.name(),
+            params.path("name").asText(),
+            arguments,
+            target.child(),
+            Optional.ofNullable(params.path("_meta").path("io.signalbox/key").textValue())
+                .map(HexDigests::sha256),
+            Optional.of(client),
+            Optional.empty());
+    return new PendingJobToolCall(jobs, call, request, target.raw(), deadline, interrupts);
+  }
+
+  private static Optional<String> callId(JsonNode params) {
+    return CALL_ID_FIELDS.stream()
+        .map(it -> params.path("_meta").path(it).asText(""))
+        .filter(it -> !it.isEmpty())
+        .findFirst()
+        .map(it -> it.length() > MAX_CALL_ID_LENGTH ? HexDigests.sha256(it) : it);
+  }
+
+  private Target find(ApiCall call, JsonNode params, JsonNode arguments) {
     String name =
         Blocking.await(catalog.resolveToolName(call, "tools/call", params)).path("name").asText();
     try {

@@ -1,0 +1,149 @@
+package io.signalbox.http.llm;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.admission.LongLivedConnectionLimiter;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ClientConnections;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ResponseRenderer;
+import io.signalbox.http.jobs.JobService;
+import io.signalbox.http.llm.exchange.AdmittedRequest;
+import io.signalbox.http.llm.exchange.HeldReplyTenants;
+import io.signalbox.http.llm.exchange.InlineExchangeFinder;
+import io.signalbox.http.llm.exchange.ModelExchangeService;
+import io.signalbox.http.runs.FreezeGuard;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.ModelPermissions;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.exchange.LiveExchanges;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.quota.ModelCallRules;
+import io.signalbox.protocol.quota.ModelDirectory;
+import io.signalbox.protocol.thread.ThreadStore;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Admits and answers model requests, both those of clients and those that the gateway makes for a
+ * caller. Each passes the same checks of its model, provider tools, payer and freezes.
+ */
+public final class ModelRequestService {
+  private final ActorSystem<?> system;
+  private final ModelExchangeService exchanges;
+  private final ModelAuthorizer authorizer;
+  private final ResponsesHistoryResolver history;
+  private final LongLivedConnectionLimiter streamLimiter;
+
+  public ModelRequestService(
+      ActorSystem<?> system,
+      JobService jobs,
+      LongLivedConnectionLimiter streamLimiter,
+      ModelDirectory directory,
+      ThreadStore threads,
+      InstantSource clock) {
+    this.system = system;
+    this.exchanges =
+        new ModelExchangeService(
+            jobs,
+            threads,
+            LiveExchanges.of(system),
+            ClientConnections.of(system),
+            directory,
+            new HeldReplyTenants(system, threads.heldReplies()),
+            clock);
+    this.authorizer = new ModelAuthorizer(directory);
+    this.history =
+        new ResponsesHistoryResolver(
+            threads, new InlineExchangeFinder(jobs.modules()), jobs.modules().runs());
+    this.streamLimiter = streamLimiter;
+  }
+
+  ModelAuthorizer authorizer() {
+    return authorizer;
+  }
+
+  /** Answers a request. The parser runs on a virtual thread. */
+  CompletionStage<ApiResponse> serve(ApiCall call, Supplier<ModelEndpointRequest> parser) {
+    return streamLimiter.withStream(
+        call.tenant(), () -> exchanges.serve(() -> admit(call, parser.get())));
+  }
+
+  /** Sends a request of any API to the given model, and returns the whole reply. */
+  public CompletionStage<JsonNode> ask(
+      ApiCall call, ModelApi api, String model, ObjectNode request) {
+    ObjectNode body = Json.object().setAll(request);
+    body.put("model", model).remove(List.of("stream", "stream_options"));
+    byte[] json = body.toString().getBytes(StandardCharsets.UTF_8);
+    return serve(call, () -> ModelRequestParser.parse(api, call, json))
+        .thenApply(ResponseRenderer::render)
+        .thenCompose(it -> it.entity().toStrict(ChatFormat.MAX_CALL_DURATION.toMillis(), system))
+        .thenApply(it -> parseReply(it.getData()));
+  }
+
+  private static JsonNode parseReply(ByteString reply) {
+    try {
+      return Json.MAPPER.readTree(reply.utf8String());
+    } catch (JsonProcessingException _) {
+      throw ProblemException.of(502, "bad-gateway", "The response is not JSON.");
+    }
+  }
+
+  /**
+   * Fails with 403 unless the caller may call the model or route. It refuses an agent, which would
+   * act. It blocks.
+   */
+  public void requireModel(ApiCall call, String model) {
+    if (model.startsWith(AdmittedRequest.AGENT_PREFIX) || model.startsWith("a2a/")) {
+      throw ProblemException.invalid("'%s' is an agent. Name a model or a route.".formatted(model));
+    }
+    if (!authorizer.allows(call, authorizer.rules(call), ModelApi.CHAT, model)) {
+      throw ProblemException.notPermitted(ModelPermissions.permission(model));
+    }
+  }
+
+  private ModelExchangeService.Admission admit(ApiCall received, ModelEndpointRequest sent) {
+    ApiCall forEndUser = sent.endUser().map(received::forEndUser).orElse(received);
+    ModelEndpointRequest parsed = sent.withoutEndUser();
+    ModelCallRules rules = authorizer.rules(forEndUser);
+    String qualified = authorizer.authorize(forEndUser, rules, parsed.request());
+    ApiCall call = authorizer.choosePayer(forEndUser, rules, parsed.request().model(), qualified);
+    FreezeGuard.requireUnfrozen(rules.limits(), call.caller());
+    if (qualified.startsWith(AdmittedRequest.AGENT_PREFIX)) {
+      FreezeGuard.requireUnfrozenAgent(
+          rules.limits(), qualified.substring(AdmittedRequest.AGENT_PREFIX.length()));
+    }
+    ClientRequest resolved =
+        history.resolve(call, parsed.request(), qualified, rules.governsLocalCalls());
+    if (resolved != parsed.request()) {
+      authorizer.authorizeProviderTools(call, resolved);
+    }
+    return new ModelExchangeService.Admission(
+        call,
+        new AdmittedRequest(
+            resolved,
+            parsed.form(),
+            threadName(call),
+            ThreadHeaders.tags(call),
+            rules.keepsContent(parsed.request().model()),
+            Optional.ofNullable(parsed.request().body().field("previous_response_id").textValue())
+                .filter(_ -> resolved != parsed.request())));
+  }
+
+  /** A replay has a thread of its own, even if its agent names that of the real conversation. */
+  private Optional<String> threadName(ApiCall call) {
+    Optional<String> name = ThreadHeaders.threadName(call);
+    Optional<String> job = Optional.ofNullable(call.path().get(JobRequest.JOB));
+    return job.isPresent() && !job.equals(name) && exchanges.jobs().isReplay(call) ? job : name;
+  }
+}
