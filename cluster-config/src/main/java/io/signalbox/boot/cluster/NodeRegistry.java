@@ -1,14 +1,11 @@
 package io.signalbox.boot.cluster;
 
 import io.signalbox.boot.postgres.RetryPause;
+import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,11 +32,11 @@ public final class NodeRegistry implements AutoCloseable {
 
   private static final String INSERT =
       "insert into cluster_node (address, incarnation) values (?, ?) returning id,"
-          + " pg_try_advisory_lock(7420, id)";
+          + " pg_try_advisory_lock(7420, id) as locked";
   // The lock ends with its connection. The entry of a paused node expires after a while.
   private static final String SELECT_PEERS =
       """
-      select n.address, n.admitted, n.id < ? from cluster_node n
+      select n.address, n.admitted, n.id < ? as older from cluster_node n
       where n.id <> ? and n.seen_at > now() - interval '15 s' and node_holds(n.id)
       order by n.id
       """;
@@ -126,20 +123,22 @@ public final class NodeRegistry implements AutoCloseable {
 
   private static Entry insertEntry(ConnectionSource connections, Node node) throws SQLException {
     Connection connection = connections.open();
-    try (Statement cleanup = connection.createStatement();
-        PreparedStatement insert = connection.prepareStatement(INSERT)) {
-      cleanup.executeUpdate(DELETE_STALE);
-      insert.setString(1, node.address());
-      insert.setString(2, node.incarnation());
+    record Claim(int id, boolean isLocked) {}
+    try {
+      Sql.update(connection, DELETE_STALE);
       // Locks belong to the database, so a node of a gateway in another schema may hold an id.
       for (int attempt = 0; attempt < MAX_ID_ATTEMPTS; attempt++) {
-        try (ResultSet row = insert.executeQuery()) {
-          row.next();
-          if (row.getBoolean(2)) {
-            return new Entry(connection, row.getInt(1));
-          }
-          cleanup.executeUpdate("delete from cluster_node where id = " + row.getInt(1));
+        Claim claim =
+            Sql.single(
+                connection,
+                INSERT,
+                row -> new Claim(row.getInt("id"), row.getBoolean("locked")),
+                node.address(),
+                node.incarnation());
+        if (claim.isLocked()) {
+          return new Entry(connection, claim.id());
         }
+        Sql.update(connection, "delete from cluster_node where id = ?", claim.id());
       }
       throw new SQLException("Other sessions hold the locks of " + MAX_ID_ATTEMPTS + " node ids.");
     } catch (SQLException e) {
@@ -201,17 +200,13 @@ public final class NodeRegistry implements AutoCloseable {
   }
 
   private List<Peer> peers() throws SQLException {
-    try (PreparedStatement query = entry.connection().prepareStatement(SELECT_PEERS)) {
-      query.setInt(1, entry.id());
-      query.setInt(2, entry.id());
-      List<Peer> peers = new ArrayList<>();
-      try (ResultSet row = query.executeQuery()) {
-        while (row.next()) {
-          peers.add(new Peer(row.getString(1), row.getBoolean(2), row.getBoolean(3)));
-        }
-      }
-      return peers;
-    }
+    return Sql.query(
+        entry.connection(),
+        SELECT_PEERS,
+        row ->
+            new Peer(row.getString("address"), row.getBoolean("admitted"), row.getBoolean("older")),
+        entry.id(),
+        entry.id());
   }
 
   /**
@@ -222,23 +217,12 @@ public final class NodeRegistry implements AutoCloseable {
    */
   Set<String> findTerminated(Set<String> nodes) throws SQLException {
     Connection connection = entry.connection();
-    try (PreparedStatement query = connection.prepareStatement(SELECT_TERMINATED)) {
-      query.setArray(1, connection.createArrayOf("text", nodes.toArray()));
-      Set<String> terminated = new HashSet<>();
-      try (ResultSet row = query.executeQuery()) {
-        while (row.next()) {
-          terminated.add(row.getString(1));
-        }
-      }
-      return terminated;
-    }
+    return new HashSet<>(
+        Sql.query(connection, SELECT_TERMINATED, row -> row.getString("incarnation"), nodes));
   }
 
   private void heartbeat() throws SQLException {
-    try (PreparedStatement update = entry.connection().prepareStatement(HEARTBEAT)) {
-      update.setInt(1, entry.id());
-      update.executeUpdate();
-    }
+    Sql.update(entry.connection(), HEARTBEAT, entry.id());
   }
 
   /** Keeps the entry alive, and registers again after a database outage. */

@@ -8,9 +8,9 @@ import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.failover.LostCommitDetector;
 import io.signalbox.runtime.failover.RecentWrites;
 import io.signalbox.runtime.failover.RowSummary;
+import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.StatementBatcher;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
@@ -84,7 +85,7 @@ public final class BatchingJournalDao extends DefaultJournalDao {
 
   private static final String HIGHEST =
       "select coalesce((select sequence_number from event_journal_live j where j.persistence_id ="
-          + " q.id order by sequence_number desc limit 1), 0) from unnest(?::text[]) with"
+          + " q.id order by sequence_number desc limit 1), 0) as highest from unnest(?::text[]) with"
           + " ordinality q(id, n) order by n";
 
   /** The rows of one entity, with its key if they are its first rows. */
@@ -134,7 +135,8 @@ public final class BatchingJournalDao extends DefaultJournalDao {
             connections,
             StatementBatcher.threads("highest", LANES),
             bounds,
-            (connection, ids) -> BatchLookup.numbers(connection, HIGHEST, ids));
+            (connection, ids) ->
+                Sql.query(connection, HIGHEST, row -> row.getLong("highest"), ids));
   }
 
   @Override
@@ -266,62 +268,30 @@ public final class BatchingJournalDao extends DefaultJournalDao {
         groups.stream().flatMap(group -> group.rows().stream()).toList();
     List<EntityRows> withKeys =
         groups.stream().filter(group -> group.cipher().isPresent()).toList();
-    int n = rows.size();
-    String[] ids = new String[n];
-    Long[] numbers = new Long[n];
-    String[] writers = new String[n];
-    Long[] times = new Long[n];
-    String[] adapters = new String[n];
-    Integer[] serializers = new Integer[n];
-    String[] manifests = new String[n];
-    byte[][] payloads = new byte[n][];
-    Boolean[] leading = new Boolean[n];
-    int position = 0;
-    for (EntityRows group : groups) {
-      for (int i = 0; i < group.rows().size(); i++) {
-        leading[position++] = i == 0;
-      }
+    List<Object> parameters = new ArrayList<>();
+    if (!withKeys.isEmpty()) {
+      Collections.addAll(
+          parameters,
+          keys.currentMasterId(),
+          Sql.column(withKeys, it -> it.rows().getFirst().persistenceId()),
+          withKeys.stream().map(it -> keys.wrap(it.cipher().orElseThrow())).toArray(byte[][]::new));
     }
-    for (int i = 0; i < n; i++) {
-      JournalPekkoSerializationRow row = rows.get(i);
-      ids[i] = row.persistenceId();
-      numbers[i] = row.sequenceNumber();
-      writers[i] = row.writer();
-      times[i] = row.writeTimestamp();
-      adapters[i] = row.adapterManifest();
-      serializers[i] = row.eventSerId();
-      manifests[i] = row.eventSerManifest();
-      payloads[i] = row.eventPayload();
-    }
-    try (PreparedStatement statement =
-        connection.prepareStatement(withKeys.isEmpty() ? INSERT : WITH_KEYS + INSERT)) {
-      int index = 1;
-      if (!withKeys.isEmpty()) {
-        statement.setString(index++, keys.currentMasterId());
-        statement.setArray(
-            index++,
-            connection.createArrayOf(
-                "text",
-                withKeys.stream().map(it -> it.rows().getFirst().persistenceId()).toArray()));
-        statement.setArray(
-            index++,
-            connection.createArrayOf(
-                "bytea",
-                withKeys.stream()
-                    .map(it -> keys.wrap(it.cipher().orElseThrow()))
-                    .toArray(byte[][]::new)));
-      }
-      statement.setArray(index++, connection.createArrayOf("text", ids));
-      statement.setArray(index++, connection.createArrayOf("int8", numbers));
-      statement.setArray(index++, connection.createArrayOf("text", writers));
-      statement.setArray(index++, connection.createArrayOf("int8", times));
-      statement.setArray(index++, connection.createArrayOf("text", adapters));
-      statement.setArray(index++, connection.createArrayOf("int4", serializers));
-      statement.setArray(index++, connection.createArrayOf("text", manifests));
-      statement.setArray(index++, connection.createArrayOf("bytea", payloads));
-      statement.setArray(index, connection.createArrayOf("bool", leading));
-      statement.executeUpdate();
-    }
+    Boolean[] leading =
+        groups.stream()
+            .flatMap(group -> IntStream.range(0, group.rows().size()).mapToObj(i -> i == 0))
+            .toArray(Boolean[]::new);
+    Collections.addAll(
+        parameters,
+        Sql.column(rows, it -> it.persistenceId()),
+        rows.stream().map(it -> it.sequenceNumber()).toArray(Long[]::new),
+        Sql.column(rows, it -> it.writer()),
+        rows.stream().map(it -> it.writeTimestamp()).toArray(Long[]::new),
+        Sql.column(rows, it -> it.adapterManifest()),
+        rows.stream().map(it -> it.eventSerId()).toArray(Integer[]::new),
+        Sql.column(rows, it -> it.eventSerManifest()),
+        rows.stream().map(it -> it.eventPayload()).toArray(byte[][]::new),
+        leading);
+    Sql.update(connection, withKeys.isEmpty() ? INSERT : WITH_KEYS + INSERT, parameters.toArray());
   }
 
   /**

@@ -4,10 +4,9 @@ import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.support.cluster.FreshEntityIds;
 import io.signalbox.protocol.support.crypto.EntityKeyExchange;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.StatementBatcher;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +40,7 @@ public final class BatchingSnapshotDao extends DefaultSnapshotDao {
       "select case when (k.persistence_id is null or k.wrapped is not null)"
           + " and exists (select 1 from snapshot s where s.persistence_id = q.id) then -1"
           + " else coalesce((select sequence_number from event_journal_live j"
-          + " where j.persistence_id = q.id order by sequence_number desc limit 1), 0) end,"
+          + " where j.persistence_id = q.id order by sequence_number desc limit 1), 0) end as highest,"
           + " k.master, k.wrapped"
           + " from unnest(?::text[]) with ordinality q(id, n)"
           + " left join content_key k on k.persistence_id = q.id order by n";
@@ -82,26 +81,25 @@ public final class BatchingSnapshotDao extends DefaultSnapshotDao {
    * keys to their entities.
    */
   private List<Long> loadStates(Connection connection, List<String> ids) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(STATE)) {
-      statement.setArray(1, connection.createArrayOf("text", ids.toArray()));
-      try (ResultSet row = statement.executeQuery()) {
-        List<Long> found = new ArrayList<>(ids.size());
-        while (row.next()) {
-          String master = row.getString(2);
+    List<Long> found = new ArrayList<>(ids.size());
+    Sql.forEach(
+        connection,
+        STATE,
+        row -> {
+          String master = row.getString("master");
           if (master != null) {
             // An entity whose key is not offered is set aside, and the others in the batch recover.
             String id = ids.get(found.size());
             UnreadableRows.read(
                     "content_key",
                     id,
-                    () -> keys.unwrap(master, Optional.ofNullable(row.getBytes(3))))
+                    () -> keys.unwrap(master, Optional.ofNullable(row.getBytes("wrapped"))))
                 .ifPresent(key -> keyExchange.offerRecoveredKey(id, key));
           }
-          found.add(row.getLong(1));
-        }
-        return found;
-      }
-    }
+          found.add(row.getLong("highest"));
+        },
+        ids);
+    return found;
   }
 
   @Override

@@ -1,10 +1,9 @@
 package io.signalbox.boot.database;
 
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,9 +33,9 @@ public final class PrimaryConnections {
   /** PostgreSQL resets its statistics when it recovers from the crash of a single process. */
   private static final String IDENTIFY =
       """
-      select current_setting('transaction_read_only') = 'on',
-             extract(epoch from pg_postmaster_start_time()),
-             (select extract(epoch from stats_reset) from pg_stat_bgwriter)
+      select current_setting('transaction_read_only') = 'on' as read_only,
+             extract(epoch from pg_postmaster_start_time()) as started,
+             (select extract(epoch from stats_reset) from pg_stat_bgwriter) as stats_reset
       """;
 
   private static final Pattern HOSTS = Pattern.compile("^jdbc:postgresql://([^/?]*)");
@@ -185,14 +184,15 @@ public final class PrimaryConnections {
   }
 
   private static Server identify(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(IDENTIFY)) {
-      row.next();
-      if (row.getBoolean(1)) {
-        throw new SQLException("The database server is a standby or is read-only.", READ_ONLY);
-      }
-      return new Server(row.getString(2), String.valueOf(row.getString(3)));
-    }
+    return Sql.single(
+        connection,
+        IDENTIFY,
+        row -> {
+          if (row.getBoolean("read_only")) {
+            throw new SQLException("The database server is a standby or is read-only.", READ_ONLY);
+          }
+          return new Server(row.getString("started"), String.valueOf(row.getString("stats_reset")));
+        });
   }
 
   private void lock() throws SQLException {

@@ -102,22 +102,17 @@ public final class WriteProbe implements AutoCloseable {
 
   static void writeRow(Connection connection, String node, PrimaryConnections.Server server)
       throws SQLException {
-    Sql.update(
-        connection,
+    String sql =
         "insert into database_probe (node, server) values (?, ?)"
-            + " on conflict (node) do update set server = excluded.server, at = now()",
-        node,
-        server.id());
+            + " on conflict (node) do update set server = excluded.server, at = now()";
+    Sql.update(connection, sql, node, server.id());
   }
 
   /** Returns the nodes that have compared their recent writes with this server. */
   static List<String> nodesOn(Connection connection, PrimaryConnections.Server server)
       throws SQLException {
-    return Sql.query(
-        connection,
-        "select node from database_probe where server = ?",
-        row -> row.getString(1),
-        server.id());
+    String sql = "select node from database_probe where server = ?";
+    return Sql.query(connection, sql, row -> row.getString("node"), server.id());
   }
 
   static void deleteOldRows(Connection connection) throws SQLException {

@@ -1,5 +1,6 @@
 package io.signalbox.boot.postgres;
 
+import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -8,9 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -144,15 +143,10 @@ public final class EmbeddedPostgres {
 
   private static void createDatabase(int port, String password) throws IOException {
     try (Connection connection =
-            DriverManager.getConnection(url(port, "postgres"), USER, password);
-        Statement statement = connection.createStatement()) {
-      try (ResultSet found =
-          statement.executeQuery("select 1 from pg_database where datname = '" + DATABASE + "'")) {
-        if (found.next()) {
-          return;
-        }
+        DriverManager.getConnection(url(port, "postgres"), USER, password)) {
+      if (!Sql.exists(connection, "select 1 from pg_database where datname = ?", DATABASE)) {
+        Sql.execute(connection, "create database " + DATABASE);
       }
-      statement.execute("create database " + DATABASE);
     } catch (SQLException e) {
       throw new IOException("The embedded database does not answer: " + e.getMessage(), e);
     }

@@ -10,10 +10,8 @@ import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Timestamp;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -45,18 +43,14 @@ final class ApiKeyTable {
    * Returns the holder of the key with this hash, unless the key is invalid or the holder disabled.
    */
   static Optional<Holder> findHolder(Connection connection, String hash) throws SQLException {
-    return Sql.query(
-            connection,
-            """
+    String sql =
+        """
         select tenant, principal, k.roles, scopes, team, mapped_roles, p.groups, p.roles as mapped,
           coalesce(last_used_at < now() - interval '1 minute', true) as unrecorded
         from api_key k left join person p using (tenant, principal)
         where secret_hash = ? and p.disabled_at is null and\s"""
-                + VALID,
-            ApiKeyTable::readHolder,
-            hash)
-        .stream()
-        .findFirst();
+            + VALID;
+    return Sql.first(connection, sql, ApiKeyTable::readHolder, hash);
   }
 
   private static Holder readHolder(ResultSet row) throws SQLException {
@@ -71,32 +65,23 @@ final class ApiKeyTable {
             KeyScopeCodec.decode(row.getString("scopes")).map(it -> new Permissions(List.of(it))),
             Optional.empty());
     Membership membership =
-        Membership.claimed(
-            PersonTable.texts(row, "groups"), Optional.ofNullable(row.getString("team")));
+        Membership.claimed(PersonTable.texts(row, "groups"), Sql.optionalText(row, "team"));
     return new Holder(principal.with(membership), row.getBoolean("unrecorded"));
   }
 
   static int recordUse(Connection connection, String hash) throws SQLException {
-    return Sql.update(
-        connection,
+    String sql =
         """
         update api_key set last_used_at = now() where secret_hash =
           (select secret_hash from api_key where secret_hash = ? for update skip locked)
-        """,
-        hash);
+        """;
+    return Sql.update(connection, sql, hash);
   }
 
   /** Returns whether the key has been rotated. */
   static boolean isReplaced(Connection connection, String hash) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select exists (select 1 from api_key where secret_hash = ?"
-                + " and replaced_by is not null)")) {
-      statement.setString(1, hash);
-      try (ResultSet row = statement.executeQuery()) {
-        return row.next() && row.getBoolean(1);
-      }
-    }
+    String sql = "select 1 from api_key where secret_hash = ? and replaced_by is not null";
+    return Sql.exists(connection, sql, hash);
   }
 
   static void insert(Connection connection, String tenant, AccessCommand.Key key, String hash)
@@ -114,7 +99,7 @@ final class ApiKeyTable {
         key.principal(),
         PersonTable.array(key.roles()),
         hash,
-        Timestamp.from(key.createdAt()),
+        key.createdAt(),
         key.expires().map(it -> it.toString().replace("+", "")).orElse(""),
         key.scopes().map(KeyScopeCodec::encode).orElse(""),
         key.label().name().orElse(""),
@@ -128,23 +113,21 @@ final class ApiKeyTable {
     String sql =
         "select %s from api_key where tenant = ? and id = ? and %s for update"
             .formatted(COLUMNS, VALID);
-    return Sql.query(connection, sql, ApiKeyTable::readKey, tenant, id).stream().findFirst();
+    return Sql.first(connection, sql, ApiKeyTable::readKey, tenant, id);
   }
 
   /** Records the key's successor and sets its expiry, which is never moved to a later time. */
   static void replace(
       Connection connection, String tenant, String id, String successorId, Instant expiresAt)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "update api_key set replaced_by = ?, expires_at = least(expires_at, ?)"
-                + " where tenant = ? and id = ?")) {
-      statement.setString(1, successorId);
-      statement.setTimestamp(2, Timestamp.from(expiresAt));
-      statement.setString(3, tenant);
-      statement.setString(4, id);
-      statement.executeUpdate();
-    }
+    Sql.update(
+        connection,
+        "update api_key set replaced_by = ?, expires_at = least(expires_at, ?)"
+            + " where tenant = ? and id = ?",
+        successorId,
+        expiresAt,
+        tenant,
+        id);
     Sql.update(
         connection,
         """
@@ -168,7 +151,7 @@ final class ApiKeyTable {
     return queryRoles(
         connection,
         "with held as (select * from api_key where tenant = ? and principal = ? and not personal)"
-            + " select distinct unnest(roles) from held where not exists (select 1 from held"
+            + " select distinct unnest(roles) as role from held where not exists (select 1 from held"
             + " where revoked_at is null and (expires_at is null or expires_at > now()))",
         tenant,
         principal);
@@ -179,7 +162,7 @@ final class ApiKeyTable {
       throws SQLException {
     return queryRoles(
         connection,
-        "select distinct unnest(roles) from api_key where tenant = ? and principal = ?"
+        "select distinct unnest(roles) as role from api_key where tenant = ? and principal = ?"
             + " and not personal and revoked_at is null and (expires_at is null or expires_at > now())",
         tenant,
         principal);
@@ -187,17 +170,8 @@ final class ApiKeyTable {
 
   private static Set<String> queryRoles(
       Connection connection, String sql, String tenant, String principal) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      statement.setString(1, tenant);
-      statement.setString(2, principal);
-      Set<String> all = new HashSet<>();
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          all.add(row.getString(1));
-        }
-      }
-      return all;
-    }
+    return new HashSet<>(
+        Sql.query(connection, sql, row -> row.getString("role"), tenant, principal));
   }
 
   private static AccessCommand.Key readKey(ResultSet row) throws SQLException {
@@ -205,11 +179,10 @@ final class ApiKeyTable {
         row.getString("id"),
         row.getString("principal"),
         PersonTable.texts(row, "roles"),
-        row.getTimestamp("created_at").toInstant(),
+        Sql.instant(row, "created_at"),
         Sql.optionalInstant(row, "expires_at"),
         KeyScopeCodec.decode(row.getString("scopes")),
-        new AccessCommand.KeyLabel(
-            Optional.ofNullable(row.getString("name")), Optional.ofNullable(row.getString("team"))),
+        new AccessCommand.KeyLabel(Sql.optionalText(row, "name"), Sql.optionalText(row, "team")),
         row.getBoolean("personal"),
         Sql.optionalInstant(row, "last_used_at"));
   }
@@ -263,18 +236,15 @@ final class ApiKeyTable {
 
   /** Revokes a key and the personal keys that were created with it, directly or not. */
   static boolean revoke(Connection connection, String tenant, String id) throws SQLException {
-    return Sql.update(
-            connection,
-            """
+    String sql =
+        """
         with recursive doomed as (
           select tenant, id from api_key where tenant = ? and id = ? and revoked_at is null
           union select k.tenant, k.id from api_key k join doomed d on k.tenant = d.tenant and k.parent = d.id)
         update api_key set revoked_at = now()
         where (tenant, id) in (select tenant, id from doomed) and revoked_at is null
-        """,
-            tenant,
-            id)
-        > 0;
+        """;
+    return Sql.update(connection, sql, tenant, id) > 0;
   }
 
   /**

@@ -5,8 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,56 +39,46 @@ final class ConsoleSessionTable {
   static void insert(
       Connection connection, String hash, Origin origin, ConsoleSessionSettings settings)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "insert into console_session (secret_hash, key_hash, claims, idle_at, ends_at)"
-                + " values (?, ?, ?::json, now() + ? * interval '1 second',"
-                + " now() + ? * interval '1 second')")) {
-      statement.setString(1, hash);
-      statement.setString(2, origin instanceof Origin.Key(String key) ? key : null);
-      statement.setString(3, origin instanceof Origin.Claims it ? it.claims().toString() : null);
-      statement.setLong(4, settings.idleTimeout().toSeconds());
-      statement.setLong(5, settings.maxLifetime().toSeconds());
-      statement.executeUpdate();
-    }
+    Sql.update(
+        connection,
+        "insert into console_session (secret_hash, key_hash, claims, idle_at, ends_at)"
+            + " values (?, ?, ?::json, now() + ? * interval '1 second',"
+            + " now() + ? * interval '1 second')",
+        hash,
+        origin instanceof Origin.Key(String key) ? key : null,
+        origin instanceof Origin.Claims it ? it.claims().toString() : null,
+        settings.idleTimeout().toSeconds(),
+        settings.maxLifetime().toSeconds());
     if (origin instanceof Origin.Key(String key)) {
       deleteOldest(connection, key);
     }
   }
 
   private static void deleteOldest(Connection connection, String key) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "delete from console_session where secret_hash in (select secret_hash from"
-                + " console_session where key_hash = ? order by began_at desc offset ?)")) {
-      statement.setString(1, key);
-      statement.setInt(2, MAX_SESSIONS_PER_KEY);
-      statement.executeUpdate();
-    }
+    String sql =
+        "delete from console_session where secret_hash in (select secret_hash from"
+            + " console_session where key_hash = ? order by began_at desc offset ?)";
+    Sql.update(connection, sql, key, MAX_SESSIONS_PER_KEY);
   }
 
   /** Returns the origin of an active session, and counts the lookup as use of the session. */
   static Optional<Origin> use(
       Connection connection, String hash, ConsoleSessionSettings settings, boolean renews)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select key_hash, claims, began_at, idle_at < now() + ? * interval '1 second'"
-                + " from console_session where secret_hash = ? and idle_at > now()"
-                + " and ends_at > now()")) {
-      statement.setLong(1, settings.idleTimeout().minus(RENEWAL_INTERVAL).toSeconds());
-      statement.setString(2, hash);
-      try (ResultSet row = statement.executeQuery()) {
-        if (!row.next()) {
-          return Optional.empty();
-        }
-        if (renews && row.getBoolean(4)) {
-          renew(connection, hash, settings);
-        }
-        return Optional.of(
-            origin(row.getString(1), row.getString(2), row.getTimestamp(3).toInstant()));
-      }
-    }
+    return Sql.first(
+        connection,
+        "select key_hash, claims, began_at, idle_at < now() + ? * interval '1 second' as stale"
+            + " from console_session where secret_hash = ? and idle_at > now()"
+            + " and ends_at > now()",
+        row -> {
+          if (renews && row.getBoolean("stale")) {
+            renew(connection, hash, settings);
+          }
+          return origin(
+              row.getString("key_hash"), row.getString("claims"), Sql.instant(row, "began_at"));
+        },
+        settings.idleTimeout().minus(RENEWAL_INTERVAL).toSeconds(),
+        hash);
   }
 
   private static Origin origin(@Nullable String key, @Nullable String claims, Instant since) {
@@ -106,22 +94,14 @@ final class ConsoleSessionTable {
 
   private static void renew(Connection connection, String hash, ConsoleSessionSettings settings)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "update console_session set idle_at = now() + ? * interval '1 second'"
-                + " where secret_hash = ?")) {
-      statement.setLong(1, settings.idleTimeout().toSeconds());
-      statement.setString(2, hash);
-      statement.executeUpdate();
-    }
+    String sql =
+        "update console_session set idle_at = now() + ? * interval '1 second'"
+            + " where secret_hash = ?";
+    Sql.update(connection, sql, settings.idleTimeout().toSeconds(), hash);
   }
 
   static void delete(Connection connection, String hash) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement("delete from console_session where secret_hash = ?")) {
-      statement.setString(1, hash);
-      statement.executeUpdate();
-    }
+    Sql.update(connection, "delete from console_session where secret_hash = ?", hash);
   }
 
   /** Deletes the sessions that a logout token names. Repeating it ends no later session. */
@@ -142,10 +122,7 @@ final class ConsoleSessionTable {
 
   /** Deletes expired sessions. */
   static int deleteExpired(Connection connection) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "delete from console_session where ends_at < now() or idle_at < now()")) {
-      return statement.executeUpdate();
-    }
+    return Sql.update(
+        connection, "delete from console_session where ends_at < now() or idle_at < now()");
   }
 }

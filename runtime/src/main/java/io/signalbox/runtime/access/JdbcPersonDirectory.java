@@ -13,7 +13,6 @@ import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Timestamp;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -106,7 +105,7 @@ public final class JdbcPersonDirectory implements PersonDirectory {
         JdbcPersonDirectory::readPossession,
         tenant,
         id,
-        Timestamp.from(until));
+        until);
   }
 
   @Override
@@ -154,6 +153,6 @@ public final class JdbcPersonDirectory implements PersonDirectory {
 
   private static Possession readPossession(ResultSet row) throws SQLException {
     return new Possession(
-        row.getString("kind"), row.getString("id"), Optional.ofNullable(row.getString("detail")));
+        row.getString("kind"), row.getString("id"), Sql.optionalText(row, "detail"));
   }
 }

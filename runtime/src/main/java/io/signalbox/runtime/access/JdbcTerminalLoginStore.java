@@ -18,7 +18,6 @@ import io.signalbox.protocol.access.TerminalLoginStore;
 import io.signalbox.runtime.definition.DefinitionDigests;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
-import java.sql.Timestamp;
 import java.text.ParseException;
 import java.util.Optional;
 
@@ -56,7 +55,7 @@ public record JdbcTerminalLoginStore(Database database) implements TerminalLogin
                   login.name(),
                   login.team().orElse(""),
                   login.address(),
-                  Timestamp.from(login.expires()),
+                  login.expires(),
                   MAX_WAITING,
                   login.address(),
                   MAX_PER_ADDRESS);
@@ -72,9 +71,9 @@ public record JdbcTerminalLoginStore(Database database) implements TerminalLogin
             new Login(
                 code,
                 row.getString("name"),
-                Optional.ofNullable(row.getString("team")),
+                Sql.optionalText(row, "team"),
                 row.getString("address"),
-                row.getTimestamp("expires_at").toInstant()),
+                Sql.instant(row, "expires_at")),
         code);
   }
 

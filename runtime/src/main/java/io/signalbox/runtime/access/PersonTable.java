@@ -29,7 +29,7 @@ public final class PersonTable {
       return Optional.empty();
     }
     String sql = "select " + COLUMNS + " from person where tenant = ? and principal = ?";
-    return Sql.query(connection, sql, PersonTable::read, tenant, id).stream().findFirst();
+    return Sql.first(connection, sql, PersonTable::read, tenant, id);
   }
 
   /** Returns whether the principal is a person who has been offboarded. */
@@ -40,11 +40,8 @@ public final class PersonTable {
 
   /** Creates the record of a person unless it exists. */
   public static void ensure(Connection connection, String tenant, String id) throws SQLException {
-    Sql.update(
-        connection,
-        "insert into person (tenant, principal) values (?, ?) on conflict do nothing",
-        tenant,
-        id);
+    String sql = "insert into person (tenant, principal) values (?, ?) on conflict do nothing";
+    Sql.update(connection, sql, tenant, id);
   }
 
   /** Records what a token says about a person. It never enables a disabled person. */
@@ -77,29 +74,23 @@ public final class PersonTable {
   static void disable(Connection connection, String tenant, String id, String by)
       throws SQLException {
     ensure(connection, tenant, id);
-    Sql.update(
-        connection,
+    String sql =
         """
         update person set disabled_at = coalesce(disabled_at, now()), disabled_by = ?, updated_at = now()
         where tenant = ? and principal = ?
-        """,
-        by,
-        tenant,
-        id);
+        """;
+    Sql.update(connection, sql, by, tenant, id);
   }
 
   /** Enables a person, and returns whether the person was disabled. */
   static boolean enable(Connection connection, String tenant, String id) throws SQLException {
     ensure(connection, tenant, id);
-    return Sql.update(
-            connection,
-            """
+    String sql =
+        """
         update person set disabled_at = null, disabled_by = null, updated_at = now()
         where tenant = ? and principal = ? and disabled_at is not null
-        """,
-            tenant,
-            id)
-        == 1;
+        """;
+    return Sql.update(connection, sql, tenant, id) == 1;
   }
 
   static List<Person> list(
@@ -144,14 +135,12 @@ public final class PersonTable {
   private static Person read(ResultSet row) throws SQLException {
     return new Person(
         row.getString("principal"),
-        new Person.Profile(
-            Optional.ofNullable(row.getString("display_name")),
-            Optional.ofNullable(row.getString("email"))),
+        new Person.Profile(Sql.optionalText(row, "display_name"), Sql.optionalText(row, "email")),
         texts(row, "groups"),
         texts(row, "roles"),
         Sql.optionalInstant(row, "last_sign_in_at"),
         Sql.optionalInstant(row, "disabled_at"),
-        Optional.ofNullable(row.getString("disabled_by")));
+        Sql.optionalText(row, "disabled_by"));
   }
 
   /** Reads a column of the type text[], in which null means no values. */

@@ -8,7 +8,6 @@ import io.signalbox.protocol.access.ScimResource.Kind;
 import io.signalbox.protocol.access.ScimStore;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -38,15 +37,12 @@ final class ScimTable {
   /** Orders the transaction with the tenant's other changes of provisioned people. */
   static void lock(Connection connection, String tenant, boolean shared) throws SQLException {
     String function = shared ? "pg_advisory_xact_lock_shared" : "pg_advisory_xact_lock";
-    Sql.query(
-        connection, "select " + function + "(hashtextextended(?, 0))", _ -> true, "scim|" + tenant);
+    Sql.execute(connection, "select " + function + "(hashtextextended(?, 0))", "scim|" + tenant);
   }
 
   static Optional<ScimResource> find(Connection connection, String tenant, Kind kind, String id)
       throws SQLException {
-    return Sql.query(connection, SELECT + " and id = ?", ScimTable::read, tenant, kind.name(), id)
-        .stream()
-        .findFirst();
+    return Sql.first(connection, SELECT + " and id = ?", ScimTable::read, tenant, kind.name(), id);
   }
 
   static ScimStore.Page search(Connection connection, String tenant, ScimStore.Query query)
@@ -64,29 +60,32 @@ final class ScimTable {
               kind,
               query.offset(),
               query.limit()),
-          Sql.query(connection, count, row -> row.getInt("total"), tenant, kind).getFirst());
+          Sql.single(connection, count, row -> row.getInt("total"), tenant, kind));
     }
     String narrowed =
         query.name().isPresent()
             ? " and lower(name) = lower(?)"
             : query.externalId().isPresent() ? " and external_id = ?" : " and ? = ''";
-    try (PreparedStatement statement = connection.prepareStatement(SELECT + narrowed + order)) {
-      Sql.bind(statement, tenant, kind, query.name().or(query::externalId).orElse(""));
-      statement.setFetchSize(FETCH_SIZE);
-      List<ScimResource> items = new ArrayList<>();
-      int total = 0;
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          ScimResource resource = read(row);
-          if (query.filter().get().test(resource)
-              && total++ >= query.offset()
-              && items.size() < query.limit()) {
-            items.add(resource);
-          }
+    List<ScimResource> items = new ArrayList<>();
+    int total = 0;
+    try (ResultSet row =
+        Sql.open(
+            connection,
+            FETCH_SIZE,
+            SELECT + narrowed + order,
+            tenant,
+            kind,
+            query.name().or(query::externalId).orElse(""))) {
+      while (row.next()) {
+        ScimResource resource = read(row);
+        if (query.filter().get().test(resource)
+            && total++ >= query.offset()
+            && items.size() < query.limit()) {
+          items.add(resource);
         }
       }
-      return new ScimStore.Page(items, total);
     }
+    return new ScimStore.Page(items, total);
   }
 
   /** Creates or replaces a resource. A user without {@code active} stays as active as before. */
@@ -101,7 +100,7 @@ final class ScimTable {
     String name = attributes.path(kind.nameAttribute()).asText();
     String taken =
         "select 1 from scim_resource where tenant = ? and kind = ? and lower(name) = lower(?) and id <> ?";
-    if (!Sql.query(connection, taken, _ -> true, tenant, kind.name(), name, id).isEmpty()) {
+    if (Sql.exists(connection, taken, tenant, kind.name(), name, id)) {
       throw RefusalException.conflict(
           "Another %s has the %s '%s'.".formatted(kind.label(), kind.nameAttribute(), name));
     }
@@ -195,14 +194,12 @@ final class ScimTable {
   /** Returns whether an active user stands for the principal, or nothing if no user does. */
   static Optional<Boolean> isActive(Connection connection, String tenant, String principal)
       throws SQLException {
-    return Sql.query(
-            connection,
-            "select active from scim_resource where principals @> ?::text[] and tenant = ? order by active desc",
-            row -> row.getBoolean("active"),
-            lowerCase(List.of(principal)),
-            tenant)
-        .stream()
-        .findFirst();
+    return Sql.first(
+        connection,
+        "select active from scim_resource where principals @> ?::text[] and tenant = ? order by active desc",
+        row -> row.getBoolean("active"),
+        lowerCase(List.of(principal)),
+        tenant);
   }
 
   /**
@@ -249,8 +246,8 @@ final class ScimTable {
     return new ScimResource(
         Kind.valueOf(row.getString("kind")),
         row.getString("id"),
-        Sql.parseJson(row.getString("attributes"), ObjectNode.class),
-        row.getTimestamp("created_at").toInstant(),
-        row.getTimestamp("modified_at").toInstant());
+        Sql.json(row, "attributes", ObjectNode.class),
+        Sql.instant(row, "created_at"),
+        Sql.instant(row, "modified_at"));
   }
 }

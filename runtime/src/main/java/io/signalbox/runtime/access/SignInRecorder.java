@@ -10,7 +10,6 @@ import io.signalbox.protocol.access.Role;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -60,10 +59,10 @@ final class SignInRecorder {
       throws SQLException {
     ScimTable.lock(connection, holder.tenant(), true);
     PersonTable.ensure(connection, holder.tenant(), holder.id());
-    Timestamp at = Timestamp.from(issued);
+
     String unlessNewer =
         "update person set claims_at = ? where tenant = ? and principal = ? and (claims_at is null or claims_at <= ?)";
-    if (Sql.update(connection, unlessNewer, at, holder.tenant(), holder.id(), at) == 1) {
+    if (Sql.update(connection, unlessNewer, issued, holder.tenant(), holder.id(), issued) == 1) {
       Person.Profile profile = new Person.Profile(text(claims, "name"), text(claims, "email"));
       PersonTable.recordSignIn(
           connection, holder.tenant(), holder.id(), profile, groups(connection, holder), roles);
@@ -83,18 +82,16 @@ final class SignInRecorder {
 
   private static Optional<Stored> find(Connection connection, Principal holder)
       throws SQLException {
-    return Sql.query(
-            connection,
-            "select groups, roles, claims_at from person where tenant = ? and principal = ?",
-            row ->
-                new Stored(
-                    PersonTable.texts(row, "groups"),
-                    PersonTable.texts(row, "roles"),
-                    Sql.optionalInstant(row, "claims_at")),
-            holder.tenant(),
-            holder.id())
-        .stream()
-        .findFirst();
+    return Sql.first(
+        connection,
+        "select groups, roles, claims_at from person where tenant = ? and principal = ?",
+        row ->
+            new Stored(
+                PersonTable.texts(row, "groups"),
+                PersonTable.texts(row, "roles"),
+                Sql.optionalInstant(row, "claims_at")),
+        holder.tenant(),
+        holder.id());
   }
 
   private static Optional<String> text(JsonNode claims, String name) {

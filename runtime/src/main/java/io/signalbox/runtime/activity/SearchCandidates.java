@@ -11,7 +11,6 @@ import io.signalbox.runtime.storage.VisibilitySql;
 import io.signalbox.runtime.thread.CallOwnerColumns;
 import io.signalbox.runtime.view.OwnerColumns;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -38,7 +37,8 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
       """
       select started_at, id, cast(thread as text), not exists (
           select 1 from model_call e where e.thread = c.thread and e.started_at >= ?
-            and e.started_at <= c.started_at and (e.started_at, e.id) < (c.started_at, c.id)),
+            and e.started_at <= c.started_at and (e.started_at, e.id) < (c.started_at, c.id))
+                    as is_first,
         caller, team, end_user
       from (select * %s and started_at >= ? and (started_at, id) > (?, ?)
             order by started_at, id limit %d) c
@@ -64,7 +64,7 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
           + """
           select started_at, id, namespace, workflow, status,
             namespace = '%s' and workflow = 'ask-model' and exists (select 1 from model_call c
-              where c.run = v.id and c.tenant = v.tenant and c.thread is not null)
+              where c.run = v.id and c.tenant = v.tenant and c.thread is not null) as in_thread
           from (select * from active where (started_at, id) > (?, ?)
                 order by started_at, id limit %d) v
           order by started_at, id
@@ -98,7 +98,7 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
                     "select count(*) from (select 1 %s limit %d) c"
                         .formatted(CALLS, MAX_COUNT)
                         .replace(READABLE, readableCalls().sql()),
-                    row -> row.getLong(1),
+                    row -> row.getLong("count"),
                     concat(
                         List.of(searcher.tenant(), period.from(), period.to()),
                         readableCalls().parameters()))
@@ -110,7 +110,7 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
     return calls
         + query(
                 RUNS.replace(READABLE, readableRuns().sql()) + byNamespace,
-                row -> searcher.readsRunsIn(row.getString(1)) ? row.getLong(2) : 0,
+                row -> searcher.readsRunsIn(row.getString("namespace")) ? row.getLong("count") : 0,
                 runParameters(period))
             .stream()
             .mapToLong(Long::longValue)
@@ -123,10 +123,10 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
         NEXT_CALLS.replace(READABLE, readableCalls().sql()),
         row ->
             new CallRow(
-                Sql.optionalInstant(row, "started_at").orElseThrow(),
-                row.getString(2),
-                row.getBoolean(4)
-                    ? Optional.of(row.getString(3).replace("-", ""))
+                Sql.instant(row, "started_at"),
+                row.getString("id"),
+                row.getBoolean("is_first")
+                    ? Optional.of(row.getString("thread").replace("-", ""))
                     : Optional.empty(),
                 CallOwnerColumns.read(row)),
         concat(
@@ -140,12 +140,12 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
         NEXT_RUNS.replace(READABLE, readableRuns().sql()),
         row ->
             new RunRow(
-                Sql.optionalInstant(row, "started_at").orElseThrow(),
-                row.getString(2),
-                row.getString(3),
-                row.getString(4),
-                row.getString(5),
-                row.getBoolean(6)),
+                Sql.instant(row, "started_at"),
+                row.getString("id"),
+                row.getString("namespace"),
+                row.getString("workflow"),
+                row.getString("status"),
+                row.getBoolean("in_thread")),
         Stream.concat(runParameters(after), Stream.of(after.at(), after.id())));
   }
 
@@ -182,15 +182,11 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
   }
 
   private <T> List<T> query(String sql, Sql.RowMapper<T> mapper, Stream<?> parameters) {
-    Object[] values =
-        parameters
-            .map(it -> it instanceof Instant time ? time.atOffset(ZoneOffset.UTC) : it)
-            .toArray();
     return database.callOrRefuse(
         connection -> {
           Sql.forceCustomPlans(connection);
           Sql.update(connection, SET_TIMEOUT);
-          return Sql.query(connection, sql, mapper, values);
+          return Sql.query(connection, sql, mapper, parameters.toArray());
         });
   }
 }

@@ -89,10 +89,10 @@ final class SessionExposureFinder {
   }
 
   private long deletedRows(String id) {
-    String sql = "select coalesce(max(turns), 0) from tombstone where persistence_id = ?";
+    String sql = "select coalesce(max(turns), 0) as turns from tombstone where persistence_id = ?";
     return stores
         .database()
-        .callOrRefuse(connection -> Sql.query(connection, sql, row -> row.getLong(1), id))
+        .callOrRefuse(connection -> Sql.query(connection, sql, row -> row.getLong("turns"), id))
         .getFirst();
   }
 }

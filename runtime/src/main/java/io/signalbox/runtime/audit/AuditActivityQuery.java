@@ -5,9 +5,7 @@ import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Optional;
 
 /** Finds the distinct calls, changes of resources and controls of runs in the audit log. */
 final class AuditActivityQuery {
@@ -27,7 +25,6 @@ final class AuditActivityQuery {
 
   static List<AuditActivity> find(Connection connection, String tenant, Instant from, int limit)
       throws SQLException {
-    Object since = from.atOffset(ZoneOffset.UTC);
     return Sql.query(
         connection,
         QUERY,
@@ -36,11 +33,11 @@ final class AuditActivityQuery {
                 row.getString("actor"),
                 row.getString("action"),
                 row.getString("target"),
-                Optional.ofNullable(row.getString("starter"))),
+                Sql.optionalText(row, "starter")),
         tenant,
-        since,
+        from,
         tenant,
-        since,
+        from,
         limit);
   }
 }

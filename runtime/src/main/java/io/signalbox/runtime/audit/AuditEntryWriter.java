@@ -43,7 +43,7 @@ public final class AuditEntryWriter {
 
   /** Ensures that no other transaction deletes entries until this one ends. */
   public static void blockDeletions(Connection connection) throws SQLException {
-    Sql.query(connection, "select pg_advisory_xact_lock_shared(" + DELETION_LOCK + ")", _ -> true);
+    Sql.execute(connection, "select pg_advisory_xact_lock_shared(" + DELETION_LOCK + ")");
   }
 
   /**
@@ -52,7 +52,7 @@ public final class AuditEntryWriter {
    */
   public void deleteMarked(Connection connection) throws SQLException {
     if (hasDeletions) {
-      Sql.query(connection, "select pg_advisory_xact_lock(" + DELETION_LOCK + ")", _ -> true);
+      Sql.execute(connection, "select pg_advisory_xact_lock(" + DELETION_LOCK + ")");
       deletedRuns.execute(
           connection,
           "delete from audit_entry e using %s as gone (id, seq_nr)"

@@ -1,11 +1,10 @@
 package io.signalbox.runtime.audit;
 
 import io.signalbox.runtime.audit.ChainVerifier.Row;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,47 +41,46 @@ final class AuditJournalReader {
 
   /** Makes all further reads in this transaction see one consistent snapshot. */
   void useSnapshotIsolation() throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute("set transaction isolation level repeatable read, read only");
-    }
+    Sql.execute(connection, "set transaction isolation level repeatable read, read only");
   }
 
   <E extends Exception> void forEachRow(
       Optional<String> tenant, AuditCheckpoint upTo, RowConsumer<Row, E> consumer)
       throws SQLException, E {
-    try (PreparedStatement statement = connection.prepareStatement(ROWS)) {
-      statement.setString(1, upTo.xid());
-      statement.setLong(2, upTo.ordering());
-      statement.setString(3, tenant.orElse(""));
-      statement.setString(4, tenant.orElse(""));
-      statement.setFetchSize(FETCH_SIZE);
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          consumer.accept(
-              new Row(
-                  row.getString(1),
-                  row.getLong(2),
-                  row.getInt(3),
-                  row.getString(4),
-                  row.getBoolean(5),
-                  row.getBoolean(6),
-                  row.getBytes(7)));
-        }
+    try (ResultSet row =
+        Sql.open(
+            connection,
+            FETCH_SIZE,
+            ROWS,
+            upTo.xid(),
+            upTo.ordering(),
+            tenant.orElse(""),
+            tenant.orElse(""))) {
+      while (row.next()) {
+        consumer.accept(
+            new Row(
+                row.getString("persistence_id"),
+                row.getLong("sequence_number"),
+                row.getInt("event_ser_id"),
+                row.getString("event_ser_manifest"),
+                row.getBoolean("deleted"),
+                row.getBoolean("within"),
+                row.getBytes("event_payload")));
       }
     }
   }
 
   /** Passes all chain heads to the consumer in tree order. */
   <E extends Exception> void heads(RowConsumer<ChainHead, E> consumer) throws SQLException, E {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select ordinal, persistence_id, seq_nr, digest from entity_head order by ordinal")) {
-      statement.setFetchSize(FETCH_SIZE);
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          consumer.accept(
-              new ChainHead(row.getLong(1), row.getString(2), row.getLong(3), row.getString(4)));
-        }
+    String sql = "select ordinal, persistence_id, seq_nr, digest from entity_head order by ordinal";
+    try (ResultSet row = Sql.open(connection, FETCH_SIZE, sql)) {
+      while (row.next()) {
+        consumer.accept(
+            new ChainHead(
+                row.getLong("ordinal"),
+                row.getString("persistence_id"),
+                row.getLong("seq_nr"),
+                row.getString("digest")));
       }
     }
   }
@@ -90,32 +88,24 @@ final class AuditJournalReader {
   /** Returns the first row in the search view for each entity that is older than the view. */
   Map<String, Long> searchedFrom() throws SQLException {
     Map<String, Long> from = new HashMap<>();
-    try (Statement statement = connection.createStatement();
-        ResultSet row =
-            statement.executeQuery(
-                "select persistence_id, searched_from from entity_head where searched_from > 1")) {
-      while (row.next()) {
-        from.put(row.getString(1), row.getLong(2));
-      }
-    }
+    Sql.forEach(
+        connection,
+        "select persistence_id, searched_from from entity_head where searched_from > 1",
+        row -> from.put(row.getString("persistence_id"), row.getLong("searched_from")));
     return from;
   }
 
   Optional<AuditCheckpoint.Signed> latestCheckpoint() throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row =
-            statement.executeQuery(
-                "select c.statement, c.key_id, k.public_key, c.signature from audit_checkpoint c"
-                    + " join audit_key k on k.id = c.key_id order by c.number desc limit 1")) {
-      return row.next()
-          ? Optional.of(
-              new AuditCheckpoint.Signed(
-                  AuditCheckpoint.parse(row.getString(1)),
-                  row.getString(2),
-                  row.getString(3),
-                  row.getString(4)))
-          : Optional.empty();
-    }
+    return Sql.first(
+        connection,
+        "select c.statement, c.key_id, k.public_key, c.signature from audit_checkpoint c"
+            + " join audit_key k on k.id = c.key_id order by c.number desc limit 1",
+        row ->
+            new AuditCheckpoint.Signed(
+                AuditCheckpoint.parse(row.getString("statement")),
+                row.getString("key_id"),
+                row.getString("public_key"),
+                row.getString("signature")));
   }
 
   /** The root over all heads, and the heads of one tenant by id. */

@@ -3,13 +3,12 @@ package io.signalbox.runtime.audit;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -95,27 +94,23 @@ final class AuditReport {
   private static ArrayNode rows(
       Connection connection, String sql, String tenant, Instant from, Instant to)
       throws SQLException {
-    ArrayNode all = Json.MAPPER.createArrayNode();
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      statement.setString(1, tenant);
-      statement.setObject(2, from.atOffset(ZoneOffset.UTC));
-      statement.setObject(3, to.atOffset(ZoneOffset.UTC));
-      try (ResultSet row = statement.executeQuery()) {
-        ResultSetMetaData columns = row.getMetaData();
-        while (row.next()) {
-          ObjectNode line = all.addObject();
-          for (int column = 1; column <= columns.getColumnCount(); column++) {
-            String name = columns.getColumnLabel(column);
-            switch (row.getObject(column)) {
-              case Long number -> line.put(name, number);
-              case java.sql.Timestamp time -> line.put(name, time.toInstant().toString());
-              case null -> line.putNull(name);
-              case Object other -> line.put(name, other.toString());
-            }
-          }
-        }
+    return Json.MAPPER
+        .createArrayNode()
+        .addAll(Sql.query(connection, sql, AuditReport::line, tenant, from, to));
+  }
+
+  private static ObjectNode line(ResultSet row) throws SQLException {
+    ObjectNode line = Json.object();
+    ResultSetMetaData columns = row.getMetaData();
+    for (int column = 1; column <= columns.getColumnCount(); column++) {
+      String name = columns.getColumnLabel(column);
+      switch (row.getObject(name)) {
+        case Long number -> line.put(name, number);
+        case java.sql.Timestamp time -> line.put(name, time.toInstant().toString());
+        case null -> line.putNull(name);
+        case Object other -> line.put(name, other.toString());
       }
     }
-    return all;
+    return line;
   }
 }

@@ -10,14 +10,13 @@ import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
+import io.signalbox.runtime.storage.Sql;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -85,53 +84,49 @@ final class AuditSearch {
     // The index is ordered within one tenant, so each tenant is queried separately.
     String perTenant =
         "(select * from audit_entry e where e.tenant = ?%s%s)".formatted(where.text(), ordered);
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select "
-                + COLUMNS
-                + ", coalesce(j.event_payload, (select a.event_payload from event_archive a where"
-                + " (a.persistence_id, a.sequence_number) = (e.persistence_id, e.seq_nr))) from ("
-                + String.join(" union all ", Collections.nCopies(where.tenants().size(), perTenant))
-                + ") e left join event_journal_live j"
-                + " on (j.persistence_id, j.sequence_number) = (e.persistence_id, e.seq_nr)"
-                + ordered)) {
-      int index = 1;
-      for (String tenant : where.tenants()) {
-        statement.setString(index++, tenant);
-        for (Object value : where.values()) {
-          statement.setObject(index++, value);
-        }
-        statement.setInt(index++, limit);
-      }
-      statement.setInt(index, limit);
-      statement.setFetchSize(FETCH_SIZE);
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          consumer.accept(withDetails(row));
-        }
+    String sql =
+        "select "
+            + COLUMNS
+            + ", coalesce(j.event_payload, (select a.event_payload from event_archive a where"
+            + " (a.persistence_id, a.sequence_number) = (e.persistence_id, e.seq_nr)))"
+            + " as event_payload from ("
+            + String.join(" union all ", Collections.nCopies(where.tenants().size(), perTenant))
+            + ") e left join event_journal_live j"
+            + " on (j.persistence_id, j.sequence_number) = (e.persistence_id, e.seq_nr)"
+            + ordered;
+    List<Object> parameters = new ArrayList<>();
+    for (String tenant : where.tenants()) {
+      parameters.add(tenant);
+      parameters.addAll(where.values());
+      parameters.add(limit);
+    }
+    parameters.add(limit);
+    try (ResultSet row = Sql.open(connection, FETCH_SIZE, sql, parameters.toArray())) {
+      while (row.next()) {
+        consumer.accept(withDetails(row));
       }
     }
   }
 
   static AuditEntry readEntry(ResultSet row) throws SQLException {
     return new AuditEntry(
-        row.getString(5),
-        row.getObject(1, OffsetDateTime.class).toInstant(),
-        row.getString(2),
-        row.getLong(3),
-        row.getInt(4),
-        row.getString(6),
-        row.getString(7),
-        row.getString(8),
-        row.getString(9),
-        row.getString(10),
-        row.getString(11));
+        row.getString("tenant"),
+        Sql.instant(row, "at"),
+        row.getString("persistence_id"),
+        row.getLong("seq_nr"),
+        row.getInt("place"),
+        row.getString("about"),
+        row.getString("actor"),
+        row.getString("action"),
+        row.getString("target"),
+        row.getString("result"),
+        row.getString("rule"));
   }
 
   /** Returns the entry with the details of its event from the journal. */
   private ObjectNode withDetails(ResultSet row) throws SQLException {
     AuditEntry entry = readEntry(row);
-    byte[] payload = row.getBytes(12);
+    byte[] payload = row.getBytes("event_payload");
     ObjectNode json = entry.toJson();
     if (payload != null) {
       UnreadableRows.read(
@@ -155,8 +150,8 @@ final class AuditSearch {
   private static Condition where(Search search) {
     List<String> conditions = new ArrayList<>();
     List<Object> values = new ArrayList<>();
-    addEquals("actor", search.actor(), conditions, values);
-    addEquals("target", search.target(), conditions, values);
+    addIfPresent("e.actor = ?", search.actor(), conditions, values);
+    addIfPresent("e.target = ?", search.target(), conditions, values);
     search
         .run()
         .ifPresent(
@@ -165,7 +160,7 @@ final class AuditSearch {
               values.add("run|" + search.tenant() + "|" + run);
               values.add(run);
             });
-    addEquals("result", search.result(), conditions, values);
+    addIfPresent("e.result = ?", search.result(), conditions, values);
     search
         .action()
         .ifPresent(
@@ -174,8 +169,8 @@ final class AuditSearch {
               values.add(action);
               values.add(action);
             });
-    addTimeBound("e.at >= ?", search.from(), conditions, values);
-    addTimeBound("e.at < ?", search.to(), conditions, values);
+    addIfPresent("e.at >= ?", search.from(), conditions, values);
+    addIfPresent("e.at < ?", search.to(), conditions, values);
     search.cursor().ifPresent(cursor -> addCursor(cursor, conditions, values));
     return new Condition(
         search.includeUnattributed()
@@ -185,21 +180,12 @@ final class AuditSearch {
         values);
   }
 
-  private static void addEquals(
-      String column, Optional<String> wanted, List<String> conditions, List<Object> values) {
-    wanted.ifPresent(
-        value -> {
-          conditions.add("e." + column + " = ?");
-          values.add(value);
-        });
-  }
-
-  private static void addTimeBound(
-      String condition, Optional<Instant> wanted, List<String> conditions, List<Object> values) {
+  private static void addIfPresent(
+      String condition, Optional<?> wanted, List<String> conditions, List<Object> values) {
     wanted.ifPresent(
         value -> {
           conditions.add(condition);
-          values.add(value.atOffset(ZoneOffset.UTC));
+          values.add(value);
         });
   }
 

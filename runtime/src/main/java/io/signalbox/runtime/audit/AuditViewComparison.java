@@ -7,7 +7,6 @@ import io.signalbox.runtime.audit.ChainVerifier.Violation;
 import io.signalbox.runtime.storage.Sql;
 import java.io.UncheckedIOException;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -46,7 +45,11 @@ final class AuditViewComparison {
     this.searchedFrom = new AuditJournalReader(connection).searchedFrom();
     this.ahead =
         Set.copyOf(
-            Sql.query(connection, AHEAD, it -> new RowId(it.getString(1), it.getLong(2)), tenant));
+            Sql.query(
+                connection,
+                AHEAD,
+                it -> new RowId(it.getString("persistence_id"), it.getLong("seq_nr")),
+                tenant));
   }
 
   void addRow(ChainVerifier.Row row, ChainLink link) {
@@ -92,16 +95,11 @@ final class AuditViewComparison {
 
   /** Returns the entities whose entries in the view differ from those in the journal. */
   List<Violation> differences(Connection connection, String tenant) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select " + AuditSearch.COLUMNS + " from audit_entry e where tenant = ?")) {
-      statement.setString(1, tenant);
-      statement.setFetchSize(500);
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          AuditEntry entry = AuditSearch.readEntry(row);
-          add(entry.source(), canonicalText(entry), -1);
-        }
+    String sql = "select " + AuditSearch.COLUMNS + " from audit_entry e where tenant = ?";
+    try (ResultSet row = Sql.open(connection, 500, sql, tenant)) {
+      while (row.next()) {
+        AuditEntry entry = AuditSearch.readEntry(row);
+        add(entry.source(), canonicalText(entry), -1);
       }
     }
     List<Violation> differences = new ArrayList<>();

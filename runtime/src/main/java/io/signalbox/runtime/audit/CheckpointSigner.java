@@ -1,17 +1,13 @@
 package io.signalbox.runtime.audit;
 
+import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.InstantSource;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
 import java.util.Collection;
 
 /**
@@ -84,36 +80,30 @@ public final class CheckpointSigner {
   private record Latest(long number, String hash) {}
 
   private static Latest latest(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row =
-            statement.executeQuery(
-                "select number, statement from audit_checkpoint order by number desc limit 1")) {
-      return row.next()
-          ? new Latest(row.getLong(1), MerkleTree.hash(row.getString(2)))
-          : new Latest(0, "");
-    }
+    return Sql.first(
+            connection,
+            "select number, statement from audit_checkpoint order by number desc limit 1",
+            row -> new Latest(row.getLong("number"), MerkleTree.hash(row.getString("statement"))))
+        .orElse(new Latest(0, ""));
   }
 
   private static void store(
       Connection connection, AuditCheckpoint checkpoint, CheckpointSigningKey key)
       throws SQLException {
-    try (PreparedStatement insertKey =
-            connection.prepareStatement(
-                "insert into audit_key (id, public_key) values (?, ?) on conflict do nothing");
-        PreparedStatement insertCheckpoint =
-            connection.prepareStatement(
-                "insert into audit_checkpoint (number, at, statement, key_id, signature)"
-                    + " values (?, ?, ?, ?, ?)")) {
-      insertKey.setString(1, key.id());
-      insertKey.setString(2, key.publicKey());
-      insertKey.executeUpdate();
-      insertCheckpoint.setLong(1, checkpoint.number());
-      insertCheckpoint.setObject(2, OffsetDateTime.ofInstant(checkpoint.at(), ZoneOffset.UTC));
-      insertCheckpoint.setString(3, checkpoint.statement());
-      insertCheckpoint.setString(4, key.id());
-      insertCheckpoint.setString(5, key.sign(checkpoint.statement()));
-      insertCheckpoint.executeUpdate();
-    }
+    Sql.update(
+        connection,
+        "insert into audit_key (id, public_key) values (?, ?) on conflict do nothing",
+        key.id(),
+        key.publicKey());
+    Sql.update(
+        connection,
+        "insert into audit_checkpoint (number, at, statement, key_id, signature)"
+            + " values (?, ?, ?, ?, ?)",
+        checkpoint.number(),
+        checkpoint.at(),
+        checkpoint.statement(),
+        key.id(),
+        key.sign(checkpoint.statement()));
   }
 
   /**
@@ -127,12 +117,6 @@ public final class CheckpointSigner {
 
   private static int prune(Connection connection, String granularity, long olderMillis)
       throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(PRUNE)) {
-      statement.setLong(1, olderMillis);
-      statement.setLong(2, olderMillis);
-      statement.setString(3, granularity);
-      statement.setString(4, granularity);
-      return statement.executeUpdate();
-    }
+    return Sql.update(connection, PRUNE, olderMillis, olderMillis, granularity, granularity);
   }
 }

@@ -12,18 +12,15 @@ import io.signalbox.runtime.audit.ChainVerifier.Violation;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.UnreadableEntityTable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -59,10 +56,8 @@ public record JdbcAuditArchive(
   }
 
   private void setStatementTimeout(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(
-          "set local statement_timeout = " + settings.ledger().statementTimeout().toMillis());
-    }
+    String sql = "set local statement_timeout = " + settings.ledger().statementTimeout().toMillis();
+    Sql.execute(connection, sql);
   }
 
   @Override
@@ -95,9 +90,9 @@ public record JdbcAuditArchive(
   private void runExport(ExportWork work) throws IOException {
     try (Connection connection = database.pool().getConnection()) {
       connection.setAutoCommit(false);
-      try (Statement statement = connection.createStatement()) {
+      try {
         // The reader of the output may pause for longer than a transaction may normally be idle.
-        statement.execute("set local idle_in_transaction_session_timeout = '60s'");
+        Sql.execute(connection, "set local idle_in_transaction_session_timeout = '60s'");
         work.run(connection);
       } finally {
         connection.rollback();
@@ -174,24 +169,23 @@ public record JdbcAuditArchive(
   private static JsonNode listKeys(Connection connection) throws SQLException {
     ObjectNode page = Json.object();
     ArrayNode items = page.putArray("items");
-    try (Statement statement = connection.createStatement();
-        ResultSet row =
-            statement.executeQuery(
-                "select id, public_key, created_at, endorsed_by, endorsement from audit_key"
-                    + " order by created_at desc, id")) {
-      while (row.next()) {
-        ObjectNode key =
-            items
-                .addObject()
-                .put("id", row.getString(1))
-                .put("algorithm", Ed25519Signatures.ALGORITHM)
-                .put("publicKey", row.getString(2))
-                .put("createdAt", row.getObject(3, OffsetDateTime.class).toInstant().toString());
-        if (row.getString(4) != null) {
-          key.put("endorsedBy", row.getString(4)).put("endorsement", row.getString(5));
-        }
-      }
-    }
+    Sql.forEach(
+        connection,
+        "select id, public_key, created_at, endorsed_by, endorsement from audit_key"
+            + " order by created_at desc, id",
+        row -> {
+          ObjectNode key =
+              items
+                  .addObject()
+                  .put("id", row.getString("id"))
+                  .put("algorithm", Ed25519Signatures.ALGORITHM)
+                  .put("publicKey", row.getString("public_key"))
+                  .put("createdAt", Sql.instant(row, "created_at").toString());
+          if (row.getString("endorsed_by") != null) {
+            key.put("endorsedBy", row.getString("endorsed_by"))
+                .put("endorsement", row.getString("endorsement"));
+          }
+        });
     return page;
   }
 
@@ -201,31 +195,26 @@ public record JdbcAuditArchive(
   }
 
   private JsonNode rotateSigningKey(Connection connection) throws SQLException {
-    try (Statement lock = connection.createStatement()) {
-      // The lock prevents a checkpoint during the rotation.
-      lock.execute("select 1 from view_offset for update");
-    }
+    // The lock prevents a checkpoint during the rotation.
+    Sql.execute(connection, "select 1 from view_offset for update");
     try {
       CheckpointSigningKey old = CheckpointSigningKey.loadOrCreate(settings.keyFile());
       CheckpointSigningKey successor = CheckpointSigningKey.rotate(settings.keyFile());
       String endorsement = old.sign("signalbox audit key 1\n" + successor.publicKey() + "\n");
-      try (PreparedStatement insertOldKey =
-              connection.prepareStatement(
-                  "insert into audit_key (id, public_key, created_at) values (?, ?,"
-                      + " clock_timestamp()) on conflict do nothing");
-          PreparedStatement insertNewKey =
-              connection.prepareStatement(
-                  "insert into audit_key (id, public_key, created_at, endorsed_by, endorsement)"
-                      + " values (?, ?, clock_timestamp(), ?, ?)")) {
-        insertOldKey.setString(1, old.id());
-        insertOldKey.setString(2, old.publicKey());
-        insertOldKey.executeUpdate();
-        insertNewKey.setString(1, successor.id());
-        insertNewKey.setString(2, successor.publicKey());
-        insertNewKey.setString(3, old.id());
-        insertNewKey.setString(4, endorsement);
-        insertNewKey.executeUpdate();
-      }
+      Sql.update(
+          connection,
+          "insert into audit_key (id, public_key, created_at) values (?, ?,"
+              + " clock_timestamp()) on conflict do nothing",
+          old.id(),
+          old.publicKey());
+      Sql.update(
+          connection,
+          "insert into audit_key (id, public_key, created_at, endorsed_by, endorsement)"
+              + " values (?, ?, clock_timestamp(), ?, ?)",
+          successor.id(),
+          successor.publicKey(),
+          old.id(),
+          endorsement);
       return Json.object()
           .put("id", successor.id())
           .put("algorithm", Ed25519Signatures.ALGORITHM)

@@ -1,9 +1,8 @@
 package io.signalbox.runtime.audit;
 
 import io.signalbox.runtime.storage.BulkRows;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -79,34 +78,35 @@ final class MerkleTreeTable {
 
   private Map<Long, List<String>> leaves(Set<Long> positions) throws SQLException {
     Map<Long, List<String>> found = new TreeMap<>();
-    try (PreparedStatement statement = connection.prepareStatement(LEAVES)) {
-      statement.setArray(1, connection.createArrayOf("int8", positions.toArray()));
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
+    Sql.forEach(
+        connection,
+        LEAVES,
+        row -> {
           ChainHead head =
-              new ChainHead(row.getLong(1), row.getString(2), row.getLong(3), row.getString(4));
+              new ChainHead(
+                  row.getLong("ordinal"),
+                  row.getString("persistence_id"),
+                  row.getLong("seq_nr"),
+                  row.getString("digest"));
           found
               .computeIfAbsent(head.ordinal() / MerkleTree.WIDTH, _ -> new ArrayList<>())
               .add(MerkleTree.leaf(head));
-        }
-      }
-    }
+        },
+        Sql.longs(positions));
     return found;
   }
 
   private Map<Long, List<String>> nodes(int level, Set<Long> positions) throws SQLException {
     Map<Long, List<String>> found = new TreeMap<>();
-    try (PreparedStatement statement = connection.prepareStatement(NODES)) {
-      statement.setArray(1, connection.createArrayOf("int8", positions.toArray()));
-      statement.setInt(2, level);
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          found
-              .computeIfAbsent(row.getLong(1) / MerkleTree.WIDTH, _ -> new ArrayList<>())
-              .add(row.getString(2));
-        }
-      }
-    }
+    Sql.forEach(
+        connection,
+        NODES,
+        row ->
+            found
+                .computeIfAbsent(row.getLong("place") / MerkleTree.WIDTH, _ -> new ArrayList<>())
+                .add(row.getString("hash")),
+        Sql.longs(positions),
+        level);
     return found;
   }
 

@@ -1,7 +1,7 @@
 package io.signalbox.runtime.blob;
 
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 
 /**
@@ -38,10 +38,6 @@ public final class BlobGarbageCollector {
 
   /** Deletes one batch and returns its size. */
   public static int collect(Connection connection, BlobSettings settings) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(COLLECT)) {
-      statement.setLong(1, settings.grace().toMillis());
-      statement.setInt(2, settings.batch());
-      return statement.executeUpdate();
-    }
+    return Sql.update(connection, COLLECT, settings.grace().toMillis(), settings.batch());
   }
 }

@@ -7,11 +7,10 @@ import io.signalbox.protocol.blob.JsonBlob;
 import io.signalbox.protocol.blob.MissingBlobException;
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.sql.Array;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Collection;
@@ -63,18 +62,20 @@ record BlobTable(ContentKeyStore keys) {
     for (JsonBlob blob : ordered) {
       Optional<ContentCipher> cipher =
           keys.isEnabled() ? Optional.of(ContentCipher.generate()) : Optional.empty();
-      try (PreparedStatement statement = connection.prepareStatement(UPSERT)) {
-        statement.setString(1, tenant);
-        statement.setString(2, blob.claim().digest());
-        statement.setLong(3, blob.claim().bytes());
-        byte[] content = blob.content();
-        statement.setBytes(4, cipher.map(key -> key.encrypt(content)).orElse(content));
-        statement.setBoolean(5, cipher.isPresent());
-        try (ResultSet row = statement.executeQuery()) {
-          if (cipher.isPresent() && row.next() && row.getBoolean(1)) {
-            keys.store(connection, keyId(tenant, blob.claim().digest()), cipher.get());
-          }
-        }
+      byte[] content = blob.content();
+      boolean isNew =
+          Sql.query(
+                  connection,
+                  UPSERT,
+                  row -> row.getBoolean("fresh"),
+                  tenant,
+                  blob.claim().digest(),
+                  blob.claim().bytes(),
+                  cipher.map(key -> key.encrypt(content)).orElse(content),
+                  cipher.isPresent())
+              .contains(true);
+      if (isNew && cipher.isPresent()) {
+        keys.store(connection, keyId(tenant, blob.claim().digest()), cipher.get());
       }
     }
   }
@@ -87,16 +88,12 @@ record BlobTable(ContentKeyStore keys) {
       Connection connection, String tenant, Collection<JsonBlob> blobs) throws SQLException {
     Set<String> existing = new HashSet<>();
     if (blobs.stream().mapToLong(blob -> blob.claim().bytes()).sum() > EXISTENCE_CHECK_MIN_BYTES) {
-      Object[] digests = blobs.stream().map(blob -> blob.claim().digest()).toArray();
-      try (PreparedStatement statement = connection.prepareStatement(SELECT_EXISTING)) {
-        statement.setString(1, tenant);
-        statement.setArray(2, connection.createArrayOf("text", digests));
-        try (ResultSet rows = statement.executeQuery()) {
-          while (rows.next()) {
-            existing.add(rows.getString(1));
-          }
-        }
-      }
+      Sql.forEach(
+          connection,
+          SELECT_EXISTING,
+          row -> existing.add(row.getString("digest")),
+          tenant,
+          Sql.column(blobs, blob -> blob.claim().digest()));
     }
     return existing;
   }
@@ -107,23 +104,18 @@ record BlobTable(ContentKeyStore keys) {
         references.stream()
             .collect(Collectors.toMap(BlobReference::digest, Function.identity(), (a, _) -> a));
     Map<BlobReference, JsonNode> found = new HashMap<>();
-    try (PreparedStatement statement = connection.prepareStatement(FETCH)) {
-      Array digests = connection.createArrayOf("text", wanted.keySet().toArray());
-      statement.setString(1, tenant);
-      statement.setArray(2, digests);
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          BlobReference reference = wanted.get(rows.getString(1));
-          if (reference != null) {
-            Optional<byte[]> content = Optional.of(rows.getBytes(2));
-            if (rows.getBoolean(3)) {
-              content =
-                  keys.of(connection, keyId(tenant, reference.digest()))
-                      .map(decrypting(content.get()));
-            }
-            if (content.isPresent()) {
-              found.put(reference, Json.MAPPER.readTree(content.get()));
-            }
+    try (ResultSet rows = Sql.open(connection, Sql.ALL_ROWS, FETCH, tenant, wanted.keySet())) {
+      while (rows.next()) {
+        BlobReference reference = wanted.get(rows.getString("digest"));
+        if (reference != null) {
+          Optional<byte[]> content = Optional.of(rows.getBytes("content"));
+          if (rows.getBoolean("closed")) {
+            content =
+                keys.of(connection, keyId(tenant, reference.digest()))
+                    .map(decrypting(content.get()));
+          }
+          if (content.isPresent()) {
+            found.put(reference, Json.MAPPER.readTree(content.get()));
           }
         }
       }

@@ -46,7 +46,7 @@ final class AgentVersionTable {
             row ->
                 new AgentVersion(
                     ResourceRows.readRow(row).resource(),
-                    Optional.ofNullable(row.getString("author_id")),
+                    Sql.optionalText(row, "author_id"),
                     current.equals(Optional.of(row.getString("version")))),
             request.tenant(),
             request.name(),

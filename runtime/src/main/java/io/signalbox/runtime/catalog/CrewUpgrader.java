@@ -46,7 +46,7 @@ record CrewUpgrader(Database database, DefinitionReader reader) {
                 Sql.query(
                     connection,
                     SELECT_CANDIDATES,
-                    row -> new Candidate(row.getString(1), row.getString(2)),
+                    row -> new Candidate(row.getString("tenant"), row.getString("name")),
                     InternalTools.CREWS))
         .thenCompose(this::upgradeEach)
         .exceptionally(failure -> warn("The stored crews", failure));
@@ -95,7 +95,7 @@ record CrewUpgrader(Database database, DefinitionReader reader) {
       throw RefusalException.invalid("The new workflow exceeds the limits for definitions.");
     }
     ResourceRepository.deploy(connection, tenant, compiled, text);
-    ResourceRows.update(
+    Sql.update(
         connection,
         "update resource set author = (select author from resource"
             + CREW_ROWS
@@ -115,11 +115,8 @@ record CrewUpgrader(Database database, DefinitionReader reader) {
   /** Deleted versions count too, because nodes may have cached them with another author. */
   private static String nextVersion(Connection connection, String tenant, String name)
       throws SQLException {
-    return ResourceRows.queryLong(
-            connection,
-            "select max(split_part(version, '.', 1)::numeric) + 1 from resource" + CREW_ROWS,
-            tenant,
-            name)
-        + ".0.0";
+    String sql =
+        "select max(split_part(version, '.', 1)::numeric) + 1 as major from resource" + CREW_ROWS;
+    return Sql.single(connection, sql, row -> row.getLong("major"), tenant, name) + ".0.0";
   }
 }

@@ -18,11 +18,10 @@ import io.signalbox.protocol.mcp.McpToolNames;
 import io.signalbox.protocol.mcp.McpToolRule;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.DefinitionDigests;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Timestamp;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -46,16 +45,12 @@ final class McpServerRepository {
       throws SQLException {
     lock(connection, tenant, server.name());
     JsonNode body = Json.tree(server);
-    ResourceRows.update(
-        connection,
+    String sql =
         "insert into mcp_server (tenant, name, digest, body) values (?, ?, ?, ?::json)"
             + " on conflict (tenant, name) do update set digest = excluded.digest,"
             + " body = excluded.body, health = case when mcp_server.digest = excluded.digest"
-            + " then mcp_server.health else 'unknown' end",
-        tenant,
-        server.name(),
-        DefinitionDigests.of(body),
-        body.toString());
+            + " then mcp_server.health else 'unknown' end";
+    Sql.update(connection, sql, tenant, server.name(), DefinitionDigests.of(body), body.toString());
     return syncTools(connection, tenant, server.name());
   }
 
@@ -71,7 +66,7 @@ final class McpServerRepository {
           "There is no such definition of the server '" + it.server() + "'.");
     }
     String health = it.offer().isPresent() ? "up" : "down";
-    ResourceRows.update(
+    Sql.update(
         connection,
         "update mcp_server set since = case when health = ? then since else now() end, health = ?,"
             + " trouble = nullif(?, ''), seen_at = case when ? = 'up' then now() else seen_at end"
@@ -133,7 +128,7 @@ final class McpServerRepository {
       throws SQLException {
     lock(connection, tenant, server);
     int deleted =
-        ResourceRows.update(
+        Sql.update(
             connection, "delete from mcp_server where tenant = ? and name = ?", tenant, server);
     if (deleted == 0) {
       return serverNotFound(server);
@@ -216,13 +211,9 @@ final class McpServerRepository {
   private static void saveOffer(
       Connection connection, String tenant, String server, JsonNode offer, JsonNode accepted)
       throws SQLException {
-    ResourceRows.update(
-        connection,
-        "update mcp_server set offered = ?::json, accepted = ?::json where tenant = ? and name = ?",
-        offer.toString(),
-        accepted.toString(),
-        tenant,
-        server);
+    String sql =
+        "update mcp_server set offered = ?::json, accepted = ?::json where tenant = ? and name = ?";
+    Sql.update(connection, sql, offer.toString(), accepted.toString(), tenant, server);
   }
 
   private static List<String> toolNames(Connection connection, String tenant, String server)
@@ -248,28 +239,24 @@ final class McpServerRepository {
 
   private static List<McpServerStatus> select(
       Connection connection, Optional<String> tenant, Optional<String> server) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select "
-                + COLUMNS
-                + " from mcp_server where (?::text is null or tenant = ?)"
-                + " and (?::text is null or name = ?) order by tenant, name")) {
-      statement.setString(1, tenant.orElse(null));
-      statement.setString(2, tenant.orElse(null));
-      statement.setString(3, server.orElse(null));
-      statement.setString(4, server.orElse(null));
-      List<McpServerStatus> found = new ArrayList<>();
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          UnreadableRows.read(
-                  "mcp_server",
-                  rows.getString("tenant") + "|" + rows.getString("digest"),
-                  () -> readStatus(rows))
-              .ifPresent(found::add);
-        }
-      }
-      return found;
-    }
+    List<McpServerStatus> found = new ArrayList<>();
+    Sql.forEach(
+        connection,
+        "select "
+            + COLUMNS
+            + " from mcp_server where (?::text is null or tenant = ?)"
+            + " and (?::text is null or name = ?) order by tenant, name",
+        row ->
+            UnreadableRows.read(
+                    "mcp_server",
+                    row.getString("tenant") + "|" + row.getString("digest"),
+                    () -> readStatus(row))
+                .ifPresent(found::add),
+        tenant,
+        tenant,
+        server,
+        server);
+    return found;
   }
 
   private static McpServerStatus readStatus(ResultSet row) throws SQLException {
@@ -281,9 +268,9 @@ final class McpServerRepository {
           Json.MAPPER.readValue(row.getString("body"), McpServerDefinition.class),
           row.getString("digest"),
           row.getString("health"),
-          Optional.ofNullable(row.getString("trouble")),
-          Optional.ofNullable(row.getTimestamp("since")).map(Timestamp::toInstant),
-          Optional.ofNullable(row.getTimestamp("seen_at")).map(Timestamp::toInstant),
+          Sql.optionalText(row, "trouble"),
+          Sql.optionalInstant(row, "since"),
+          Sql.optionalInstant(row, "seen_at"),
           offered,
           accepted,
           offered.isPresent() && accepted.isPresent()
@@ -306,9 +293,7 @@ final class McpServerRepository {
 
   private static void lock(Connection connection, String tenant, String server)
       throws SQLException {
-    ResourceRows.queryLong(
-        connection,
-        "select 1 from pg_advisory_xact_lock(hashtextextended(?, 7))",
-        String.join("|", tenant, "mcp", server));
+    String sql = "select 1 from pg_advisory_xact_lock(hashtextextended(?, 7))";
+    Sql.execute(connection, sql, String.join("|", tenant, "mcp", server));
   }
 }

@@ -11,8 +11,6 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -53,14 +51,11 @@ final class OpenApiServiceRepository {
     tools.put(it.tools(), latest);
     names.forEach(stale::remove);
     tools.delete(stale);
-    ResourceRows.update(
-        connection,
+    String sql =
         "insert into openapi_document (tenant, service, document) values (?, ?, ?)"
             + " on conflict (tenant, service) do update set document = excluded.document"
-            + " where openapi_document.document <> excluded.document",
-        it.tenant(),
-        it.name(),
-        it.document().toString());
+            + " where openapi_document.document <> excluded.document";
+    Sql.update(connection, sql, it.tenant(), it.name(), it.document().toString());
     return ResourceRepository.put(
         connection, it.tenant(), OpenApiService.KIND, it.name(), it.body());
   }
@@ -69,17 +64,17 @@ final class OpenApiServiceRepository {
     ResourceRepository.lock(connection, tenant, OpenApiService.KIND, "", name);
     Optional<CatalogResource> service =
         ResourceRepository.findLatest(connection, tenant, OpenApiService.KIND, "", name);
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select document from openapi_document where tenant = ? and service = ?")) {
-      ResourceRows.bind(statement, tenant, name);
-      try (ResultSet row = statement.executeQuery()) {
-        return service.isPresent() && row.next()
-            ? new CatalogReply.PinnedService(
-                service.get(), Sql.parseJson(row.getString(1), JsonNode.class))
-            : ResourceRepository.notFound("There is no OpenAPI service '" + name + "'.");
-      }
-    }
+    Optional<String> document =
+        Sql.first(
+            connection,
+            "select document from openapi_document where tenant = ? and service = ?",
+            row -> row.getString("document"),
+            tenant,
+            name);
+    return service.isPresent() && document.isPresent()
+        ? new CatalogReply.PinnedService(
+            service.get(), Sql.parseJson(document.get(), JsonNode.class))
+        : ResourceRepository.notFound("There is no OpenAPI service '" + name + "'.");
   }
 
   /** Deletes a resource. A service is deleted with its tools, and its tools only with it. */
@@ -101,7 +96,7 @@ final class OpenApiServiceRepository {
     ToolBatchWriter tools = new ToolBatchWriter(connection, tenant);
     tools.lock(names);
     tools.delete(names);
-    ResourceRows.update(
+    Sql.update(
         connection, "delete from openapi_document where tenant = ? and service = ?", tenant, name);
     return ResourceRepository.delete(connection, tenant, OpenApiService.KIND, name);
   }

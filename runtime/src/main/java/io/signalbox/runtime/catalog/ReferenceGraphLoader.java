@@ -108,7 +108,7 @@ final class ReferenceGraphLoader {
     return ResourceRows.query(
         connection,
         "select" + ResourceRows.COLUMNS + "from resource r where ordinal = any (?)",
-        connection.createArrayOf("bigint", ordinals.toArray()));
+        Sql.longs(ordinals));
   }
 
   private static ResourceId idOf(CatalogResource it) {

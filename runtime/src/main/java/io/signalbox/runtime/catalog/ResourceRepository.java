@@ -18,6 +18,7 @@ import io.signalbox.runtime.definition.DefinitionDigests;
 import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.definition.TimeSchedule;
 import io.signalbox.runtime.schedule.ScheduleTable;
+import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.suite.PublicationGate;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -93,15 +94,10 @@ final class ResourceRepository {
         && DefinitionDigests.of(existing.get().body()).equals(digest)) {
       return new Saved(existing.get(), false);
     }
-    long next =
-        1
-            + ResourceRows.queryLong(
-                connection,
-                "select max(version::bigint) from resource"
-                    + " where tenant = ? and kind = ? and namespace = '' and name = ?",
-                tenant,
-                kind,
-                name);
+    String sql =
+        "select max(version::bigint) as latest from resource"
+            + " where tenant = ? and kind = ? and namespace = '' and name = ?";
+    long next = 1 + Sql.single(connection, sql, row -> row.getLong("latest"), tenant, kind, name);
     return new Saved(
         insert(
             connection,
@@ -134,14 +130,10 @@ final class ResourceRepository {
     if (untested.isPresent()) {
       return untested.get();
     }
-    ResourceRows.update(
-        connection,
+    String sql =
         "update resource set deleted_at = now() where tenant = ? and kind = 'workflow'"
-            + " and namespace = ? and name = ? and version = ? and deleted_at is null",
-        tenant,
-        namespace,
-        name,
-        version);
+            + " and namespace = ? and name = ? and version = ? and deleted_at is null";
+    Sql.update(connection, sql, tenant, namespace, name, version);
     updateSchedule(connection, tenant, namespace, name);
     incrementRevision(connection, tenant);
     return new Deleted();
@@ -195,14 +187,10 @@ final class ResourceRepository {
     if (guarded.isPresent()) {
       return guarded.get();
     }
-    int deleted =
-        ResourceRows.update(
-            connection,
-            "update resource set deleted_at = now() where tenant = ? and kind = ?"
-                + " and namespace = '' and name = ? and deleted_at is null",
-            tenant,
-            kind,
-            name);
+    String sql =
+        "update resource set deleted_at = now() where tenant = ? and kind = ?"
+            + " and namespace = '' and name = ? and deleted_at is null";
+    int deleted = Sql.update(connection, sql, tenant, kind, name);
     if (deleted == 0) {
       return notFound("There is no " + kind + " '" + name + "'.", kind);
     }
@@ -265,7 +253,7 @@ final class ResourceRepository {
       String source,
       boolean scheduled)
       throws SQLException {
-    ResourceRows.update(
+    Sql.update(
         connection,
         "insert into resource (tenant, kind, namespace, name, version, digest, body, source,"
             + " scheduled) values (?, ?, ?, ?, ?, ?, ?::json, ?, ?)",
@@ -285,11 +273,12 @@ final class ResourceRepository {
   private static boolean inUse(
       Connection connection, String tenant, String namespace, String name, String digest)
       throws SQLException {
-    return ResourceRows.queryBoolean(
+    return Sql.single(
         connection,
         "select exists (select 1 from run_view where tenant = ? and namespace = ?"
             + " and workflow = ? and digest = ?"
-            + " and status not in ('completed', 'faulted', 'cancelled'))",
+            + " and status not in ('completed', 'faulted', 'cancelled')) as used",
+        row -> row.getBoolean("used"),
         tenant,
         namespace,
         name,
@@ -299,17 +288,14 @@ final class ResourceRepository {
   /** Serializes changes to one resource across all nodes. */
   static void lock(Connection connection, String tenant, String kind, String namespace, String name)
       throws SQLException {
-    ResourceRows.queryLong(
-        connection,
-        "select 1 from pg_advisory_xact_lock(hashtextextended(?, 7))",
-        String.join("|", tenant, kind, namespace, name));
+    String sql = "select 1 from pg_advisory_xact_lock(hashtextextended(?, 7))";
+    Sql.execute(connection, sql, String.join("|", tenant, kind, namespace, name));
   }
 
   static void incrementRevision(Connection connection, String tenant) throws SQLException {
-    ResourceRows.update(
-        connection,
+    String sql =
         "insert into catalog_version (tenant, version) values (?, 1)"
-            + " on conflict (tenant) do update set version = catalog_version.version + 1",
-        tenant);
+            + " on conflict (tenant) do update set version = catalog_version.version + 1";
+    Sql.update(connection, sql, tenant);
   }
 }

@@ -6,10 +6,8 @@ import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,53 +23,12 @@ final class ResourceRows {
   record Row(long ordinal, CatalogResource resource) {}
 
   static List<Row> query(Connection connection, String sql, Object... values) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      bind(statement, values);
-      List<Row> rows = new ArrayList<>();
-      try (ResultSet result = statement.executeQuery()) {
-        while (result.next()) {
-          rows.add(readRow(result));
-        }
-      }
-      return rows;
-    }
+    return Sql.query(connection, sql, ResourceRows::readRow, values);
   }
 
   static Optional<CatalogResource> queryFirst(Connection connection, String sql, Object... values)
       throws SQLException {
     return query(connection, sql, values).stream().findFirst().map(Row::resource);
-  }
-
-  static int update(Connection connection, String sql, Object... values) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      bind(statement, values);
-      return statement.executeUpdate();
-    }
-  }
-
-  static boolean queryBoolean(Connection connection, String sql, Object... values)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      bind(statement, values);
-      try (ResultSet result = statement.executeQuery()) {
-        return result.next() && result.getBoolean(1);
-      }
-    }
-  }
-
-  static long queryLong(Connection connection, String sql, Object... values) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      bind(statement, values);
-      try (ResultSet result = statement.executeQuery()) {
-        return result.next() ? result.getLong(1) : 0;
-      }
-    }
-  }
-
-  static void bind(PreparedStatement statement, Object... values) throws SQLException {
-    for (int i = 0; i < values.length; i++) {
-      statement.setObject(i + 1, values[i]);
-    }
   }
 
   static Row readRow(ResultSet result) throws SQLException {
@@ -85,15 +42,13 @@ final class ResourceRows {
             result.getString("digest"),
             StoredPolicyConditions.fromStored(result.getString("kind"), readBody(result)),
             result.getString("source"),
-            result.getTimestamp("created_at").toInstant()));
+            Sql.instant(result, "created_at")));
   }
 
   /** An unreadable body is not an object, so that no reader takes it for a definition. */
   private static JsonNode readBody(ResultSet result) throws SQLException {
     return UnreadableRows.read(
-            "resource",
-            result.getString("ordinal"),
-            () -> Sql.parseJson(result.getString("body"), JsonNode.class))
+            "resource", result.getString("ordinal"), () -> Sql.json(result, "body", JsonNode.class))
         .orElse(BooleanNode.FALSE);
   }
 }

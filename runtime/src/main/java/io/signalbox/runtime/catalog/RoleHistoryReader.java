@@ -10,7 +10,6 @@ import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -37,32 +36,28 @@ final class RoleHistoryReader {
     Set<String> unreadable = new HashSet<>();
     List<Teams.Version> teams = new ArrayList<>();
     AccessSettings settings = new AccessSettings(true, false);
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select kind, name, body, deleted_at is not null from resource"
-                + " where tenant = ? and kind in ('role', 'team', ?) order by ordinal")) {
-      statement.setString(1, tenant);
-      statement.setString(2, AccessSettings.KIND);
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          String name = rows.getString(2);
-          if (rows.getString(1).equals(AccessSettings.KIND)) {
-            settings =
-                parse(tenant, rows, AccessSettings.class).orElse(new AccessSettings(false, true));
-          } else if (rows.getString(1).equals(Team.KIND)) {
-            boolean deleted = rows.getBoolean(4);
-            parse(tenant, rows, Team.class)
-                .ifPresent(it -> teams.add(new Teams.Version(it, deleted)));
-          } else {
-            Optional<Role> role = parse(tenant, rows, Role.class);
-            if (role.isEmpty()) {
-              unreadable.add(name);
-            }
-            history.add(
-                new TenantRoles.Version(
-                    role.orElseGet(() -> new Role(name, "", Set.of(), List.of())),
-                    rows.getBoolean(4)));
+    String sql =
+        "select kind, name, body, deleted_at is not null as deleted from resource"
+            + " where tenant = ? and kind in ('role', 'team', ?) order by ordinal";
+    try (ResultSet rows = Sql.open(connection, Sql.ALL_ROWS, sql, tenant, AccessSettings.KIND)) {
+      while (rows.next()) {
+        String name = rows.getString("name");
+        if (rows.getString("kind").equals(AccessSettings.KIND)) {
+          settings =
+              parse(tenant, rows, AccessSettings.class).orElse(new AccessSettings(false, true));
+        } else if (rows.getString("kind").equals(Team.KIND)) {
+          boolean deleted = rows.getBoolean("deleted");
+          parse(tenant, rows, Team.class)
+              .ifPresent(it -> teams.add(new Teams.Version(it, deleted)));
+        } else {
+          Optional<Role> role = parse(tenant, rows, Role.class);
+          if (role.isEmpty()) {
+            unreadable.add(name);
           }
+          history.add(
+              new TenantRoles.Version(
+                  role.orElseGet(() -> new Role(name, "", Set.of(), List.of())),
+                  rows.getBoolean("deleted")));
         }
       }
     }
@@ -80,7 +75,7 @@ final class RoleHistoryReader {
       throws SQLException {
     return UnreadableRows.read(
         "resource",
-        String.join("|", tenant, row.getString(1), row.getString(2)),
-        () -> Sql.parseJson(row.getString(3), type));
+        String.join("|", tenant, row.getString("kind"), row.getString("name")),
+        () -> Sql.json(row, "body", type));
   }
 }

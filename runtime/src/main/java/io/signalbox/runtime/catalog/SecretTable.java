@@ -55,7 +55,8 @@ final class SecretTable {
       return new CatalogReply.Saved(existing.get(), false);
     }
     String count = "select count(*) from secret_value where tenant = ?";
-    if (existing.isEmpty() && ResourceRows.queryLong(connection, count, tenant) >= MAX_SECRETS) {
+    if (existing.isEmpty()
+        && Sql.single(connection, count, row -> row.getLong("count"), tenant) >= MAX_SECRETS) {
       return refuse(
           "The tenant has " + MAX_SECRETS + " secrets, which is the limit. Delete one first.");
     }
@@ -113,13 +114,15 @@ final class SecretTable {
                 + " where s.tenant = ? and s.name = any (?) and k.wrapped is not null",
             row -> {
               ContentCipher cipher =
-                  keys.unwrap(row.getString(4), Optional.of(row.getBytes(5))).orElseThrow();
-              String text = new String(cipher.decrypt(row.getBytes(3)), StandardCharsets.UTF_8);
-              return Map.entry(row.getString(2), new SecretValue(text));
+                  keys.unwrap(row.getString("master"), Optional.of(row.getBytes("wrapped")))
+                      .orElseThrow();
+              String text =
+                  new String(cipher.decrypt(row.getBytes("ciphertext")), StandardCharsets.UTF_8);
+              return Map.entry(row.getString("name"), new SecretValue(text));
             },
             keyPrefix(tenant),
             tenant,
-            connection.createArrayOf("text", names.toArray()))
+            names)
         .stream()
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }

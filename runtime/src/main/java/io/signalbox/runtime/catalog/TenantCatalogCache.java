@@ -28,9 +28,8 @@ import io.signalbox.runtime.policy.condition.CompiledPolicy;
 import io.signalbox.runtime.policy.condition.PolicySet;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.OwnerTable;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -186,18 +185,13 @@ final class TenantCatalogCache {
 
   static Map<String, Long> versions(Connection connection, List<String> tenants)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select tenant, version from catalog_version where tenant = any (?)")) {
-      statement.setArray(1, connection.createArrayOf("text", tenants.toArray()));
-      Map<String, Long> versions = new HashMap<>();
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          versions.put(rows.getString(1), rows.getLong(2));
-        }
-      }
-      return versions;
-    }
+    Map<String, Long> versions = new HashMap<>();
+    Sql.forEach(
+        connection,
+        "select tenant, version from catalog_version where tenant = any (?)",
+        row -> versions.put(row.getString("tenant"), row.getLong("version")),
+        tenants);
+    return versions;
   }
 
   private Snapshot read(Connection connection, String tenant) throws SQLException {

@@ -5,9 +5,10 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.DefinitionDigests;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -22,12 +23,10 @@ record ToolBatchWriter(Connection connection, String tenant) {
 
   /** Locks the tools in the order of their names. Call it before the first write. */
   void lock(Collection<String> names) throws SQLException {
-    ResourceRows.queryLong(
-        connection,
+    String sql =
         "select count(pg_advisory_xact_lock(hashtextextended(? || '|tool||' || name, 7)))"
-            + " from unnest(?) as name",
-        tenant,
-        textArray(new TreeSet<>(names)));
+            + " from unnest(?) as name";
+    Sql.execute(connection, sql, tenant, new TreeSet<>(names));
   }
 
   /** Returns the latest version of each of these tools that exists, by name. */
@@ -40,7 +39,7 @@ record ToolBatchWriter(Connection connection, String tenant) {
                 + " and name = any (?) and deleted_at is null"
                 + CatalogPager.ONLY_LATEST,
             tenant,
-            textArray(names))
+            names)
         .stream()
         .map(ResourceRows.Row::resource)
         .collect(Collectors.toMap(CatalogResource::name, it -> it));
@@ -48,42 +47,34 @@ record ToolBatchWriter(Connection connection, String tenant) {
 
   /** Stores the next version of each tool that differs from its latest one. */
   void put(List<ToolDefinition> tools, Map<String, CatalogResource> latest) throws SQLException {
-    try (PreparedStatement insert =
-        connection.prepareStatement(
-            "insert into resource (tenant, kind, namespace, name, version, digest, body, source,"
-                + " scheduled) select ?, 'tool', '', ?, (coalesce(max(version::bigint), 0) + 1)::text,"
-                + " ?, ?::json, '', false from resource"
-                + " where tenant = ? and kind = 'tool' and namespace = '' and name = ?")) {
-      for (ToolDefinition tool : tools) {
-        JsonNode body = Json.tree(tool);
-        String digest = DefinitionDigests.of(body);
-        CatalogResource stored = latest.get(tool.name());
-        if (stored == null || !stored.digest().equals(digest)) {
-          ResourceRows.bind(
-              insert, tenant, tool.name(), digest, body.toString(), tenant, tool.name());
-          insert.addBatch();
-        }
-      }
-      if (insert.executeBatch().length > 0) {
-        ResourceRepository.incrementRevision(connection, tenant);
+    List<List<String>> changed = new ArrayList<>();
+    for (ToolDefinition tool : tools) {
+      JsonNode body = Json.tree(tool);
+      String digest = DefinitionDigests.of(body);
+      CatalogResource stored = latest.get(tool.name());
+      if (stored == null || !stored.digest().equals(digest)) {
+        changed.add(List.of(tenant, tool.name(), digest, body.toString(), tenant, tool.name()));
       }
     }
-  }
-
-  void delete(Collection<String> names) throws SQLException {
-    int deleted =
-        ResourceRows.update(
-            connection,
-            "update resource set deleted_at = now() where tenant = ? and kind = 'tool'"
-                + " and namespace = '' and name = any (?) and deleted_at is null",
-            tenant,
-            textArray(names));
-    if (deleted > 0) {
+    if (!changed.isEmpty()) {
+      Sql.batch(
+          connection,
+          "insert into resource (tenant, kind, namespace, name, version, digest, body, source,"
+              + " scheduled) select ?, 'tool', '', ?, (coalesce(max(version::bigint), 0) + 1)::text,"
+              + " ?, ?::json, '', false from resource"
+              + " where tenant = ? and kind = 'tool' and namespace = '' and name = ?",
+          changed);
       ResourceRepository.incrementRevision(connection, tenant);
     }
   }
 
-  private java.sql.Array textArray(Collection<String> values) throws SQLException {
-    return connection.createArrayOf("text", values.toArray());
+  void delete(Collection<String> names) throws SQLException {
+    String sql =
+        "update resource set deleted_at = now() where tenant = ? and kind = 'tool'"
+            + " and namespace = '' and name = any (?) and deleted_at is null";
+    int deleted = Sql.update(connection, sql, tenant, names);
+    if (deleted > 0) {
+      ResourceRepository.incrementRevision(connection, tenant);
+    }
   }
 }

@@ -9,10 +9,7 @@ import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +27,7 @@ final class WorkflowAuthorTable {
 
   static void record(Connection connection, String tenant, WorkflowRef ref, WorkflowAuthor author)
       throws SQLException {
-    ResourceRows.update(
+    Sql.update(
         connection,
         "update resource set author = ?::json where tenant = ? and kind = 'workflow' and namespace = ? and name = ? and version = ? and deleted_at is null",
         Json.tree(author).toString(),
@@ -51,11 +48,7 @@ final class WorkflowAuthorTable {
   /** Returns those of the given definitions that are deployed. */
   static List<Entry> findDeployed(Connection connection, String tenant, List<String> digests)
       throws SQLException {
-    return query(
-        connection,
-        " and deleted_at is null and digest = any (?)",
-        tenant,
-        connection.createArrayOf("text", digests.toArray()));
+    return query(connection, " and deleted_at is null and digest = any (?)", tenant, digests);
   }
 
   /** Returns the definitions with their authors. */
@@ -83,17 +76,13 @@ final class WorkflowAuthorTable {
 
   private static List<Entry> query(Connection connection, String condition, Object... values)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement("select digest, author" + WORKFLOWS + condition)) {
-      ResourceRows.bind(statement, values);
-      List<Entry> entries = new ArrayList<>();
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          entries.add(new Entry(rows.getString(1), parse(rows.getString(1), rows.getString(2))));
-        }
-      }
-      return entries;
-    }
+    return Sql.query(
+        connection,
+        "select digest, author" + WORKFLOWS + condition,
+        row ->
+            new Entry(
+                row.getString("digest"), parse(row.getString("digest"), row.getString("author"))),
+        values);
   }
 
   /** An unreadable author has no permissions, because a workflow without an author has no limit. */

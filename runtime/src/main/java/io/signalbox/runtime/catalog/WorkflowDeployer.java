@@ -16,6 +16,7 @@ import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.delegation.DefinitionDelegationCheck;
 import io.signalbox.runtime.delegation.DefinitionDelegationCheck.Finding;
+import io.signalbox.runtime.storage.Sql;
 import io.signalbox.text.credential.PlainCredentials;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -214,7 +215,7 @@ final class WorkflowDeployer {
     }
     WorkflowRef ref = definition.ref();
     if (DefinitionCache.find(connection, command.tenant(), definition.digest()).isEmpty()) {
-      ResourceRows.update(
+      Sql.update(
           connection,
           "insert into resource (tenant, kind, namespace, name, version, digest, body, source, author, deleted_at)"
               + " values (?, 'workflow', ?, ?, ?, ?, ?::json, '', ?::json, now())",

@@ -124,11 +124,13 @@ public record ConversationService(ClusterSharding sharding, Database database, C
                           new DecryptingRowReader(keys, connection)
                               .readMetadata(
                                   id.persistenceId(),
-                                  row.getBytes(2),
+                                  row.getBytes("event_payload"),
                                   ConversationEventBatch.class);
                       return batch.facts().getFirst() instanceof ConversationEventBatch.Erased
                           ? new Extent(Share.NONE, 0)
-                          : new Extent(batch.share(), batch.share().position() + row.getLong(1));
+                          : new Extent(
+                              batch.share(),
+                              batch.share().position() + row.getLong("sequence_number"));
                     },
                     id.persistenceId()))
         .stream()

@@ -4,14 +4,15 @@ import com.typesafe.config.Config;
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.support.crypto.EntityKeyExchange;
+import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -76,14 +77,8 @@ public final class ContentKeyStore implements Extension {
 
   /** Stores the key of data that is outside the journal. */
   public void store(Connection connection, String id, ContentCipher cipher) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "insert into content_key (persistence_id, master, wrapped) values (?, ?, ?)")) {
-      statement.setString(1, id);
-      statement.setString(2, currentMasterId());
-      statement.setBytes(3, wrap(cipher));
-      statement.executeUpdate();
-    }
+    String sql = "insert into content_key (persistence_id, master, wrapped) values (?, ?, ?)";
+    Sql.update(connection, sql, id, currentMasterId(), wrap(cipher));
   }
 
   /** Validates a master key file. */
@@ -129,14 +124,8 @@ public final class ContentKeyStore implements Extension {
   /** Returns whether an entity was erased, or nothing if it started without a key. */
   public Optional<Boolean> isErased(Connection connection, String persistenceId)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select wrapped is null from content_key where persistence_id = ?")) {
-      statement.setString(1, persistenceId);
-      try (ResultSet row = statement.executeQuery()) {
-        return row.next() ? Optional.of(row.getBoolean(1)) : Optional.empty();
-      }
-    }
+    String sql = "select wrapped is null as erased from content_key where persistence_id = ?";
+    return Sql.first(connection, sql, row -> row.getBoolean("erased"), persistenceId);
   }
 
   /**
@@ -149,40 +138,27 @@ public final class ContentKeyStore implements Extension {
     if (masterKeys.isEmpty()) {
       return 0;
     }
-    int count = 0;
-    try (PreparedStatement select =
-            connection.prepareStatement(
-                "select persistence_id, master, wrapped from content_key"
-                    + " where master <> ? and master = any (?) and wrapped is not null"
-                    + " for update skip locked");
-        PreparedStatement update =
-            connection.prepareStatement(
-                "update content_key set master = ?, wrapped = ? where persistence_id = ?")) {
-      select.setString(1, currentMasterId());
-      select.setArray(2, connection.createArrayOf("text", masterIds().toArray()));
-      // A cursor locks only the rows that it fetches. A limit could be filled by damaged keys.
-      select.setFetchSize(max);
-      try (ResultSet row = select.executeQuery()) {
-        while (count < max && row.next()) {
-          Optional<ContentCipher> key =
-              UnreadableRows.read(
-                  "content_key",
-                  row.getString(1),
-                  () -> requireMasterKeys().unwrap(row.getString(2), row.getBytes(3)));
-          if (key.isPresent()) {
-            update.setString(1, currentMasterId());
-            update.setBytes(2, wrap(key.get()));
-            update.setString(3, row.getString(1));
-            update.addBatch();
-            count++;
-          }
-        }
-      }
-      if (count > 0) {
-        update.executeBatch();
+    List<List<Object>> updates = new ArrayList<>();
+    String outdated =
+        "select persistence_id, master, wrapped from content_key"
+            + " where master <> ? and master = any (?) and wrapped is not null"
+            + " for update skip locked";
+    // A cursor locks only the rows that it fetches. A limit could be filled by damaged keys.
+    try (ResultSet row = Sql.open(connection, max, outdated, currentMasterId(), masterIds())) {
+      while (updates.size() < max && row.next()) {
+        String id = row.getString("persistence_id");
+        UnreadableRows.read(
+                "content_key",
+                id,
+                () -> requireMasterKeys().unwrap(row.getString("master"), row.getBytes("wrapped")))
+            .ifPresent(key -> updates.add(List.of(currentMasterId(), wrap(key), id)));
       }
     }
-    return count;
+    Sql.batch(
+        connection,
+        "update content_key set master = ?, wrapped = ? where persistence_id = ?",
+        updates);
+    return updates.size();
   }
 
   /** Returns the key of one entity, or nothing if it was erased or never had one. */
@@ -231,18 +207,16 @@ public final class ContentKeyStore implements Extension {
     if (persistenceIds.isEmpty()) {
       return;
     }
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select persistence_id, master, wrapped from content_key"
-                + " where persistence_id = any (?) and wrapped is not null")) {
-      statement.setArray(1, connection.createArrayOf("text", persistenceIds.toArray()));
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          String master = row.getString(2);
-          byte[] wrapped = row.getBytes(3);
-          action.accept(row.getString(1), () -> requireMasterKeys().unwrap(master, wrapped));
-        }
-      }
-    }
+    Sql.forEach(
+        connection,
+        "select persistence_id, master, wrapped from content_key"
+            + " where persistence_id = any (?) and wrapped is not null",
+        row -> {
+          String master = row.getString("master");
+          byte[] wrapped = row.getBytes("wrapped");
+          action.accept(
+              row.getString("persistence_id"), () -> requireMasterKeys().unwrap(master, wrapped));
+        },
+        persistenceIds);
   }
 }

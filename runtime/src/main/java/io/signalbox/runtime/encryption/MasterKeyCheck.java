@@ -2,13 +2,13 @@ package io.signalbox.runtime.encryption;
 
 import com.typesafe.config.Config;
 import io.signalbox.protocol.support.crypto.EntityKeyExchange;
+import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -27,13 +27,10 @@ public final class MasterKeyCheck {
     Set<String> available = ContentKeyStore.of(config).masterIds();
     List<String> expected = new ArrayList<>(available);
     expected.addAll(config.getStringList(LOST_KEYS));
-    try (PreparedStatement statement = connection.prepareStatement(FIND_MISSING)) {
-      statement.setArray(1, connection.createArrayOf("text", expected.toArray()));
-      try (ResultSet row = statement.executeQuery()) {
-        if (row.next()) {
-          throw new IOException(describe(row.getString(1), available, config));
-        }
-      }
+    Optional<String> missing =
+        Sql.first(connection, FIND_MISSING, row -> row.getString("master"), expected);
+    if (missing.isPresent()) {
+      throw new IOException(describe(missing.get(), available, config));
     }
   }
 

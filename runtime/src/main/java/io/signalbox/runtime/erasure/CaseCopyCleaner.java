@@ -35,7 +35,7 @@ record CaseCopyCleaner(
         where due <= now() order by due limit ? for update skip locked)
       update suite_case_copy c set due = now() + interval '1 minute' from taken t
       where (c.tenant, c.run, c.case_id) = (t.tenant, t.run, t.case_id)
-      returning c.tenant, c.run, c.actor, c.reason, c.created_at < now() - interval '5 minutes'
+      returning c.tenant, c.run, c.actor, c.reason, c.created_at < now() - interval '5 minutes' as old
       """;
 
   /** A run to remove. If it is old and does not exist, it will never start. */
@@ -51,9 +51,10 @@ record CaseCopyCleaner(
                     LEASE,
                     row ->
                         new Copy(
-                            new RunId(row.getString(1), row.getString(2)),
-                            new JournalRemover.Requester(row.getString(3), row.getString(4)),
-                            row.getBoolean(5)),
+                            new RunId(row.getString("tenant"), row.getString("run")),
+                            new JournalRemover.Requester(
+                                row.getString("actor"), row.getString("reason")),
+                            row.getBoolean("old")),
                     BATCH_SIZE));
     for (Copy copy : due) {
       try {
@@ -71,11 +72,8 @@ record CaseCopyCleaner(
   }
 
   static int forget(Connection connection, RunId run) throws SQLException {
-    return Sql.update(
-        connection,
-        "delete from suite_case_copy where tenant = ? and run = ?",
-        run.tenant(),
-        run.id());
+    String sql = "delete from suite_case_copy where tenant = ? and run = ?";
+    return Sql.update(connection, sql, run.tenant(), run.id());
   }
 
   private boolean remove(Copy copy) {

@@ -5,13 +5,12 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.audit.ErasureRequest;
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.thread.ThreadPseudonyms;
 import java.security.MessageDigest;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -43,36 +42,28 @@ record ErasureTargetFinder(ContentKeyStore keys, Connection connection) {
   }
 
   private List<String> findByLabels(ErasureRequest request, int max) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(SELECT_BY_LABELS)) {
-      statement.setString(1, request.tenant());
-      statement.setString(2, Json.tree(request.labels()).toString());
-      statement.setInt(3, max);
-      List<String> found = new ArrayList<>();
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          found.add(row.getString(1));
-        }
-      }
-      return found;
-    }
+    return Sql.query(
+        connection,
+        SELECT_BY_LABELS,
+        row -> row.getString("id"),
+        request.tenant(),
+        Json.tree(request.labels()).toString(),
+        max);
   }
 
   /** Each run hashes its values with its own key, so every run must be checked. */
   private Set<String> findByValue(String tenant, String value, int max) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(SELECT_PSEUDONYMS)) {
-      statement.setString(1, tenant);
-      statement.setFetchSize(500);
-      Set<String> found = new LinkedHashSet<>();
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next() && found.size() < max) {
-          ContentCipher cipher =
-              keys.unwrap(row.getString(3), Optional.of(row.getBytes(4))).orElseThrow();
-          if (MessageDigest.isEqual(cipher.hmac(value), row.getBytes(2))) {
-            found.add(row.getString(1));
-          }
+    Set<String> found = new LinkedHashSet<>();
+    try (ResultSet row = Sql.open(connection, 500, SELECT_PSEUDONYMS, tenant)) {
+      while (row.next() && found.size() < max) {
+        ContentCipher cipher =
+            keys.unwrap(row.getString("master"), Optional.of(row.getBytes("wrapped")))
+                .orElseThrow();
+        if (MessageDigest.isEqual(cipher.hmac(value), row.getBytes("digest"))) {
+          found.add(row.getString("run"));
         }
       }
-      return found;
     }
+    return found;
   }
 }

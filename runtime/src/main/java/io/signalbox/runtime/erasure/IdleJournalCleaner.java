@@ -98,7 +98,7 @@ public record IdleJournalCleaner(Database database, JournalRemover journals) {
                     use.lastRow(),
                     keep.toMillis(),
                     session.tenant(),
-                    Sql.textArray(connection, List.copyOf(use.runs()), RunId::id)))
+                    Sql.column(use.runs(), RunId::id)))
         .isEmpty();
   }
 
@@ -118,6 +118,6 @@ public record IdleJournalCleaner(Database database, JournalRemover journals) {
 
   private List<String> page(String query, Duration keep, String after) {
     return database.callOrRefuse(
-        it -> Sql.query(it, query, row -> row.getString(1), keep.toMillis(), after, PAGE_SIZE));
+        it -> Sql.query(it, query, row -> row.getString("id"), keep.toMillis(), after, PAGE_SIZE));
   }
 }

@@ -15,7 +15,6 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -30,6 +29,8 @@ import java.util.stream.Stream;
  * It needs no content, so it works after an erasure, and it skips unreadable rows.
  */
 record JournalMetadata(Connection connection) {
+
+  private static final int FETCH_SIZE = 20;
 
   private static final String ROWS =
       "select sequence_number, event_payload from event_journal where persistence_id = ?"
@@ -51,12 +52,11 @@ record JournalMetadata(Connection connection) {
     long lastRow = 0;
     long deletedAt = 0;
     boolean isContinued = false;
-    try (PreparedStatement statement = prepare(id);
-        ResultSet row = statement.executeQuery()) {
+    try (ResultSet row = Sql.open(connection, FETCH_SIZE, ROWS, id)) {
       while (row.next()) {
-        lastRow = row.getLong(1);
+        lastRow = row.getLong("sequence_number");
         for (SessionEvent event :
-            parse(id, row.getBytes(2), SessionEventBatch.class)
+            parse(id, row.getBytes("event_payload"), SessionEventBatch.class)
                 .map(SessionEventBatch::facts)
                 .orElse(List.of())) {
           if (event instanceof SessionEvent.MessageReceived message) {
@@ -79,10 +79,9 @@ record JournalMetadata(Connection connection) {
 
   /** Passes each stored row of an entity to the consumer, in order. */
   void forEachRow(String id, RowConsumer consumer) throws SQLException {
-    try (PreparedStatement statement = prepare(id);
-        ResultSet row = statement.executeQuery()) {
+    try (ResultSet row = Sql.open(connection, FETCH_SIZE, ROWS, id)) {
       while (row.next()) {
-        consumer.accept(row.getBytes(2));
+        consumer.accept(row.getBytes("event_payload"));
       }
     }
   }
@@ -116,7 +115,7 @@ record JournalMetadata(Connection connection) {
         Sql.query(
             connection,
             "select id from run_view where tenant = ? and starts_with(id, ?) order by id",
-            it -> new RunId(run.tenant(), it.getString(1)),
+            it -> new RunId(run.tenant(), it.getString("id")),
             run.tenant(),
             child.id() + "-")) {
       if (parent(candidate)
@@ -163,19 +162,11 @@ record JournalMetadata(Connection connection) {
   }
 
   private Optional<byte[]> endRow(String id, String direction) throws SQLException {
-    return Sql.query(connection, ROWS + " " + direction + " limit 1", it -> it.getBytes(2), id)
-        .stream()
-        .findFirst();
+    return Sql.first(
+        connection, ROWS + " " + direction + " limit 1", it -> it.getBytes("event_payload"), id);
   }
 
   private static <T extends Stored> Optional<T> parse(String id, byte[] row, Class<T> type) {
     return UnreadableRows.read("event_journal", id, () -> JournalRow.read(row, type).batch());
-  }
-
-  private PreparedStatement prepare(String id) throws SQLException {
-    PreparedStatement statement = connection.prepareStatement(ROWS);
-    statement.setString(1, id);
-    statement.setFetchSize(20);
-    return statement;
   }
 }

@@ -26,16 +26,11 @@ final class RunCleanupTable {
   /** Adds an erasure that the caller is about to execute. */
   static void addErasure(Connection connection, RunId run, Requester requester)
       throws SQLException {
-    Sql.update(
-        connection,
+    String sql =
         "insert into run_cleanup (tenant, run, action, actor, reason, due) values (?, ?, ?, ?, ?, "
             + LEASE_END
-            + ") on conflict do nothing",
-        run.tenant(),
-        run.id(),
-        ERASE,
-        requester.by(),
-        requester.reason());
+            + ") on conflict do nothing";
+    Sql.update(connection, sql, run.tenant(), run.id(), ERASE, requester.by(), requester.reason());
   }
 
   static List<Entry> leaseDue(Connection connection, int max) throws SQLException {
@@ -51,29 +46,22 @@ final class RunCleanupTable {
             .formatted(LEASE_END),
         row ->
             new Entry(
-                new RunId(row.getString(1), row.getString(2)),
-                row.getString(3),
-                new Requester(row.getString(4), row.getString(5))),
+                new RunId(row.getString("tenant"), row.getString("run")),
+                row.getString("action"),
+                new Requester(row.getString("actor"), row.getString("reason"))),
         max);
   }
 
   static int remove(Connection connection, RunId run, String action) throws SQLException {
-    return Sql.update(
-        connection,
-        "delete from run_cleanup where tenant = ? and run = ? and action = ?",
-        run.tenant(),
-        run.id(),
-        action);
+    String sql = "delete from run_cleanup where tenant = ? and run = ? and action = ?";
+    return Sql.update(connection, sql, run.tenant(), run.id(), action);
   }
 
   /** Returns the forks of a run that are neither erased nor deleted. */
   static List<String> findForks(Connection connection, RunId run) throws SQLException {
-    return Sql.query(
-        connection,
+    String sql =
         "select f.run from run_fork f join run_view v on (v.tenant, v.id) = (f.tenant, f.run)"
-            + " where f.tenant = ? and f.source = ? order by f.run limit 1000",
-        row -> row.getString(1),
-        run.tenant(),
-        run.id());
+            + " where f.tenant = ? and f.source = ? order by f.run limit 1000";
+    return Sql.query(connection, sql, row -> row.getString("run"), run.tenant(), run.id());
   }
 }

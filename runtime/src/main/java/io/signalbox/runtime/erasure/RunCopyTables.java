@@ -78,8 +78,8 @@ record RunCopyTables(Connection connection, RunId run) {
           connection,
           DELETE_EVENTS,
           run.tenant(),
-          Sql.textArray(connection, events, RunFootprint.EventId::source),
-          Sql.textArray(connection, events, RunFootprint.EventId::id));
+          Sql.column(events, RunFootprint.EventId::source),
+          Sql.column(events, RunFootprint.EventId::id));
     }
     Sql.update(connection, INVALIDATE_RESPONSE_CACHES, run.tenant(), ModelRoute.KIND);
     CallTagEraser.erase(connection, run);
@@ -91,7 +91,9 @@ record RunCopyTables(Connection connection, RunId run) {
         Sql.query(
             connection,
             query,
-            row -> new StoredResponse(row.getString(1), row.getInt(2), row.getString(3)),
+            row ->
+                new StoredResponse(
+                    row.getString("ctid"), row.getInt("status"), row.getString("body")),
             run.tenant(),
             mention)) {
       JsonNode old =

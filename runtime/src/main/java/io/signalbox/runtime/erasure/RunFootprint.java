@@ -38,14 +38,14 @@ record RunFootprint(
 
   private static final String SESSIONS =
       """
-      select substr(persistence_id, 9) from entity_head
+      select substr(persistence_id, 9) as session from entity_head
       where persistence_id like 'session|%' and split_part(persistence_id, '|', 2) = ?
         and split_part(persistence_id, '|', 4) ~>=~ ? and split_part(persistence_id, '|', 4) ~<~ ?
       """;
 
   private static final String CONVERSATIONS =
       """
-      select split_part(persistence_id, '|', 4) from entity_head
+      select split_part(persistence_id, '|', 4) as name from entity_head
       where persistence_id like 'conversation|%' and split_part(persistence_id, '|', 2) = ?
         and split_part(persistence_id, '|', 3) = ?
       """;
@@ -85,7 +85,13 @@ record RunFootprint(
     Pattern ownName = Pattern.compile(Pattern.quote(run.id()) + "(-\\d+)?");
     Set<SessionId> sessions = new LinkedHashSet<>();
     // The full stop is the character after the hyphen.
-    Sql.query(connection, SESSIONS, it -> it.getString(1), run.tenant(), run.id(), run.id() + ".")
+    Sql.query(
+            connection,
+            SESSIONS,
+            it -> it.getString("session"),
+            run.tenant(),
+            run.id(),
+            run.id() + ".")
         .stream()
         .map(SessionId::parse)
         .filter(it -> ownName.matcher(it.session()).matches())
@@ -98,7 +104,7 @@ record RunFootprint(
             Sql.query(
                 connection,
                 CONVERSATIONS,
-                it -> new ConversationId(run, it.getString(1)),
+                it -> new ConversationId(run, it.getString("name")),
                 run.tenant(),
                 run.id())),
         new LinkedHashSet<>());

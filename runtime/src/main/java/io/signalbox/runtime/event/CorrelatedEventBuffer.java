@@ -6,8 +6,6 @@ import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.runtime.event.EventInbox.Arrival;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,11 +42,7 @@ final class CorrelatedEventBuffer {
   static List<EventDelivery> complete(Connection connection, List<Part> parts) throws SQLException {
     // Allow one writer per set, and always lock in the same order to avoid deadlocks.
     for (String lock : parts.stream().map(Part::lockKey).distinct().sorted().toList()) {
-      try (PreparedStatement statement =
-          connection.prepareStatement("select pg_advisory_xact_lock(hashtextextended(?, 6))")) {
-        Sql.bind(statement, lock);
-        statement.executeQuery().close();
-      }
+      Sql.execute(connection, "select pg_advisory_xact_lock(hashtextextended(?, 6))", lock);
     }
     List<EventDelivery> starts = new ArrayList<>();
     for (Part part : parts) {
@@ -84,19 +78,14 @@ final class CorrelatedEventBuffer {
   /** Returns the oldest event of each slot. */
   private static List<BufferedEvent> oldestPerSlot(Connection connection, Part part)
       throws SQLException {
-    List<BufferedEvent> buffered = new ArrayList<>();
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select distinct on (slot) slot, ordinal, body from gathered"
-                + " where tenant = ? and digest = ? and key = ? order by slot, ordinal")) {
-      Sql.bind(statement, part.arrival().tenant(), part.digest(), part.key());
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          buffered.add(new BufferedEvent(rows.getInt(1), rows.getLong(2), rows.getString(3)));
-        }
-      }
-    }
-    return buffered;
+    return Sql.query(
+        connection,
+        "select distinct on (slot) slot, ordinal, body from gathered"
+            + " where tenant = ? and digest = ? and key = ? order by slot, ordinal",
+        row -> new BufferedEvent(row.getInt("slot"), row.getLong("ordinal"), row.getString("body")),
+        part.arrival().tenant(),
+        part.digest(),
+        part.key());
   }
 
   private static Optional<EventDelivery> takeIfComplete(Connection connection, Part part)
@@ -114,8 +103,7 @@ final class CorrelatedEventBuffer {
         part.arrival().tenant(),
         part.digest(),
         part.key(),
-        connection.createArrayOf(
-            "bigint", buffered.stream().map(BufferedEvent::ordinal).toArray()));
+        buffered.stream().mapToLong(BufferedEvent::ordinal).toArray());
     List<JsonNode> events =
         buffered.stream()
             .<JsonNode>map(it -> Sql.parseJson(it.body(), CloudEvent.class).toJson())
@@ -124,11 +112,9 @@ final class CorrelatedEventBuffer {
   }
 
   static int trim(Connection connection, Duration age, int max) throws SQLException {
-    return Sql.update(
-        connection,
+    String sql =
         "delete from gathered where ordinal in (select ordinal from gathered where received_at <"
-            + " now() - ? * interval '1 millisecond' order by received_at limit ?)",
-        age.toMillis(),
-        max);
+            + " now() - ? * interval '1 millisecond' order by received_at limit ?)";
+    return Sql.update(connection, sql, age.toMillis(), max);
   }
 }

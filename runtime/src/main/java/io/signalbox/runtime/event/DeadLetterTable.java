@@ -6,7 +6,6 @@ import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -30,8 +29,7 @@ final class DeadLetterTable {
 
   /** Moves deliveries that have used up their attempts to the dead letters. */
   static int moveToDeadLetters(Connection connection, EventSettings settings) throws SQLException {
-    return Sql.update(
-        connection,
+    String sql =
         """
         with gone as (
           delete from delivery
@@ -41,9 +39,8 @@ final class DeadLetterTable {
               limit ? for update skip locked)
           returning *)
         """
-            + INSERT_DEAD_LETTER,
-        settings.attempts(),
-        settings.batch());
+            + INSERT_DEAD_LETTER;
+    return Sql.update(connection, sql, settings.attempts(), settings.batch());
   }
 
   /** Moves one delivery that can never succeed to the dead letters. */
@@ -73,33 +70,31 @@ final class DeadLetterTable {
     List<String> unreadable = new ArrayList<>();
     long last = 0;
     boolean more = false;
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select ordinal, id, kind, at, attempts, reason, run, body from dead_letter"
-                + " where tenant = ? and ordinal < ? order by ordinal desc limit ?")) {
-      Sql.bind(statement, tenant, before.orElse(Long.MAX_VALUE), limit + 1);
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          if (items.size() + unreadable.size() == limit) {
-            more = true;
-            break;
-          }
-          last = rows.getLong(1);
-          String id = rows.getString(2);
-          UnreadableRows.read(
-                  "dead_letter",
-                  id,
-                  () ->
-                      new DeadLetter(
-                          id,
-                          rows.getString(3),
-                          rows.getTimestamp(4).toInstant(),
-                          rows.getInt(5),
-                          rows.getString(6),
-                          rows.getString(7),
-                          Sql.parseJson(rows.getString(8), JsonNode.class)))
-              .ifPresentOrElse(items::add, () -> unreadable.add(id));
+    String sql =
+        "select ordinal, id, kind, at, attempts, reason, run, body from dead_letter"
+            + " where tenant = ? and ordinal < ? order by ordinal desc limit ?";
+    try (ResultSet rows =
+        Sql.open(connection, Sql.ALL_ROWS, sql, tenant, before.orElse(Long.MAX_VALUE), limit + 1)) {
+      while (rows.next()) {
+        if (items.size() + unreadable.size() == limit) {
+          more = true;
+          break;
         }
+        last = rows.getLong("ordinal");
+        String id = rows.getString("id");
+        UnreadableRows.read(
+                "dead_letter",
+                id,
+                () ->
+                    new DeadLetter(
+                        id,
+                        rows.getString("kind"),
+                        Sql.instant(rows, "at"),
+                        rows.getInt("attempts"),
+                        rows.getString("reason"),
+                        rows.getString("run"),
+                        Sql.json(rows, "body", JsonNode.class)))
+            .ifPresentOrElse(items::add, () -> unreadable.add(id));
       }
     }
     return new EventCommand.Reply.DeadLetters(
@@ -114,26 +109,22 @@ final class DeadLetterTable {
   /** Returns a failed notification to the notification queue. */
   private static boolean requeueNotification(Connection connection, String tenant, String id)
       throws SQLException {
-    return Sql.update(
-            connection,
-            """
+    String sql =
+        """
             with again as (
               delete from dead_letter where tenant = ? and id = ? and kind = 'notification'
               returning *)
             update notification n
                set state = 'due', attempts = 0, next_try = now()
               from again where (n.tenant, n.id) = (again.tenant, again.event_id)
-            """,
-            tenant,
-            id)
-        == 1;
+            """;
+    return Sql.update(connection, sql, tenant, id) == 1;
   }
 
   private static boolean redeliver(Connection connection, String tenant, String id)
       throws SQLException {
-    return Sql.update(
-            connection,
-            """
+    String sql =
+        """
             with again as (
               delete from dead_letter where tenant = ? and id = ? and kind <> 'notification'
               returning *),
@@ -147,19 +138,15 @@ final class DeadLetterTable {
               from again
             on conflict (tenant, run, target, source, event_id)
               do update set attempts = 0, next_try = excluded.next_try, taken_at = null
-            """,
-            tenant,
-            id)
-        == 1;
+            """;
+    return Sql.update(connection, sql, tenant, id) == 1;
   }
 
   static int trim(Connection connection, Duration age, int max) throws SQLException {
-    return Sql.update(
-        connection,
+    String sql =
         "delete from dead_letter where ordinal in"
             + " (select ordinal from dead_letter where at < now() - ? * interval '1 millisecond'"
-            + " order by at limit ?)",
-        age.toMillis(),
-        max);
+            + " order by at limit ?)";
+    return Sql.update(connection, sql, age.toMillis(), max);
   }
 }

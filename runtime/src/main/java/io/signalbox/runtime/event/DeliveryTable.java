@@ -8,7 +8,6 @@ import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.storage.FairQueueSql;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -38,14 +37,13 @@ final class DeliveryTable {
 
   private DeliveryTable() {}
 
-  private static Object[] keyColumns(Connection connection, List<EventDelivery> deliveries)
-      throws SQLException {
+  private static Object[] keyColumns(List<EventDelivery> deliveries) {
     return new Object[] {
-      Sql.textArray(connection, deliveries, it -> it.run().tenant()),
-      Sql.textArray(connection, deliveries, it -> it.run().id()),
-      Sql.textArray(connection, deliveries, EventDelivery::target),
-      Sql.textArray(connection, deliveries, it -> it.event().source()),
-      Sql.textArray(connection, deliveries, it -> it.event().id())
+      Sql.column(deliveries, it -> it.run().tenant()),
+      Sql.column(deliveries, it -> it.run().id()),
+      Sql.column(deliveries, EventDelivery::target),
+      Sql.column(deliveries, it -> it.event().source()),
+      Sql.column(deliveries, it -> it.event().id())
     };
   }
 
@@ -58,7 +56,7 @@ final class DeliveryTable {
     if (deliveries.isEmpty()) {
       return;
     }
-    Object[] names = keyColumns(connection, deliveries);
+    Object[] names = keyColumns(deliveries);
     Sql.update(
         connection,
         """
@@ -75,8 +73,8 @@ final class DeliveryTable {
         names[2],
         names[3],
         names[4],
-        Sql.textArray(connection, deliveries, it -> it.starts() ? "start" : "deliver"),
-        Sql.textArray(connection, deliveries, it -> it.input().map(Object::toString).orElse("")));
+        Sql.column(deliveries, it -> it.starts() ? "start" : "deliver"),
+        Sql.column(deliveries, it -> it.input().map(Object::toString).orElse("")));
   }
 
   /**
@@ -91,7 +89,7 @@ final class DeliveryTable {
             + " unnest(?, ?, ?, ?, ?) as t (tenant, run, target, source, event_id)"
             + " where (d.tenant, d.run, d.target, d.source, d.event_id)"
             + " = (t.tenant, t.run, t.target, t.source, t.event_id)",
-        keyColumns(connection, deliveries));
+        keyColumns(deliveries));
   }
 
   static void recordFailure(Connection connection, EventDelivery delivery, String reason)
@@ -116,31 +114,28 @@ final class DeliveryTable {
       throws SQLException {
     DeadLetterTable.moveToDeadLetters(connection, settings);
     List<EventDelivery> due = new ArrayList<>();
-    try (PreparedStatement statement = connection.prepareStatement(DUE)) {
-      Sql.bind(
-          statement,
-          settings.deliveries(),
-          settings.deliveries(),
-          (double) settings.maxBackoff().toMillis(),
-          (double) settings.minBackoff().toMillis());
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
+    Sql.forEach(
+        connection,
+        DUE,
+        row -> {
           // An unreadable delivery uses up its attempts and becomes a dead letter.
-          UnreadableRows.read("delivery", rows.getString(2), () -> readDue(rows))
+          UnreadableRows.read("delivery", row.getString("run"), () -> readDue(row))
               .ifPresent(due::add);
-        }
-      }
-    }
+        },
+        settings.deliveries(),
+        settings.deliveries(),
+        (double) settings.maxBackoff().toMillis(),
+        (double) settings.minBackoff().toMillis());
     return due;
   }
 
   private static EventDelivery readDue(ResultSet row) throws SQLException {
-    CloudEvent event = Sql.parseJson(row.getString(5), CloudEvent.class);
-    boolean starts = row.getString(3).equals("start");
-    Optional<String> input = Optional.ofNullable(row.getString(6));
+    CloudEvent event = Sql.json(row, "body", CloudEvent.class);
+    boolean starts = row.getString("kind").equals("start");
+    Optional<String> input = Sql.optionalText(row, "input");
     return new EventDelivery(
-        new RunId(row.getString(1), row.getString(2)),
-        row.getString(4),
+        new RunId(row.getString("tenant"), row.getString("run")),
+        row.getString("target"),
         event,
         starts
             ? Optional.of(
@@ -153,14 +148,12 @@ final class DeliveryTable {
 
   /** Deletes accepted deliveries that are older than the given age. */
   static int trim(Connection connection, Duration age, int max) throws SQLException {
-    return Sql.update(
-        connection,
+    String sql =
         """
         delete from delivery where (tenant, run, target, source, event_id) in (
           select tenant, run, target, source, event_id from delivery
            where taken_at < now() - ? * interval '1 millisecond' limit ?)
-        """,
-        age.toMillis(),
-        max);
+        """;
+    return Sql.update(connection, sql, age.toMillis(), max);
   }
 }

@@ -4,8 +4,6 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -43,32 +41,27 @@ final class EventInbox {
                     .thenComparing(it -> it.event().id()))
             .toList();
     Set<EventKey> fresh = new HashSet<>();
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "insert into inbox (tenant, source, id, type, body)"
-                + " select tenant, source, id, type, body::json"
-                + " from unnest(?, ?, ?, ?, ?) as t (tenant, source, id, type, body)"
-                + " on conflict do nothing returning tenant, source, id")) {
-      Sql.bind(
-          statement,
-          Sql.textArray(connection, ordered, Arrival::tenant),
-          Sql.textArray(connection, ordered, it -> it.event().source()),
-          Sql.textArray(connection, ordered, it -> it.event().id()),
-          Sql.textArray(connection, ordered, it -> it.event().type()),
-          Sql.textArray(connection, ordered, it -> Json.tree(it.event()).toString()));
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          fresh.add(new EventKey(rows.getString(1), rows.getString(2), rows.getString(3)));
-        }
-      }
-    }
+    Sql.forEach(
+        connection,
+        "insert into inbox (tenant, source, id, type, body)"
+            + " select tenant, source, id, type, body::json"
+            + " from unnest(?, ?, ?, ?, ?) as t (tenant, source, id, type, body)"
+            + " on conflict do nothing returning tenant, source, id",
+        row ->
+            fresh.add(
+                new EventKey(
+                    row.getString("tenant"), row.getString("source"), row.getString("id"))),
+        Sql.column(ordered, Arrival::tenant),
+        Sql.column(ordered, it -> it.event().source()),
+        Sql.column(ordered, it -> it.event().id()),
+        Sql.column(ordered, it -> it.event().type()),
+        Sql.column(ordered, it -> Json.tree(it.event()).toString()));
     return distinct.values().stream().filter(it -> fresh.contains(it.key())).toList();
   }
 
   /** Deletes events that are older than the given age and have no deliveries. */
   static int trim(Connection connection, Duration age, int max) throws SQLException {
-    return Sql.update(
-        connection,
+    String sql =
         """
         delete from inbox where (tenant, source, id) in (
           select i.tenant, i.source, i.id from inbox i
@@ -77,8 +70,7 @@ final class EventInbox {
                select 1 from delivery d
                 where (d.tenant, d.source, d.event_id) = (i.tenant, i.source, i.id))
            order by i.received_at limit ?)
-        """,
-        age.toMillis(),
-        max);
+        """;
+    return Sql.update(connection, sql, age.toMillis(), max);
   }
 }

@@ -10,8 +10,6 @@ import io.signalbox.runtime.run.state.ListenEventApplier;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,36 +84,23 @@ final class LateSubscriberMatcher {
 
   private static List<EventDelivery> inArrivalOrder(
       Connection connection, List<EventDelivery> deliveries) throws SQLException {
-    List<EventDelivery> sorted = new ArrayList<>();
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            """
+    return Sql.query(
+        connection,
+        """
             select d.place from unnest(?, ?, ?) with ordinality as d (tenant, source, id, place)
               join inbox i on (i.tenant, i.source, i.id) = (d.tenant, d.source, d.id)
              order by i.received_at, d.place
-            """)) {
-      Sql.bind(
-          statement,
-          Sql.textArray(connection, deliveries, it -> it.run().tenant()),
-          Sql.textArray(connection, deliveries, it -> it.event().source()),
-          Sql.textArray(connection, deliveries, it -> it.event().id()));
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          sorted.add(deliveries.get(rows.getInt(1) - 1));
-        }
-      }
-    }
-    return sorted;
+            """,
+        row -> deliveries.get(row.getInt("place") - 1),
+        Sql.column(deliveries, it -> it.run().tenant()),
+        Sql.column(deliveries, it -> it.event().source()),
+        Sql.column(deliveries, it -> it.event().id()));
   }
 
   private static void lock(Connection connection, String lockFunction, List<String> tenants)
       throws SQLException {
     for (String tenant : tenants) {
-      try (PreparedStatement statement =
-          connection.prepareStatement("select " + lockFunction + "(hashtextextended(?, 7))")) {
-        Sql.bind(statement, tenant);
-        statement.executeQuery().close();
-      }
+      Sql.execute(connection, "select " + lockFunction + "(hashtextextended(?, 7))", tenant);
     }
   }
 
@@ -125,9 +110,9 @@ final class LateSubscriberMatcher {
     List<EventRoutingKey> keys = subscription.filters().stream().map(EventRoutingKey::of).toList();
     boolean matchesAllTypes = keys.stream().anyMatch(it -> it.type().isEmpty());
     List<EventDelivery> found = new ArrayList<>();
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            """
+    Sql.forEach(
+        connection,
+        """
             select i.body from inbox i
              where i.tenant = ? and i.received_at >= now() - ? * interval '1 millisecond'
                and (? or i.type = any (?))
@@ -135,30 +120,24 @@ final class LateSubscriberMatcher {
                  select 1 from delivery d where d.tenant = i.tenant and d.run = ?
                     and d.source = i.source and d.event_id = i.id)
              order by i.received_at limit ?
-            """)) {
-      Sql.bind(
-          statement,
-          subscription.run().tenant(),
-          since.toMillis(),
-          matchesAllTypes,
-          Sql.textArray(connection, keys, EventRoutingKey::type),
-          subscription.run().id(),
-          max);
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          UnreadableRows.read(
-                  "inbox",
-                  subscription.run().tenant(),
-                  () -> Sql.parseJson(rows.getString(1), CloudEvent.class))
-              .filter(event -> matches(subscription, keys, event.toJson()))
-              .ifPresent(
-                  event ->
-                      found.add(
-                          new EventDelivery(
-                              subscription.run(), subscription.id(), event, Optional.empty())));
-        }
-      }
-    }
+            """,
+        row ->
+            UnreadableRows.read(
+                    "inbox",
+                    subscription.run().tenant(),
+                    () -> Sql.json(row, "body", CloudEvent.class))
+                .filter(event -> matches(subscription, keys, event.toJson()))
+                .ifPresent(
+                    event ->
+                        found.add(
+                            new EventDelivery(
+                                subscription.run(), subscription.id(), event, Optional.empty()))),
+        subscription.run().tenant(),
+        since.toMillis(),
+        matchesAllTypes,
+        Sql.column(keys, EventRoutingKey::type),
+        subscription.run().id(),
+        max);
     return found;
   }
 

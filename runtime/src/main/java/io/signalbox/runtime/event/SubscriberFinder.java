@@ -9,7 +9,6 @@ import io.signalbox.runtime.match.EventMatcher;
 import io.signalbox.runtime.match.EventRoutingKey;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -88,34 +87,33 @@ final class SubscriberFinder {
     }
     Set<Match> matches = new HashSet<>();
     List<EventDelivery> chunk = new ArrayList<>();
-    try (PreparedStatement statement = connection.prepareStatement(MATCHES)) {
-      statement.setFetchSize(CHUNK_SIZE);
-      Sql.bind(
-          statement,
-          Sql.intArray(connection, probes, Probe::event),
-          Sql.textArray(connection, probes, it -> it.shape().tenant()),
-          Sql.textArray(connection, probes, it -> it.shape().type()),
-          Sql.textArray(connection, probes, it -> it.shape().shape()),
-          Sql.textArray(connection, probes, Probe::key));
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          Arrival arrival = arrivals.get(rows.getInt(1));
-          RunId run = new RunId(arrival.tenant(), rows.getString(2));
-          Optional<EventFilter> filter =
-              UnreadableRows.read(
-                  "subscription",
-                  rows.getString(3),
-                  () -> Sql.parseJson(rows.getString(4), EventFilter.class));
-          // The run applies its own filter, so it can be given an event that may not match.
-          if ((filter.isEmpty()
-                  || EventMatcher.mayMatch(filter.get(), envelopes.get(rows.getInt(1))))
-              && matches.add(new Match(rows.getInt(1), run, rows.getString(3)))) {
-            chunk.add(new EventDelivery(run, rows.getString(3), arrival.event(), Optional.empty()));
-          }
-          if (chunk.size() == CHUNK_SIZE) {
-            consumer.accept(chunk);
-            chunk = new ArrayList<>();
-          }
+    try (ResultSet row =
+        Sql.open(
+            connection,
+            CHUNK_SIZE,
+            MATCHES,
+            probes.stream().map(Probe::event).toArray(Integer[]::new),
+            Sql.column(probes, it -> it.shape().tenant()),
+            Sql.column(probes, it -> it.shape().type()),
+            Sql.column(probes, it -> it.shape().shape()),
+            Sql.column(probes, Probe::key))) {
+      while (row.next()) {
+        Arrival arrival = arrivals.get(row.getInt("event"));
+        RunId run = new RunId(arrival.tenant(), row.getString("run"));
+        Optional<EventFilter> filter =
+            UnreadableRows.read(
+                "subscription",
+                row.getString("id"),
+                () -> Sql.json(row, "filter", EventFilter.class));
+        // The run applies its own filter, so it can be given an event that may not match.
+        if ((filter.isEmpty()
+                || EventMatcher.mayMatch(filter.get(), envelopes.get(row.getInt("event"))))
+            && matches.add(new Match(row.getInt("event"), run, row.getString("id")))) {
+          chunk.add(new EventDelivery(run, row.getString("id"), arrival.event(), Optional.empty()));
+        }
+        if (chunk.size() == CHUNK_SIZE) {
+          consumer.accept(chunk);
+          chunk = new ArrayList<>();
         }
       }
     }
@@ -129,24 +127,17 @@ final class SubscriberFinder {
       types.add(new Shape(it.tenant(), "", "", List.of()));
     }
     List<Shape> asked = List.copyOf(types);
-    List<Shape> shapes = new ArrayList<>();
-    try (PreparedStatement statement = connection.prepareStatement(SHAPES)) {
-      Sql.bind(
-          statement,
-          Sql.textArray(connection, asked, Shape::tenant),
-          Sql.textArray(connection, asked, Shape::type));
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          shapes.add(
-              new Shape(
-                  rows.getString(1),
-                  rows.getString(2),
-                  rows.getString(3),
-                  List.of((String[]) rows.getArray(4).getArray())));
-        }
-      }
-    }
-    return shapes;
+    return Sql.query(
+        connection,
+        SHAPES,
+        row ->
+            new Shape(
+                row.getString("tenant"),
+                row.getString("type"),
+                row.getString("shape"),
+                Sql.texts(row, "extractors")),
+        Sql.column(asked, Shape::tenant),
+        Sql.column(asked, Shape::type));
   }
 
   private List<Probe> probes(List<Shape> shapes) {

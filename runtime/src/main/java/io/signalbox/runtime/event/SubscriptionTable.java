@@ -7,8 +7,6 @@ import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.match.EventRoutingKey;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,8 +43,8 @@ public final class SubscriptionTable {
         connection,
         "delete from subscription s using unnest(?, ?) as w (tenant, id)"
             + " where s.tenant = w.tenant and s.id = w.id",
-        Sql.textArray(connection, latest, it -> it.run().tenant()),
-        Sql.textArray(connection, latest, Subscription::id));
+        Sql.column(latest, it -> it.run().tenant()),
+        Sql.column(latest, Subscription::id));
     add(connection, latest);
   }
 
@@ -73,33 +71,30 @@ public final class SubscriptionTable {
             as t (tenant, run, id, slot, type, shape, extractors, key, filter)
         on conflict do nothing
         """,
-        Sql.textArray(connection, rows, it -> it.subscription().run().tenant()),
-        Sql.textArray(connection, rows, it -> it.subscription().run().id()),
-        Sql.textArray(connection, rows, it -> it.subscription().id()),
-        Sql.intArray(connection, rows, Row::slot),
-        Sql.textArray(connection, rows, it -> it.key().type()),
-        Sql.textArray(connection, rows, it -> it.key().shape()),
-        Sql.textArray(connection, rows, it -> Json.tree(it.key().extractors()).toString()),
-        Sql.textArray(connection, rows, it -> it.key().key()),
-        Sql.textArray(connection, rows, it -> Json.tree(it.filter()).toString()));
+        Sql.column(rows, it -> it.subscription().run().tenant()),
+        Sql.column(rows, it -> it.subscription().run().id()),
+        Sql.column(rows, it -> it.subscription().id()),
+        rows.stream().map(Row::slot).toArray(Integer[]::new),
+        Sql.column(rows, it -> it.key().type()),
+        Sql.column(rows, it -> it.key().shape()),
+        Sql.column(rows, it -> Json.tree(it.key().extractors()).toString()),
+        Sql.column(rows, it -> it.key().key()),
+        Sql.column(rows, it -> Json.tree(it.filter()).toString()));
   }
 
   /** Returns the subscriptions of a run. */
   static List<Subscription> findByRun(Connection connection, RunId run) throws SQLException {
     Map<String, List<EventFilter>> filtersById = new LinkedHashMap<>();
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select id, filter from subscription where tenant = ? and run = ? order by id, slot")) {
-      Sql.bind(statement, run.tenant(), run.id());
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          String id = rows.getString(1);
-          UnreadableRows.read(
-                  "subscription", id, () -> Sql.parseJson(rows.getString(2), EventFilter.class))
+    Sql.forEach(
+        connection,
+        "select id, filter from subscription where tenant = ? and run = ? order by id, slot",
+        row -> {
+          String id = row.getString("id");
+          UnreadableRows.read("subscription", id, () -> Sql.json(row, "filter", EventFilter.class))
               .ifPresent(it -> filtersById.computeIfAbsent(id, _ -> new ArrayList<>()).add(it));
-        }
-      }
-    }
+        },
+        run.tenant(),
+        run.id());
     return filtersById.entrySet().stream()
         .map(it -> new Subscription(run, it.getKey(), it.getValue()))
         .toList();

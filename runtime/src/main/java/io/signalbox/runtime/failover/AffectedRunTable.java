@@ -8,9 +8,9 @@ import io.signalbox.protocol.view.AffectedRun.LostCall;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -81,12 +81,7 @@ public final class AffectedRunTable {
   public static ViewQuery.Reply dismiss(Connection connection, ViewQuery.DismissAffectedRuns query)
       throws SQLException {
     return new ViewQuery.Reply.Dismissed(
-        Sql.update(
-            connection,
-            DISMISS,
-            query.tenant(),
-            query.all(),
-            Sql.textArray(connection, query.runs(), it -> it)));
+        Sql.update(connection, DISMISS, query.tenant(), query.all(), query.runs()));
   }
 
   /** Returns the latest open entry of a run. */
@@ -121,25 +116,23 @@ public final class AffectedRunTable {
   }
 
   static void insert(Connection connection, Collection<RunLoss> losses) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(INSERT)) {
-      for (RunLoss loss : losses) {
-        AffectedRun details = loss.details();
-        Sql.bind(
-            statement,
-            loss.id(),
-            loss.run().tenant(),
-            loss.run().id(),
-            details.cause(),
-            details.storedRows(),
-            details.lostRows(),
-            loss.nextSeq(),
-            Json.tree(details.calls()).toString(),
-            details.complete(),
-            true);
-        statement.addBatch();
-      }
-      statement.executeBatch();
+    List<List<Object>> rows = new ArrayList<>();
+    for (RunLoss loss : losses) {
+      AffectedRun details = loss.details();
+      rows.add(
+          List.of(
+              loss.id(),
+              loss.run().tenant(),
+              loss.run().id(),
+              details.cause(),
+              details.storedRows(),
+              details.lostRows(),
+              loss.nextSeq(),
+              Json.tree(details.calls()).toString(),
+              details.complete(),
+              true));
     }
+    Sql.batch(connection, INSERT, rows);
   }
 
   static List<RunLoss> pending(Connection connection) throws SQLException {
@@ -150,14 +143,14 @@ public final class AffectedRunTable {
   record Totals(long open, String pendingVersion) {}
 
   static Totals totals(Connection connection) throws SQLException {
-    return Sql.query(
-            connection,
-            """
+    return Sql.single(
+        connection,
+        """
             select (select count(*) from affected_run where closed_at is null),
-              concat_ws('-', count(*), count(closed_at), sum(number)) from affected_run where pending
+              concat_ws('-', count(*), count(closed_at), sum(number)) as version
+             from affected_run where pending
             """,
-            row -> new Totals(row.getLong(1), row.getString(2)))
-        .getFirst();
+        row -> new Totals(row.getLong("count"), row.getString("version")));
   }
 
   /**
@@ -165,13 +158,10 @@ public final class AffectedRunTable {
    * dismissed entry again.
    */
   static void markHandled(Connection connection, String id, long row) throws SQLException {
-    Sql.update(
-        connection,
+    String sql =
         "update affected_run set pending = false, suspended_row = nullif(?, 0),"
-            + " closed_at = case when pending and ? > 0 then null else closed_at end where id = ?",
-        row,
-        row,
-        id);
+            + " closed_at = case when pending and ? > 0 then null else closed_at end where id = ?";
+    Sql.update(connection, sql, row, row, id);
   }
 
   static int closeContinued(Connection connection) throws SQLException {
@@ -180,20 +170,16 @@ public final class AffectedRunTable {
 
   /** Claims entries whose audit entry is due. The claim lapses if the node fails to write it. */
   static List<RunLoss> claimUnaudited(Connection connection, int limit) throws SQLException {
-    return Sql.query(
-        connection,
+    String sql =
         "update affected_run set audit_at = now() + interval '30 s' where id in (select id from"
             + " affected_run where audit_at <= now() limit ? for update skip locked) returning"
-            + COLUMNS,
-        AffectedRunTable::read,
-        limit);
+            + COLUMNS;
+    return Sql.query(connection, sql, AffectedRunTable::read, limit);
   }
 
   static int markAudited(Connection connection, List<RunLoss> losses) throws SQLException {
-    return Sql.update(
-        connection,
-        "update affected_run set audit_at = null where id = any (?)",
-        Sql.textArray(connection, losses, RunLoss::id));
+    String sql = "update affected_run set audit_at = null where id = any (?)";
+    return Sql.update(connection, sql, Sql.column(losses, RunLoss::id));
   }
 
   static int deleteExpired(Connection connection) throws SQLException {
@@ -203,11 +189,8 @@ public final class AffectedRunTable {
 
   private static List<RunLoss> select(Connection connection, String condition, Object... parameters)
       throws SQLException {
-    return Sql.query(
-        connection,
-        "select" + COLUMNS + "from affected_run where " + condition,
-        AffectedRunTable::read,
-        parameters);
+    String sql = "select" + COLUMNS + "from affected_run where " + condition;
+    return Sql.query(connection, sql, AffectedRunTable::read, parameters);
   }
 
   /** An entry whose calls are unreadable still suspends its run, and is marked as incomplete. */
@@ -216,14 +199,14 @@ public final class AffectedRunTable {
         UnreadableRows.read(
             "affected_run",
             row.getString("id"),
-            () -> List.of(Sql.parseJson(row.getString("calls"), LostCall[].class)));
+            () -> List.of(Sql.json(row, "calls", LostCall[].class)));
     return new RunLoss(
         row.getString("id"),
         new RunId(row.getString("tenant"), row.getString("run")),
         new AffectedRun(
             row.getString("run"),
             row.getString("cause"),
-            row.getTimestamp("found_at").toInstant(),
+            Sql.instant(row, "found_at"),
             row.getLong("stored_rows"),
             row.getLong("lost_rows"),
             calls.orElse(List.of()),

@@ -64,7 +64,7 @@ public final class LostCommitDetector implements Extension {
    */
   private static final String LOST =
       """
-      select w.n, least(coalesce(last.number, 0), w.number - 1)
+      select w.n, least(coalesce(last.number, 0), w.number - 1) as stored_rows
       from unnest(cast(? as text[]), cast(? as bigint[]), cast(? as text[]))
            with ordinality w (id, number, writer, n)
       left join lateral (select j.sequence_number as number from event_journal_live j
@@ -165,10 +165,10 @@ public final class LostCommitDetector implements Extension {
           Sql.query(
               connection,
               LOST,
-              row -> Map.entry(part.get(row.getInt(1) - 1), row.getLong(2)),
-              Sql.textArray(connection, part, Write::persistenceId),
-              Sql.textArray(connection, part, it -> Long.toString(it.row())),
-              Sql.textArray(connection, part, Write::writer));
+              row -> Map.entry(part.get(row.getInt("n") - 1), row.getLong("stored_rows")),
+              Sql.column(part, Write::persistenceId),
+              Sql.column(part, it -> Long.toString(it.row())),
+              Sql.column(part, Write::writer));
       for (Map.Entry<Write, Long> it : found) {
         String id = it.getKey().persistenceId();
         lost.computeIfAbsent(id, _ -> new ArrayList<>()).add(it.getKey());

@@ -11,8 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -42,7 +40,7 @@ public final class PostgresPseudonymStore implements PseudonymStore {
       from unnest(?, ?, ?, ?, ?) as v (pseudonym, kind, digest, value, closed) order by kind, digest
       on conflict (tenant, run, kind, digest) do update
         set value = greatest(p.value, excluded.value), closed = coalesce(p.closed, excluded.closed)
-      returning kind || encode(digest, 'hex'), pseudonym
+      returning kind || encode(digest, 'hex') as key, pseudonym
       """;
 
   private final Database database;
@@ -88,14 +86,14 @@ public final class PostgresPseudonymStore implements PseudonymStore {
     Sql.query(
             connection,
             UPSERT,
-            row -> Map.entry(row.getString(1), row.getString(2)),
+            row -> Map.entry(row.getString("key"), row.getString("pseudonym")),
             run.tenant(),
             run.id(),
-            Sql.textArray(connection, rows, SensitiveValue::newPseudonym),
-            Sql.textArray(connection, rows, SensitiveValue::kind),
-            Sql.textArray(connection, rows, digest::apply),
-            Sql.textArray(connection, rows, it -> keepValues && cipher.isEmpty() ? it.value() : ""),
-            Sql.textArray(connection, rows, encrypted::apply))
+            Sql.column(rows, SensitiveValue::newPseudonym),
+            Sql.column(rows, SensitiveValue::kind),
+            Sql.column(rows, digest::apply),
+            Sql.column(rows, it -> keepValues && cipher.isEmpty() ? it.value() : ""),
+            Sql.column(rows, encrypted::apply))
         .forEach(it -> stored.put(it.getKey(), it.getValue()));
     return rows.stream()
         .collect(
@@ -112,29 +110,28 @@ public final class PostgresPseudonymStore implements PseudonymStore {
 
   private Map<String, SensitiveValue> find(Connection connection, RunId run, Set<String> pseudonyms)
       throws SQLException {
-    try (PreparedStatement select =
-        connection.prepareStatement(
-            "select pseudonym, kind, value, closed from pseudonym"
-                + " where tenant = ? and run = ? and pseudonym = any (?)"
-                + " and (closed is not null or value <> '')")) {
-      select.setString(1, run.tenant());
-      select.setString(2, run.id());
-      select.setArray(3, connection.createArrayOf("text", pseudonyms.toArray()));
-      Map<String, SensitiveValue> found = new HashMap<>();
-      Optional<ContentCipher> cipher = keys.of(connection, "run|" + run.text());
-      try (ResultSet rows = select.executeQuery()) {
-        while (rows.next()) {
-          byte[] encrypted = rows.getBytes(4);
+    Map<String, SensitiveValue> found = new HashMap<>();
+    Optional<ContentCipher> cipher = keys.of(connection, "run|" + run.text());
+    Sql.forEach(
+        connection,
+        "select pseudonym, kind, value, closed from pseudonym"
+            + " where tenant = ? and run = ? and pseudonym = any (?)"
+            + " and (closed is not null or value <> '')",
+        row -> {
+          byte[] encrypted = row.getBytes("closed");
           if (encrypted == null) {
-            found.put(rows.getString(1), new SensitiveValue(rows.getString(2), rows.getString(3)));
+            found.put(
+                row.getString("pseudonym"),
+                new SensitiveValue(row.getString("kind"), row.getString("value")));
           } else if (cipher.isPresent()) { // Without a key, the run is being erased.
             String value = new String(cipher.get().decrypt(encrypted), StandardCharsets.UTF_8);
-            found.put(rows.getString(1), new SensitiveValue(rows.getString(2), value));
+            found.put(row.getString("pseudonym"), new SensitiveValue(row.getString("kind"), value));
           }
-        }
-      }
-      return found;
-    }
+        },
+        run.tenant(),
+        run.id(),
+        pseudonyms);
+    return found;
   }
 
   private static byte[] encrypt(ContentCipher key, SensitiveValue value) {

@@ -9,8 +9,8 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -48,25 +48,22 @@ final class LifecycleSinkTable {
    */
   static boolean acquireLease(Connection connection, String sink, String holder, Duration lease)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "insert into lifecycle_sink (name, xid, ordering)"
-                + " values (?, pg_snapshot_xmin(pg_current_snapshot()), 0)"
-                + " on conflict do nothing")) {
-      statement.setString(1, sink);
-      statement.executeUpdate();
-    }
-    try (PreparedStatement statement =
-        connection.prepareStatement(
+    Sql.update(
+        connection,
+        "insert into lifecycle_sink (name, xid, ordering)"
+            + " values (?, pg_snapshot_xmin(pg_current_snapshot()), 0)"
+            + " on conflict do nothing",
+        sink);
+    return Sql.update(
+            connection,
             "update lifecycle_sink set holder = ?, held_until = now() + ? * interval '1"
                 + " millisecond' where name = ? and (holder = ? or held_until is null or held_until"
-                + " < now())")) {
-      statement.setString(1, holder);
-      statement.setLong(2, lease.toMillis());
-      statement.setString(3, sink);
-      statement.setString(4, holder);
-      return statement.executeUpdate() == 1;
-    }
+                + " < now())",
+            holder,
+            lease.toMillis(),
+            sink,
+            holder)
+        == 1;
   }
 
   /**
@@ -87,45 +84,40 @@ final class LifecycleSinkTable {
     Optional<Position> lastPosition = Optional.empty();
     int count = 0;
     long bytes = 0;
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            """
+    String sql =
+        """
             select j.xid::text, j.ordering, j.persistence_id, j.event_ser_manifest, j.event_payload
               from event_journal j
              where (j.xid, j.ordering) > (
                  select s.xid, s.ordering from lifecycle_sink s where s.name = ?)
                and j.xid < pg_snapshot_xmin(pg_current_snapshot())
              order by j.xid, j.ordering limit ?
-            """)) {
-      statement.setString(1, sink);
-      statement.setInt(2, batch);
-      statement.setFetchSize(20);
-      try (ResultSet row = statement.executeQuery()) {
-        while (bytes < MAX_BATCH_BYTES && row.next()) {
-          count++;
-          byte[] payload = row.getBytes(5);
-          bytes += payload.length;
-          Position position = new Position(row.getString(1), row.getLong(2));
-          lastPosition = Optional.of(position);
-          if (row.getString(4).equals("turn")) {
-            String id = row.getString(3);
-            Optional<RunEventBatch> readable =
-                UnreadableRows.read(
-                    "event_journal", id, () -> reader.readBatch(id, payload, RunEventBatch.class));
-            if (readable.isEmpty()) {
-              continue;
-            }
-            RunEventBatch eventBatch = readable.get();
-            RunId run = RunId.parse(id.substring(id.indexOf('|') + 1));
-            WorkflowRef workflow = workflows.get(id);
-            if (workflow == null) {
-              Optional<WorkflowRef> started = startedWorkflow(eventBatch);
-              workflow = started.isPresent() ? started.get() : workflowOf(connection, id);
-              workflows.put(id, workflow);
-            }
-            if (!workflow.equals(REPLAY)) {
-              rows.add(new RunBatch(position, run, workflow, eventBatch));
-            }
+            """;
+    try (ResultSet row = Sql.open(connection, 20, sql, sink, batch)) {
+      while (bytes < MAX_BATCH_BYTES && row.next()) {
+        count++;
+        byte[] payload = row.getBytes("event_payload");
+        bytes += payload.length;
+        Position position = new Position(row.getString("xid"), row.getLong("ordering"));
+        lastPosition = Optional.of(position);
+        if (row.getString("event_ser_manifest").equals("turn")) {
+          String id = row.getString("persistence_id");
+          Optional<RunEventBatch> readable =
+              UnreadableRows.read(
+                  "event_journal", id, () -> reader.readBatch(id, payload, RunEventBatch.class));
+          if (readable.isEmpty()) {
+            continue;
+          }
+          RunEventBatch eventBatch = readable.get();
+          RunId run = RunId.parse(id.substring(id.indexOf('|') + 1));
+          WorkflowRef workflow = workflows.get(id);
+          if (workflow == null) {
+            Optional<WorkflowRef> started = startedWorkflow(eventBatch);
+            workflow = started.isPresent() ? started.get() : workflowOf(connection, id);
+            workflows.put(id, workflow);
+          }
+          if (!workflow.equals(REPLAY)) {
+            rows.add(new RunBatch(position, run, workflow, eventBatch));
           }
         }
       }
@@ -136,22 +128,20 @@ final class LifecycleSinkTable {
   /** Reads the run's workflow from its first row. */
   private static WorkflowRef workflowOf(Connection connection, String persistenceId)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
+    return Sql.first(
+            connection,
             "select event_payload from event_journal"
-                + " where persistence_id = ? and sequence_number = 1")) {
-      statement.setString(1, persistenceId);
-      try (ResultSet row = statement.executeQuery()) {
-        return row.next()
-            ? UnreadableRows.read(
+                + " where persistence_id = ? and sequence_number = 1",
+            row -> row.getBytes("event_payload"),
+            persistenceId)
+        .flatMap(
+            payload ->
+                UnreadableRows.read(
                     "event_journal",
                     persistenceId,
-                    () -> JournalRow.read(row.getBytes(1), RunEventBatch.class).batch())
-                .flatMap(LifecycleSinkTable::startedWorkflow)
-                .orElse(UNKNOWN_WORKFLOW)
-            : UNKNOWN_WORKFLOW;
-      }
-    }
+                    () -> JournalRow.read(payload, RunEventBatch.class).batch()))
+        .flatMap(LifecycleSinkTable::startedWorkflow)
+        .orElse(UNKNOWN_WORKFLOW);
   }
 
   private static Optional<WorkflowRef> startedWorkflow(RunEventBatch eventBatch) {
@@ -168,31 +158,24 @@ final class LifecycleSinkTable {
   static boolean saveProgress(
       Connection connection, String sink, String holder, Position position, Duration lease)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
+    return Sql.update(
+            connection,
             "update lifecycle_sink set xid = cast(? as xid8), ordering = ?,"
                 + " held_until = now() + ? * interval '1 millisecond'"
-                + " where name = ? and holder = ?")) {
-      statement.setString(1, position.xid());
-      statement.setLong(2, position.ordering());
-      statement.setLong(3, lease.toMillis());
-      statement.setString(4, sink);
-      statement.setString(5, holder);
-      return statement.executeUpdate() == 1;
-    }
+                + " where name = ? and holder = ?",
+            position.xid(),
+            position.ordering(),
+            lease.toMillis(),
+            sink,
+            holder)
+        == 1;
   }
 
   static void insertDeadLetter(Connection connection, String sink, CloudEvent event, String reason)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "insert into lifecycle_dead_letter (sink, id, event, why) values (?, ?, ?::json, ?)"
-                + " on conflict do nothing")) {
-      statement.setString(1, sink);
-      statement.setString(2, event.id());
-      statement.setString(3, event.toJson().toString());
-      statement.setString(4, reason);
-      statement.executeUpdate();
-    }
+    String sql =
+        "insert into lifecycle_dead_letter (sink, id, event, why) values (?, ?, ?::json, ?)"
+            + " on conflict do nothing";
+    Sql.update(connection, sql, sink, event.id(), event.toJson().toString(), reason);
   }
 }

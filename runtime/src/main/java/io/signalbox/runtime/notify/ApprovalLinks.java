@@ -4,16 +4,13 @@ import io.signalbox.protocol.approval.NotificationChannel.Person;
 import io.signalbox.protocol.notify.ApprovalLinkCommand.Reply;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.runtime.access.PersonTable;
+import io.signalbox.runtime.storage.Sql;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
-import java.sql.Array;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Timestamp;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -76,21 +73,19 @@ final class ApprovalLinks {
       throws SQLException {
     Instant latest = now.plus(settings.linkLifetime());
     Instant expires = approval.expires().filter(it -> it.isBefore(latest)).orElse(latest);
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "insert into decision_link (id, tenant, approval, channel, principal, roles,"
-                + " arguments_hash, expires_at) values (?, ?, ?, ?, ?, ?, ?, ?)"
-                + " on conflict (id) do nothing")) {
-      statement.setString(1, id);
-      statement.setString(2, tenant);
-      statement.setString(3, approval.id());
-      statement.setString(4, channel);
-      statement.setString(5, person.principal());
-      statement.setArray(6, connection.createArrayOf("text", person.roles().toArray()));
-      statement.setString(7, approval.argumentsHash().orElse(null));
-      statement.setTimestamp(8, Timestamp.from(Instant.ofEpochSecond(expires.getEpochSecond())));
-      statement.executeUpdate();
-    }
+    Sql.update(
+        connection,
+        "insert into decision_link (id, tenant, approval, channel, principal, roles,"
+            + " arguments_hash, expires_at) values (?, ?, ?, ?, ?, ?, ?, ?)"
+            + " on conflict (id) do nothing",
+        id,
+        tenant,
+        approval.id(),
+        channel,
+        person.principal(),
+        person.roles(),
+        approval.argumentsHash(),
+        Instant.ofEpochSecond(expires.getEpochSecond()));
     Row row =
         findRow(connection, id)
             .orElseThrow(() -> new SQLException("The link " + id + " no longer exists."));
@@ -121,14 +116,10 @@ final class ApprovalLinks {
     if (verified.isEmpty()) {
       return new Reply.Unknown();
     }
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "update decision_link set used_at = now(), decision = ?"
-                + " where id = ? and used_at is null")) {
-      statement.setString(1, decision);
-      statement.setString(2, verified.get().id());
-      statement.executeUpdate();
-    }
+    String sql =
+        "update decision_link set used_at = now(), decision = ?"
+            + " where id = ? and used_at is null";
+    Sql.update(connection, sql, decision, verified.get().id());
     return new Reply.Used(decision);
   }
 
@@ -146,40 +137,27 @@ final class ApprovalLinks {
   }
 
   private static Optional<Row> findRow(Connection connection, String id) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select tenant, approval, channel, principal, roles, arguments_hash, expires_at"
-                + " from decision_link where id = ?")) {
-      statement.setString(1, id);
-      try (ResultSet row = statement.executeQuery()) {
-        if (!row.next()) {
-          return Optional.empty();
-        }
-        Array roles = row.getArray(5);
-        return Optional.of(
+    return Sql.first(
+        connection,
+        "select tenant, approval, channel, principal, roles, arguments_hash, expires_at"
+            + " from decision_link where id = ?",
+        row ->
             new Row(
                 id,
-                row.getString(1),
-                row.getString(2),
-                row.getString(3),
-                row.getString(4),
-                List.of((String[]) roles.getArray()),
-                Optional.ofNullable(row.getString(6)),
-                row.getTimestamp(7).toInstant()));
-      }
-    }
+                row.getString("tenant"),
+                row.getString("approval"),
+                row.getString("channel"),
+                row.getString("principal"),
+                Sql.texts(row, "roles"),
+                Sql.optionalText(row, "arguments_hash"),
+                Sql.instant(row, "expires_at")),
+        id);
   }
 
   private static Optional<String> findDecision(Connection connection, String id)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select decision from decision_link where id = ? and used_at is not null")) {
-      statement.setString(1, id);
-      try (ResultSet row = statement.executeQuery()) {
-        return row.next() ? Optional.of(row.getString(1)) : Optional.empty();
-      }
-    }
+    String sql = "select decision from decision_link where id = ? and used_at is not null";
+    return Sql.first(connection, sql, row -> row.getString("decision"), id);
   }
 
   private String mac(Connection connection, String text) throws SQLException {
@@ -199,17 +177,9 @@ final class ApprovalLinks {
     if (cachedKey.length == 0) {
       byte[] generated = new byte[KEY_BYTES];
       random.nextBytes(generated);
-      try (PreparedStatement statement =
-          connection.prepareStatement(
-              "insert into link_key (key) values (?) on conflict do nothing")) {
-        statement.setBytes(1, generated);
-        statement.executeUpdate();
-      }
-      try (PreparedStatement statement = connection.prepareStatement("select key from link_key");
-          ResultSet row = statement.executeQuery()) {
-        row.next();
-        cachedKey = row.getBytes(1);
-      }
+      Sql.update(
+          connection, "insert into link_key (key) values (?) on conflict do nothing", generated);
+      cachedKey = Sql.single(connection, "select key from link_key", row -> row.getBytes("key"));
     }
     return cachedKey;
   }

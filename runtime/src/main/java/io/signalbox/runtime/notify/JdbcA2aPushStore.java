@@ -74,7 +74,7 @@ public record JdbcA2aPushStore(
                 connection,
                 "a2a_push",
                 "select task, id, push from a2a_push where tenant = ? and task = ? order by id",
-                row -> Sql.parseJson(row.getString(3), PushConfig.class),
+                row -> Sql.json(row, "push", PushConfig.class),
                 task.tenant(),
                 task.id()));
   }
@@ -101,12 +101,12 @@ public record JdbcA2aPushStore(
                     DUE,
                     row ->
                         new Due(
-                            new RunId(row.getString(1), row.getString(2)),
-                            row.getString(3),
-                            Sql.parseJson(row.getString(4), PushConfig.class),
-                            row.getInt(5),
-                            RunStatus.parse(row.getString(6)),
-                            row.getString(7))))
+                            new RunId(row.getString("tenant"), row.getString("task")),
+                            row.getString("id"),
+                            Sql.json(row, "push", PushConfig.class),
+                            row.getInt("attempts"),
+                            RunStatus.parse(row.getString("status")),
+                            row.getString("news"))))
         .forEach(it -> Thread.startVirtualThread(() -> send(it)));
   }
 

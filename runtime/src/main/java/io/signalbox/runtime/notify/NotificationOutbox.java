@@ -9,8 +9,8 @@ import io.signalbox.protocol.notify.NotificationRequest.Topic;
 import io.signalbox.protocol.quota.BudgetNotice;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.runtime.storage.FairQueueSql;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -55,17 +55,17 @@ final class NotificationOutbox {
   static List<Due> claimDue(Connection connection, int max, NotifySettings settings)
       throws SQLException {
     List<Due> due = new ArrayList<>();
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            FairQueueSql.due("notification", "state = 'due'")
-                + """
+    Sql.forEach(
+        connection,
+        FairQueueSql.due("notification", "state = 'due'")
+            + """
                 , taken as (
                   update notification set attempts = attempts + 1,
                          next_try = now() + ? * interval '1 millisecond'
                    where (tenant, id) in (select tenant, id from due)
                   returning *)
                 select t.tenant, t.id, t.run, t.approval, t.channel, t.recipient, t.what, t.attempts,
-                       v.body, r.body,
+                       v.body as approval_body, r.body as channel_body,
                        (select a.reference from notification a
                          where a.tenant = t.tenant and a.approval = t.approval
                            and a.channel = t.channel and a.recipient = t.recipient
@@ -73,7 +73,7 @@ final class NotificationOutbox {
                        exists (select 1 from notification a
                          where a.tenant = t.tenant and a.approval = t.approval
                            and a.channel = t.channel and a.recipient = t.recipient
-                           and a.step = t.step and a.what <> 'settled' and a.state = 'due'),
+                           and a.step = t.step and a.what <> 'settled' and a.state = 'due') as request_due,
                        t.notice
                   from taken t
                   left join approval_view v on v.tenant = t.tenant and v.id = t.approval
@@ -82,25 +82,22 @@ final class NotificationOutbox {
                      where r.tenant = t.tenant and r.kind = 'channel' and r.namespace = ''
                        and r.name = t.channel and r.deleted_at is null
                      order by r.ordinal desc limit 1) r on true
-                """)) {
-      statement.setInt(1, max);
-      statement.setInt(2, max);
-      statement.setLong(3, settings.lease().toMillis());
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
+                """,
+        row -> {
           Optional<Due> read =
-              UnreadableRows.read("notification", row.getString(2), () -> readDue(row));
+              UnreadableRows.read("notification", row.getString("id"), () -> readDue(row));
           read.ifPresent(due::add);
-          if (read.isEmpty() && row.getInt(8) >= settings.attempts()) {
+          if (read.isEmpty() && row.getInt("attempts") >= settings.attempts()) {
             moveToDeadLetters(
                 connection,
-                row.getString(1),
-                row.getString(2),
+                row.getString("tenant"),
+                row.getString("id"),
                 "The stored notification, its approval or its channel cannot be read.");
           }
-        }
-      }
-    }
+        },
+        max,
+        max,
+        settings.lease().toMillis());
     return due;
   }
 
@@ -108,7 +105,7 @@ final class NotificationOutbox {
   static void splitByRecipient(Connection connection, Due due, List<String> recipients)
       throws SQLException {
     for (String recipient : recipients) {
-      update(
+      Sql.update(
           connection,
           "insert into notification (tenant, run, approval, channel, recipient, what, step, notice)"
               + " select tenant, run, approval, channel, ?, what, step, notice from notification"
@@ -117,32 +114,25 @@ final class NotificationOutbox {
           due.tenant(),
           due.id());
     }
-    update(
+    Sql.update(
         connection, "delete from notification where tenant = ? and id = ?", due.tenant(), due.id());
   }
 
   static void markDone(
       Connection connection, String tenant, String id, Optional<JsonNode> reference)
       throws SQLException {
-    update(
-        connection,
+    String sql =
         "update notification set state = 'done', reason = null,"
-            + " reference = coalesce(?::json, reference) where tenant = ? and id = ?",
-        reference.map(JsonNode::toString).orElse(null),
-        tenant,
-        id);
+            + " reference = coalesce(?::json, reference) where tenant = ? and id = ?";
+    Sql.update(connection, sql, reference.map(JsonNode::toString).orElse(null), tenant, id);
   }
 
   static void reschedule(Connection connection, Due due, String reason, Duration pause)
       throws SQLException {
-    update(
-        connection,
+    String sql =
         "update notification set reason = ?, next_try = now() + ? * interval '1 millisecond'"
-            + " where tenant = ? and id = ? and state = 'due'",
-        reason,
-        pause.toMillis(),
-        due.tenant(),
-        due.id());
+            + " where tenant = ? and id = ? and state = 'due'";
+    Sql.update(connection, sql, reason, pause.toMillis(), due.tenant(), due.id());
   }
 
   /** Gives up on a notification and records it as a dead letter. */
@@ -152,8 +142,7 @@ final class NotificationOutbox {
 
   private static void moveToDeadLetters(
       Connection connection, String tenant, String id, String reason) throws SQLException {
-    update(
-        connection,
+    String sql =
         """
         with gone as (
           update notification set state = 'dead', reason = ?
@@ -166,35 +155,22 @@ final class NotificationOutbox {
                                  coalesce(notice, to_json(approval)), 'channel', channel,
                                  'recipient', recipient, 'what', what)
           from gone
-        """,
-        reason,
-        tenant,
-        id);
+        """;
+    Sql.update(connection, sql, reason, tenant, id);
   }
 
   /** Deletes old notifications and expired links. */
   static void trim(Connection connection, Duration retention) throws SQLException {
-    update(
+    Sql.update(
         connection,
         "delete from notification where (tenant, id) in (select tenant, id from notification where"
             + " state = 'done' and made_at < now() - ? * interval '1 millisecond' limit 5000)",
         retention.toMillis());
-    update(
+    Sql.update(
         connection,
         "delete from decision_link where id in (select id from decision_link"
             + " where expires_at < now() - ? * interval '1 millisecond' limit 5000)",
         retention.toMillis());
-  }
-
-  private static void update(
-      Connection connection, String sql, @org.jspecify.annotations.Nullable Object... values)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      for (int i = 0; i < values.length; i++) {
-        statement.setObject(i + 1, values[i]);
-      }
-      statement.executeUpdate();
-    }
   }
 
   private static <T> Optional<T> read(
@@ -211,20 +187,20 @@ final class NotificationOutbox {
 
   private static Due readDue(ResultSet row) throws SQLException {
     return new Due(
-        row.getString(1),
-        row.getString(2),
-        row.getString(3),
-        row.getString(4),
-        row.getString(5),
-        row.getString(6),
-        Optional.of(row.getString(7))
+        row.getString("tenant"),
+        row.getString("id"),
+        row.getString("run"),
+        row.getString("approval"),
+        row.getString("channel"),
+        row.getString("recipient"),
+        Optional.of(row.getString("what"))
             .filter(it -> !it.equals("budget"))
             .map(it -> Topic.valueOf(it.toUpperCase(Locale.ROOT))),
-        read(row.getString(13), BudgetNotice.class),
-        row.getInt(8),
-        read(row.getString(9), ApprovalView.class),
-        read(row.getString(10), NotificationChannel.class),
-        read(row.getString(11), JsonNode.class),
-        row.getBoolean(12));
+        read(row.getString("notice"), BudgetNotice.class),
+        row.getInt("attempts"),
+        read(row.getString("approval_body"), ApprovalView.class),
+        read(row.getString("channel_body"), NotificationChannel.class),
+        read(row.getString("reference"), JsonNode.class),
+        row.getBoolean("request_due"));
   }
 }

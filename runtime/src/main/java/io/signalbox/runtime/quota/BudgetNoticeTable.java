@@ -3,8 +3,6 @@ package io.signalbox.runtime.quota;
 import io.signalbox.protocol.Json;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -75,22 +73,15 @@ final class BudgetNoticeTable {
   /** Returns the unpriced models that were called under the budget in the period. */
   static List<String> unpricedModels(
       Connection connection, String tenant, String budget, String period) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select subject from budget_notice"
-                + " where tenant = ? and budget = ? and kind = 'unpriced' and period in (?, ?)")) {
-      statement.setString(1, tenant);
-      statement.setString(2, budget);
-      statement.setString(3, period);
-      statement.setString(4, period + BudgetNoticeTracker.SILENT);
-      List<String> models = new ArrayList<>();
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          models.add(rows.getString(1));
-        }
-      }
-      return models;
-    }
+    return Sql.query(
+        connection,
+        "select subject from budget_notice"
+            + " where tenant = ? and budget = ? and kind = 'unpriced' and period in (?, ?)",
+        row -> row.getString("subject"),
+        tenant,
+        budget,
+        period,
+        period + BudgetNoticeTracker.SILENT);
   }
 
   static int delete(Connection connection, String tenant, String budget) throws SQLException {

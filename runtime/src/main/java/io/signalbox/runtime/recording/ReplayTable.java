@@ -25,7 +25,7 @@ public record ReplayTable(Connection connection) {
         claims as (delete from replay_claim c using gone g where (c.tenant, c.replay) = (g.tenant, g.id)),
         keys as (delete from content_key k using gone g
                  where k.persistence_id = 'replay|' || g.tenant || '|' || g.id)
-      select unnest(runs) from gone
+      select unnest(runs) as run from gone
       """;
 
   /** Returns the entry of {@code sources} for a session. No run's id has this form. */
@@ -54,8 +54,8 @@ public record ReplayTable(Connection connection) {
                 + " values (?, ?, ?, ?, ?, ?) on conflict do nothing",
             id.tenant(),
             id.id(),
-            Sql.textArray(connection, replay.runs(), it -> it),
-            Sql.textArray(connection, sources, it -> it),
+            replay.runs(),
+            sources,
             cipher.map(it -> it.encrypt(plain)).orElse(plain),
             cipher.isPresent());
     if (inserted == 1 && cipher.isPresent()) {
@@ -65,13 +65,8 @@ public record ReplayTable(Connection connection) {
   }
 
   boolean exists(RunId id) throws SQLException {
-    return !Sql.query(
-            connection,
-            "select 1 from replay where tenant = ? and id = ?",
-            _ -> true,
-            id.tenant(),
-            id.id())
-        .isEmpty();
+    return Sql.exists(
+        connection, "select 1 from replay where tenant = ? and id = ?", id.tenant(), id.id());
   }
 
   /**
@@ -84,27 +79,24 @@ public record ReplayTable(Connection connection) {
   /** Locks a replay, unless its content has been erased. */
   Optional<Row> lock(RunId id) throws SQLException {
     // The journal write that follows a claim waits for the disk, and so makes the claim durable.
-    return Sql.query(
-            connection,
-            "select created_at::text, xmin::text, set_config('synchronous_commit', 'off', true)"
-                + " from replay where tenant = ? and id = ? and content is not null for no key update",
-            row -> new Row(row.getString(1), row.getString(2)),
-            id.tenant(),
-            id.id())
-        .stream()
-        .findFirst();
+    return Sql.first(
+        connection,
+        "select created_at::text, xmin::text, set_config('synchronous_commit', 'off', true)"
+            + " from replay where tenant = ? and id = ? and content is not null for no key update",
+        row -> new Row(row.getString("created_at"), row.getString("xmin")),
+        id.tenant(),
+        id.id());
   }
 
   /** Returns the content of a replay that this transaction has locked. */
   byte[] content(ContentKeyStore keys, RunId id) throws SQLException {
     Map.Entry<byte[], Boolean> stored =
-        Sql.query(
-                connection,
-                "select content, encrypted from replay where tenant = ? and id = ?",
-                row -> Map.entry(row.getBytes(1), row.getBoolean(2)),
-                id.tenant(),
-                id.id())
-            .getFirst();
+        Sql.single(
+            connection,
+            "select content, encrypted from replay where tenant = ? and id = ?",
+            row -> Map.entry(row.getBytes("content"), row.getBoolean("encrypted")),
+            id.tenant(),
+            id.id());
     return stored.getValue()
         ? keys.of(connection, keyId(id)).orElseThrow().decrypt(stored.getKey())
         : stored.getKey();
@@ -115,7 +107,7 @@ public record ReplayTable(Connection connection) {
     return Sql.query(
             connection,
             "select call, step from replay_claim where tenant = ? and replay = ?",
-            row -> Map.entry(row.getString(1), row.getInt(2)),
+            row -> Map.entry(row.getString("call"), row.getInt("step")),
             id.tenant(),
             id.id())
         .stream()
@@ -125,24 +117,23 @@ public record ReplayTable(Connection connection) {
   /** Notes a call's step, and returns the new version of the replay's row. */
   String claim(RunId id, String call, int step) throws SQLException {
     // Writing the row changes its version, by which other nodes notice the new claim.
-    return Sql.query(
-            connection,
-            "with claim as (insert into replay_claim values (?, ?, ?, ?))"
-                + " update replay set encrypted = encrypted where tenant = ? and id = ?"
-                + " returning xmin::text",
-            row -> row.getString(1),
-            id.tenant(),
-            id.id(),
-            call,
-            step,
-            id.tenant(),
-            id.id())
-        .getFirst();
+    return Sql.single(
+        connection,
+        "with claim as (insert into replay_claim values (?, ?, ?, ?))"
+            + " update replay set encrypted = encrypted where tenant = ? and id = ?"
+            + " returning xmin::text",
+        row -> row.getString("xmin"),
+        id.tenant(),
+        id.id(),
+        call,
+        step,
+        id.tenant(),
+        id.id());
   }
 
   /** Removes the recording of the replay that began with this run, if there is one. */
   public void erase(RunId id) throws SQLException {
-    Sql.query(connection, ERASE.formatted("id = ?"), _ -> true, id.tenant(), id.id());
+    Sql.execute(connection, ERASE.formatted("id = ?"), id.tenant(), id.id());
   }
 
   /** Removes every recording of a run or session, and returns the runs that replayed them. */
@@ -150,7 +141,7 @@ public record ReplayTable(Connection connection) {
     return Sql.query(
         connection,
         ERASE.formatted("sources @> array[cast(? as text)]"),
-        row -> new RunId(tenant, row.getString(1)),
+        row -> new RunId(tenant, row.getString("run")),
         tenant,
         source);
   }

@@ -9,11 +9,9 @@ import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
 import io.signalbox.runtime.storage.EntityJournalReader;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Timestamp;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -37,9 +35,7 @@ public final class PolicyReplayer {
       PolicyReplayRequest request,
       TenantRules rules)
       throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(SET_TIMEOUT)) {
-      statement.execute();
-    }
+    Sql.execute(connection, SET_TIMEOUT);
     List<String> runs = findRuns(connection, tenant, request);
     boolean more = runs.size() > request.runs();
     int calls = 0;
@@ -91,26 +87,11 @@ public final class PolicyReplayer {
             + (request.namespace().isPresent() ? " and namespace = ?" : "")
             + (request.workflow().isPresent() ? " and workflow = ?" : "")
             + " order by started_at desc, id desc limit ?";
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      int index = 1;
-      statement.setString(index++, tenant);
-      statement.setTimestamp(index++, Timestamp.from(request.from()));
-      statement.setTimestamp(index++, Timestamp.from(request.to()));
-      if (request.namespace().isPresent()) {
-        statement.setString(index++, request.namespace().get());
-      }
-      if (request.workflow().isPresent()) {
-        statement.setString(index++, request.workflow().get());
-      }
-      statement.setInt(index, request.runs() + 1);
-      List<String> ids = new ArrayList<>();
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          ids.add(row.getString(1));
-        }
-      }
-      return ids;
-    }
+    List<Object> parameters = new ArrayList<>(List.of(tenant, request.from(), request.to()));
+    request.namespace().ifPresent(parameters::add);
+    request.workflow().ifPresent(parameters::add);
+    parameters.add(request.runs() + 1);
+    return Sql.query(connection, sql, row -> row.getString("id"), parameters.toArray());
   }
 
   /** Reads a run's event batches and returns whether all of them were read. */

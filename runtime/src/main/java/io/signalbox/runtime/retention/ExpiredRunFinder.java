@@ -1,9 +1,8 @@
 package io.signalbox.runtime.retention;
 
 import io.signalbox.protocol.RunId;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,22 +69,19 @@ public final class ExpiredRunFinder {
     String reason =
         "%s runs%s are kept for %s"
             .formatted(rule.status(), rule.namespace().map(it -> " of " + it).orElse(""), keep);
-    try (PreparedStatement statement = connection.prepareStatement(FIND)) {
-      int max = settings.batch() - found.size();
-      statement.setLong(1, keep.toMillis());
-      statement.setString(2, rule.namespace().orElse(null));
-      statement.setArray(
-          3,
-          connection.createArrayOf("text", settings.namespacesWithRule(rule.status()).toArray()));
-      statement.setString(4, rule.namespace().orElse(""));
-      statement.setInt(5, max);
-      statement.setString(6, rule.status());
-      statement.setInt(7, max);
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          found.add(new ExpiredRun(new RunId(rows.getString(1), rows.getString(2)), reason));
-        }
-      }
-    }
+    int max = settings.batch() - found.size();
+    Sql.forEach(
+        connection,
+        FIND,
+        row ->
+            found.add(
+                new ExpiredRun(new RunId(row.getString("tenant"), row.getString("id")), reason)),
+        keep.toMillis(),
+        rule.namespace(),
+        settings.namespacesWithRule(rule.status()),
+        rule.namespace().orElse(""),
+        max,
+        rule.status(),
+        max);
   }
 }

@@ -1,15 +1,12 @@
 package io.signalbox.runtime.retention;
 
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.sql.Timestamp;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.temporal.IsoFields;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -31,7 +28,7 @@ final class JournalArchiver {
       select o.fault is null
         and coalesce((select j.write_timestamp from event_journal_live j
             where (j.xid, j.ordering) > (o.xid, o.ordering) order by j.xid, j.ordering limit 1)
-          >= extract(epoch from cast(? as timestamptz)) * 1000, true)
+          >= extract(epoch from cast(? as timestamptz)) * 1000, true) as caught_up
       from view_offset o where o.name = 'views'
       """;
 
@@ -41,7 +38,7 @@ final class JournalArchiver {
   /** The index can use only the condition on the time alone. */
   private static final String ENDED =
       """
-      select tenant, id, ended_at, cast(ended_at at time zone 'UTC' as date) from run_view
+      select tenant, id, ended_at, cast(ended_at at time zone 'UTC' as date) as day from run_view
       where status = ? and ended_at < ? and ended_at >= cast(? as timestamptz)
         and (ended_at, tenant, id) > (cast(? as timestamptz), ?, ?)
       order by ended_at, tenant, id limit ?
@@ -71,7 +68,7 @@ final class JournalArchiver {
   /** The position up to which runs with this status have been archived. */
   private record Progress(String status, String at, String tenant, String id) {}
 
-  private record Ended(String tenant, String id, Timestamp at, LocalDate day) {}
+  private record Ended(String tenant, String id, Instant at, LocalDate day) {}
 
   private JournalArchiver() {}
 
@@ -81,7 +78,7 @@ final class JournalArchiver {
    * @return whether there may be more; false also while another node is archiving
    */
   static boolean archiveBatch(Connection connection, Duration after, int max) throws SQLException {
-    Timestamp before = new Timestamp(System.currentTimeMillis() - after.toMillis());
+    Instant before = Instant.now().minus(after);
     if (viewsCaughtUp(connection, before)) {
       for (Progress progress : lockProgress(connection)) {
         List<Ended> runs = findEndedRuns(connection, progress, before);
@@ -106,51 +103,41 @@ final class JournalArchiver {
     }
   }
 
-  private static boolean viewsCaughtUp(Connection connection, Timestamp before)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(CAUGHT_UP)) {
-      statement.setTimestamp(1, before);
-      try (ResultSet row = statement.executeQuery()) {
-        return row.next() && row.getBoolean(1);
-      }
-    }
+  private static boolean viewsCaughtUp(Connection connection, Instant before) throws SQLException {
+    return Sql.first(connection, CAUGHT_UP, row -> row.getBoolean("caught_up"), before)
+        .orElse(false);
   }
 
   private static List<Progress> lockProgress(Connection connection) throws SQLException {
-    List<Progress> all = new ArrayList<>();
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(PROGRESS)) {
-      while (row.next()) {
-        all.add(
-            new Progress(row.getString(1), row.getString(2), row.getString(3), row.getString(4)));
-      }
-    }
-    return all;
+    return Sql.query(
+        connection,
+        PROGRESS,
+        row ->
+            new Progress(
+                row.getString("status"),
+                row.getString("ended_at"),
+                row.getString("tenant"),
+                row.getString("id")));
   }
 
-  private static List<Ended> findEndedRuns(Connection connection, Progress cursor, Timestamp before)
+  private static List<Ended> findEndedRuns(Connection connection, Progress cursor, Instant before)
       throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(ENDED)) {
-      statement.setString(1, cursor.status());
-      statement.setTimestamp(2, before);
-      statement.setString(3, cursor.at());
-      statement.setString(4, cursor.at());
-      statement.setString(5, cursor.tenant());
-      statement.setString(6, cursor.id());
-      statement.setInt(7, RUNS_PER_BATCH);
-      List<Ended> runs = new ArrayList<>();
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          runs.add(
-              new Ended(
-                  row.getString(1),
-                  row.getString(2),
-                  row.getTimestamp(3),
-                  row.getObject(4, LocalDate.class)));
-        }
-      }
-      return runs;
-    }
+    return Sql.query(
+        connection,
+        ENDED,
+        row ->
+            new Ended(
+                row.getString("tenant"),
+                row.getString("id"),
+                Sql.instant(row, "ended_at"),
+                row.getObject("day", LocalDate.class)),
+        cursor.status(),
+        before,
+        cursor.at(),
+        cursor.at(),
+        cursor.tenant(),
+        cursor.id(),
+        RUNS_PER_BATCH);
   }
 
   /**
@@ -164,54 +151,37 @@ final class JournalArchiver {
     if (tableExists(connection, name)) {
       return;
     }
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(
-          "set local lock_timeout = '2s'; lock table event_archive in share update exclusive mode");
-      if (tableExists(connection, name)) { // Another node created it while holding the lock.
-        return;
-      }
-      statement.execute(
-          """
+    Sql.execute(
+        connection,
+        "set local lock_timeout = '2s'; lock table event_archive in share update exclusive mode");
+    if (tableExists(connection, name)) { // Another node created it while holding the lock.
+      return;
+    }
+    Sql.execute(
+        connection,
+        """
           create table %1$s (like event_journal, primary key (persistence_id, sequence_number));
           create index on %1$s (xid, ordering);
           alter table event_archive attach partition %1$s for values from ('%2$s') to ('%3$s')
           """
-              .formatted(name, quarter, quarter.plusMonths(3)));
-    }
+            .formatted(name, quarter, quarter.plusMonths(3)));
   }
 
   private static boolean tableExists(Connection connection, String table) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement("select to_regclass(?) is not null")) {
-      statement.setString(1, table);
-      try (ResultSet row = statement.executeQuery()) {
-        return row.next() && row.getBoolean(1);
-      }
-    }
+    return Sql.exists(connection, "select 1 where to_regclass(?) is not null", table);
   }
 
   private static int move(Connection connection, List<Ended> runs, int max) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(MOVE)) {
-      statement.setArray(
-          1,
-          connection.createArrayOf(
-              "text", runs.stream().map(run -> "run|" + run.tenant() + "|" + run.id()).toArray()));
-      statement.setArray(
-          2,
-          connection.createArrayOf("text", runs.stream().map(r -> r.day().toString()).toArray()));
-      statement.setInt(3, max);
-      return statement.executeUpdate();
-    }
+    return Sql.update(
+        connection,
+        MOVE,
+        Sql.column(runs, run -> "run|" + run.tenant() + "|" + run.id()),
+        Sql.column(runs, r -> r.day().toString()),
+        max);
   }
 
   private static void saveProgress(Connection connection, String status, Ended last)
       throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(SAVE_PROGRESS)) {
-      statement.setTimestamp(1, last.at());
-      statement.setString(2, last.tenant());
-      statement.setString(3, last.id());
-      statement.setString(4, status);
-      statement.executeUpdate();
-    }
+    Sql.update(connection, SAVE_PROGRESS, last.at(), last.tenant(), last.id(), status);
   }
 }

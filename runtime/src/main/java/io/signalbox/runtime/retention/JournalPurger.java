@@ -1,7 +1,7 @@
 package io.signalbox.runtime.retention;
 
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 
 /**
@@ -40,14 +40,8 @@ final class JournalPurger {
 
   /** Deletes up to the given number of rows and returns how many it deleted. */
   static int purgeBatch(Connection connection, int max) throws SQLException {
-    int rows;
-    try (PreparedStatement statement = connection.prepareStatement(DELETE_ROWS)) {
-      statement.setInt(1, max);
-      rows = statement.executeUpdate();
-    }
-    try (PreparedStatement statement = connection.prepareStatement(DELETE_SNAPSHOTS)) {
-      statement.executeUpdate();
-    }
+    int rows = Sql.update(connection, DELETE_ROWS, max);
+    Sql.update(connection, DELETE_SNAPSHOTS);
     return rows;
   }
 }

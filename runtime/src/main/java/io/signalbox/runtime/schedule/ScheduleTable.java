@@ -2,17 +2,12 @@ package io.signalbox.runtime.schedule;
 
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.runtime.definition.TimeSchedule;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** The table of schedules. Only the database's clock is used. */
 public final class ScheduleTable {
@@ -62,18 +57,15 @@ public final class ScheduleTable {
       String digest,
       Optional<TimeSchedule> timetable)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "delete from schedule where tenant = ? and namespace = ? and name = ?"
-                + (timetable.isPresent() ? " and digest <> ?" : ""))) {
-      statement.setString(1, tenant);
-      statement.setString(2, workflow.namespace());
-      statement.setString(3, workflow.name());
-      if (timetable.isPresent()) {
-        statement.setString(4, digest);
-      }
-      statement.executeUpdate();
-    }
+    Sql.update(
+        connection,
+        "delete from schedule where tenant = ? and namespace = ? and name = ?"
+            + " and (? or digest <> ?)",
+        tenant,
+        workflow.namespace(),
+        workflow.name(),
+        timetable.isEmpty(),
+        digest);
     if (timetable.isPresent()) {
       insert(connection, tenant, workflow, digest, timetable.get());
     }
@@ -87,80 +79,61 @@ public final class ScheduleTable {
       TimeSchedule timetable)
       throws SQLException {
     Instant now = now(connection);
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "insert into schedule (tenant, namespace, name, version, digest, kind, expression,"
-                + " pause, next_at) values (?, ?, ?, ?, ?, ?, ?, ? * interval '1 millisecond', ?)"
-                + " on conflict do nothing")) {
-      statement.setString(1, tenant);
-      statement.setString(2, workflow.namespace());
-      statement.setString(3, workflow.name());
-      statement.setString(4, workflow.version());
-      statement.setString(5, digest);
-      statement.setString(6, timetable.kind());
-      statement.setString(7, timetable.expression());
-      statement.setLong(
-          8, timetable instanceof TimeSchedule.After after ? after.pause().toMillis() : 0);
-      statement.setObject(9, toTimestamp(timetable.first(now)));
-      statement.executeUpdate();
-    }
+    Sql.update(
+        connection,
+        "insert into schedule (tenant, namespace, name, version, digest, kind, expression,"
+            + " pause, next_at) values (?, ?, ?, ?, ?, ?, ?, ? * interval '1 millisecond', ?)"
+            + " on conflict do nothing",
+        tenant,
+        workflow.namespace(),
+        workflow.name(),
+        workflow.version(),
+        digest,
+        timetable.kind(),
+        timetable.expression(),
+        timetable instanceof TimeSchedule.After after ? after.pause().toMillis() : 0,
+        timetable.first(now));
   }
 
   /** Claims the due schedules that no other node holds, for the duration of the lease. */
   static List<ScheduleFiring> claimDue(Connection connection, ScheduleSettings settings)
       throws SQLException {
-    try (PreparedStatement ended = connection.prepareStatement(RESCHEDULE_ENDED)) {
-      ended.executeUpdate();
-    }
-    List<ScheduleFiring> due = new ArrayList<>();
-    try (PreparedStatement statement = connection.prepareStatement(CLAIM)) {
-      statement.setInt(1, settings.batch());
-      statement.setLong(2, settings.lease().toMillis());
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          due.add(
-              new ScheduleFiring(
-                  row.getString("tenant"),
-                  new WorkflowRef(
-                      row.getString("namespace"), row.getString("name"), row.getString("version")),
-                  row.getString("digest"),
-                  TimeSchedule.parse(row.getString("kind"), row.getString("expression")),
-                  row.getObject("next_at", OffsetDateTime.class).toInstant()));
-        }
-      }
-    }
-    return due;
+    Sql.update(connection, RESCHEDULE_ENDED);
+    return Sql.query(
+        connection,
+        CLAIM,
+        row ->
+            new ScheduleFiring(
+                row.getString("tenant"),
+                new WorkflowRef(
+                    row.getString("namespace"), row.getString("name"), row.getString("version")),
+                row.getString("digest"),
+                TimeSchedule.parse(row.getString("kind"), row.getString("expression")),
+                Sql.instant(row, "next_at")),
+        settings.batch(),
+        settings.lease().toMillis());
   }
 
   /** Records that the run has started, and sets the next firing to a future time. */
   static void markFired(Connection connection, ScheduleFiring firing) throws SQLException {
     Optional<Instant> next = firing.timetable().next(firing.due(), now(connection));
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "update schedule set next_at = ?, last_at = ?, last_run = ?, claimed_until = null"
-                + " where tenant = ? and namespace = ? and name = ? and digest = ?"
-                + " and next_at = ?")) {
-      statement.setObject(1, toTimestamp(next));
-      statement.setObject(2, toTimestamp(Optional.of(firing.due())));
-      statement.setString(3, firing.run().id());
-      statement.setString(4, firing.tenant());
-      statement.setString(5, firing.workflow().namespace());
-      statement.setString(6, firing.workflow().name());
-      statement.setString(7, firing.digest());
-      statement.setObject(8, toTimestamp(Optional.of(firing.due())));
-      statement.executeUpdate();
-    }
+    Sql.update(
+        connection,
+        "update schedule set next_at = ?, last_at = ?, last_run = ?, claimed_until = null"
+            + " where tenant = ? and namespace = ? and name = ? and digest = ?"
+            + " and next_at = ?",
+        next,
+        firing.due(),
+        firing.run().id(),
+        firing.tenant(),
+        firing.workflow().namespace(),
+        firing.workflow().name(),
+        firing.digest(),
+        firing.due());
   }
 
   private static Instant now(Connection connection) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement("select clock_timestamp()");
-        ResultSet row = statement.executeQuery()) {
-      row.next();
-      return row.getObject(1, OffsetDateTime.class).toInstant();
-    }
-  }
-
-  private static @Nullable OffsetDateTime toTimestamp(Optional<Instant> at) {
-    return at.map(it -> it.atOffset(ZoneOffset.UTC)).orElse(null);
+    return Sql.single(
+        connection, "select clock_timestamp() as now", row -> Sql.instant(row, "now"));
   }
 }

@@ -1,7 +1,6 @@
 package io.signalbox.runtime.storage;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,17 +35,11 @@ public final class BulkRows {
         IntStream.range(0, width)
             .mapToObj(_ -> "cast(? as text[])")
             .collect(Collectors.joining(", ", "unnest(", ")"));
-    try (PreparedStatement statement = connection.prepareStatement(sql.formatted(arrays))) {
-      for (int column = 0; column < width; column++) {
-        // The driver sends a String array without escaping each element, unlike an Object array.
-        @Nullable String[] values = new @Nullable String[rows.size()];
-        for (int row = 0; row < values.length; row++) {
-          values[row] = storable(rows.get(row)[column]);
-        }
-        statement.setArray(column + 1, connection.createArrayOf("text", values));
-      }
-      statement.executeUpdate();
-    }
+    Object[] columns =
+        IntStream.range(0, width)
+            .mapToObj(column -> Sql.column(rows, row -> storable(row[column])))
+            .toArray();
+    Sql.update(connection, sql.formatted(arrays), columns);
   }
 
   /** PostgreSQL cannot store NUL, and one in a title must not stop the views. */

@@ -1,11 +1,9 @@
 package io.signalbox.runtime.storage;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Reads one entity's rows in order, from the live partition or the archives. An entity's last row
@@ -38,37 +36,24 @@ public final class EntityJournalReader {
    */
   public static List<byte[]> readFrom(
       Connection connection, String persistenceId, long row, int max) throws SQLException {
-    List<byte[]> payloads = new ArrayList<>();
-    long first = read(connection, LIVE, persistenceId, row, max, payloads);
-    if (first > row) {
-      payloads.clear();
-      read(connection, ALL, persistenceId, row, max, payloads);
+    List<Map.Entry<Long, byte[]>> rows = read(connection, LIVE, persistenceId, row, max);
+    if (!rows.isEmpty() && rows.getFirst().getKey() > row) {
+      rows = read(connection, ALL, persistenceId, row, max);
     }
-    return payloads;
+    return rows.stream().map(Map.Entry::getValue).toList();
   }
 
-  /** Returns the number of the first row found, or 0 if there is none. */
-  private static long read(
-      Connection connection,
-      String sql,
-      String persistenceId,
-      long row,
-      int max,
-      List<byte[]> payloads)
+  /** Returns the payloads with their sequence numbers. */
+  private static List<Map.Entry<Long, byte[]>> read(
+      Connection connection, String sql, String persistenceId, long from, int max)
       throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      statement.setString(1, persistenceId);
-      statement.setLong(2, row);
-      statement.setInt(3, max);
-      statement.setInt(4, MAX_BYTES);
-      long first = 0;
-      try (ResultSet found = statement.executeQuery()) {
-        while (found.next()) {
-          first = first == 0 ? found.getLong(1) : first;
-          payloads.add(found.getBytes(2));
-        }
-      }
-      return first;
-    }
+    return Sql.query(
+        connection,
+        sql,
+        row -> Map.entry(row.getLong("sequence_number"), row.getBytes("event_payload")),
+        persistenceId,
+        from,
+        max,
+        MAX_BYTES);
   }
 }

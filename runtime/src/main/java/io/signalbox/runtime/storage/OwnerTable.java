@@ -120,11 +120,8 @@ public record OwnerTable(Connection connection, String tenant) {
 
   /** Returns the stored owner, and keeps others from changing it until the transaction ends. */
   public Optional<Ownership> lockAndFind(ResourceId id) throws SQLException {
-    Sql.query(
-        connection,
-        "select pg_advisory_xact_lock(hashtextextended(?, 7))",
-        _ -> true,
-        String.join("|", tenant, "owner", id.kind(), id.name()));
+    String sql = "select pg_advisory_xact_lock(hashtextextended(?, 7))";
+    Sql.execute(connection, sql, String.join("|", tenant, "owner", id.kind(), id.name()));
     return query(" and kind = ? and name = ?", tenant, id.kind(), id.name()).stream()
         .map(Map.Entry::getValue)
         .findFirst();
@@ -155,7 +152,7 @@ public record OwnerTable(Connection connection, String tenant) {
                 new Ownership(
                     new Owner(
                         row.getString("principal"),
-                        Optional.ofNullable(row.getString("team")),
+                        Sql.optionalText(row, "team"),
                         Optional.empty()),
                     row.getBoolean("shared"))),
         values);

@@ -23,12 +23,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Executes the server's SQL statements. Callers read the columns of a result by name.
  *
- * <p>A parameter is any value that the driver accepts, such as a {@code Long[]}. In addition, an
+ * <p>A parameter is any value that the driver accepts, such as a {@code long[]}. In addition, an
  * {@link Instant} is sent as a {@code timestamptz}, a collection of strings as a {@code text[]},
  * and an {@link Optional} as its value or as null. A null has no type, so a statement that only
  * tests it needs a cast, as in {@code ?::text is null}.
  */
 public final class Sql {
+  /** The fetch size with which {@link #open} fetches the whole result at once. */
+  public static final int ALL_ROWS = 0;
+
   private Sql() {}
 
   /** Maps the current row of a result set. */
@@ -203,6 +206,11 @@ public final class Sql {
   public static <T> Array intArray(Connection connection, List<T> rows, Function<T, Integer> column)
       throws SQLException {
     return connection.createArrayOf("integer", rows.stream().map(column).toArray());
+  }
+
+  /** Returns the numbers as a {@code bigint[]} parameter. */
+  public static long[] longs(Collection<Long> numbers) {
+    return numbers.stream().mapToLong(Long::longValue).toArray();
   }
 
   public static Instant instant(ResultSet row, String column) throws SQLException {

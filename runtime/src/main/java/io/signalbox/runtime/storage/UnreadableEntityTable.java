@@ -98,7 +98,7 @@ public final class UnreadableEntityTable implements UnreadableEntityReporter.Lis
             Sql.query(
                 connection,
                 "select persistence_id from unreadable_entity limit ?",
-                row -> row.getString(1),
+                row -> row.getString("persistence_id"),
                 MAX_CACHED));
     listed.retainAll(ids);
     listed.addAll(ids);
@@ -126,15 +126,17 @@ public final class UnreadableEntityTable implements UnreadableEntityReporter.Lis
             "select persistence_id, tenant, reason, found_at from unreadable_entity"
                 + " where ? or tenant = ? order by found_at, persistence_id limit ?",
             row -> {
-              String[] parts = row.getString(1).split("\\|", 3);
+              String[] parts = row.getString("persistence_id").split("\\|", 3);
               return Json.object()
                   .put("kind", parts[0].equals("gate") ? "audit-log" : parts[0])
-                  .put("tenant", row.getString(2))
+                  .put("tenant", row.getString("tenant"))
                   .put("id", parts[parts.length - 1].replace('|', '/'))
                   .put(
                       "detail",
-                      UnreadableEntityReporter.refusal(row.getString(1), row.getString(3)).detail())
-                  .put("since", Sql.optionalInstant(row, "found_at").orElseThrow().toString());
+                      UnreadableEntityReporter.refusal(
+                              row.getString("persistence_id"), row.getString("reason"))
+                          .detail())
+                  .put("since", Sql.instant(row, "found_at").toString());
             },
             tenant.isEmpty(),
             tenant.orElse(""),

@@ -6,12 +6,11 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ThreadStore;
-import java.sql.PreparedStatement;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 /**
  * The statement that adds calls to the log and to the usage totals. Only rows that are new to the
@@ -149,7 +148,7 @@ final class CallInsert {
     return calls.isEmpty();
   }
 
-  int bind(PreparedStatement statement, int first) throws SQLException {
-    return calls.bind(statement, first);
+  Stream<Object> parameters() {
+    return calls.parameters();
   }
 }

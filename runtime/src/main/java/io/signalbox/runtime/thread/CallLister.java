@@ -140,7 +140,7 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
     if (parts.size() == 1 || filter.selectsFew()) {
       return query.execute(where);
     }
-    Sql.query(connection, READ_IN_INDEX_ORDER, _ -> true);
+    Sql.execute(connection, READ_IN_INDEX_ORDER);
     List<T> rows = new ArrayList<>();
     for (UnaryOperator<SqlConditions> part : parts) {
       rows.addAll(query.execute(part.apply(where.copy())));

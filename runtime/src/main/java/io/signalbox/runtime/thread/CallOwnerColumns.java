@@ -3,6 +3,7 @@ package io.signalbox.runtime.thread;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.TeamNames;
 import io.signalbox.protocol.access.Visibility;
+import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -35,8 +36,8 @@ public final class CallOwnerColumns {
     String caller = row.getString("caller");
     return new Owner(
         caller,
-        Optional.ofNullable(row.getString("team")).or(() -> TeamNames.of(caller)),
-        Optional.ofNullable(row.getString("end_user")));
+        Sql.optionalText(row, "team").or(() -> TeamNames.of(caller)),
+        Sql.optionalText(row, "end_user"));
   }
 
   /** Returns the value of the column {@code team}. */

@@ -1,7 +1,5 @@
 package io.signalbox.runtime.thread;
 
-import java.sql.PreparedStatement;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,19 +55,20 @@ final class ColumnArrays {
     return rows.isEmpty();
   }
 
-  /** Binds the columns from a parameter on, and returns the index of the next parameter. */
-  int bind(PreparedStatement statement, int first) throws SQLException {
-    for (int column = 0; column < layout.types().size(); column++) {
-      boolean binary = layout.types().get(column).equals("bytea");
-      @Nullable Object[] values = binary ? new byte[rows.size()][] : new String[rows.size()];
-      for (int row = 0; row < values.length; row++) {
-        Object given = rows.get(row)[column];
-        Object value = given instanceof Optional<?> optional ? optional.orElse(null) : given;
-        values[row] = binary || value == null ? value : storable(value.toString());
-      }
-      statement.setObject(first + column, values);
+  /** Returns the parameters of {@link Layout#query}. */
+  Stream<Object> parameters() {
+    return IntStream.range(0, layout.types().size()).mapToObj(this::array);
+  }
+
+  private Object array(int column) {
+    boolean binary = layout.types().get(column).equals("bytea");
+    @Nullable Object[] values = binary ? new byte[rows.size()][] : new String[rows.size()];
+    for (int row = 0; row < values.length; row++) {
+      Object given = rows.get(row)[column];
+      Object value = given instanceof Optional<?> optional ? optional.orElse(null) : given;
+      values[row] = binary || value == null ? value : storable(value.toString());
     }
-    return first + layout.types().size();
+    return values;
   }
 
   /** PostgreSQL cannot store NUL, and one in a model's name must not fail the other rows. */

@@ -1,12 +1,10 @@
 package io.signalbox.runtime.thread;
 
 import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 
@@ -37,25 +35,19 @@ public final class LostCallLog {
    */
   public static void add(Connection connection, ModelCallRecord call, Instant noticedAt)
       throws SQLException {
-    try (PreparedStatement logged = connection.prepareStatement(LOGGED)) {
-      logged.setString(1, call.origin().tenant());
-      logged.setString(2, call.origin().run().orElse(null));
-      logged.setObject(3, call.result().startedAt().atOffset(ZoneOffset.UTC));
-      logged.setObject(4, noticedAt.atOffset(ZoneOffset.UTC));
-      logged.setObject(
-          5, call.request().flatMap(it -> ThreadDigests.parse(it.digest())).orElse(null));
-      logged.setString(6, call.origin().agent().orElse(null));
-      try (ResultSet row = logged.executeQuery()) {
-        if (row.next()) {
-          return;
-        }
-      }
+    if (Sql.exists(
+        connection,
+        LOGGED,
+        call.origin().tenant(),
+        call.origin().run(),
+        call.result().startedAt(),
+        noticedAt,
+        call.request().flatMap(it -> ThreadDigests.parse(it.digest())),
+        call.origin().agent())) {
+      return;
     }
     CallInsert insert = new CallInsert();
     insert.add(0, new ThreadWrite.CallRows(List.of(call), Optional.empty(), Optional.empty()));
-    try (PreparedStatement statement = connection.prepareStatement(INSERT)) {
-      insert.bind(statement, 1);
-      statement.execute();
-    }
+    Sql.execute(connection, INSERT, insert.parameters().toArray());
   }
 }

@@ -83,8 +83,7 @@ final class ModelCallRows {
         UnreadableRows.read(
             "model_call", id, () -> ModelApi.parse(row.getString("api")).orElseThrow());
     Optional<JsonNode> stored =
-        UnreadableRows.read(
-            "model_call", id, () -> Sql.parseJson(row.getString("tags"), JsonNode.class));
+        UnreadableRows.read("model_call", id, () -> Sql.json(row, "tags", JsonNode.class));
     stored.ifPresent(it -> it.forEachEntry((name, value) -> tags.put(name, value.asText())));
     if (api.isEmpty() || stored.isEmpty()) {
       // The call stays in the log, because its usage is in the totals.
@@ -96,10 +95,10 @@ final class ModelCallRows {
         row.getString("id"),
         new ModelCallRecord.Origin(
             row.getString("tenant"),
-            Optional.ofNullable(row.getString("run")),
+            Sql.optionalText(row, "run"),
             CallOwnerColumns.read(row),
             row.getString("namespace"),
-            Optional.ofNullable(row.getString("agent")),
+            Sql.optionalText(row, "agent"),
             row.getString("requested_model"),
             tags),
         thread == null || request == null
@@ -110,8 +109,8 @@ final class ModelCallRows {
         row.getString("model"),
         new ModelCallRecord.Result(
             row.getInt("status"),
-            Optional.ofNullable(row.getString("error_code")),
-            Sql.optionalInstant(row, "started_at").orElseThrow(),
+            Sql.optionalText(row, "error_code"),
+            Sql.instant(row, "started_at"),
             Duration.ofMillis(row.getInt("latency_ms")),
             Optional.ofNullable(row.getObject("first_token_ms", Integer.class))
                 .map(Duration::ofMillis),

@@ -108,14 +108,12 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
     return read(
         connection -> {
           boolean isOfRun =
-              !Sql.query(
-                      connection,
-                      "select 1 from model_request where thread = ? and digest = ? and run = ? limit 1",
-                      _ -> true,
-                      thread.get(),
-                      digest.get(),
-                      run.text())
-                  .isEmpty();
+              Sql.exists(
+                  connection,
+                  "select 1 from model_request where thread = ? and digest = ? and run = ? limit 1",
+                  thread.get(),
+                  digest.get(),
+                  run.text());
           Optional<ThreadContentReader> content =
               isOfRun ? ThreadContentReader.open(connection, keys, thread.get()) : Optional.empty();
           return content.isEmpty() ? Optional.empty() : content.get().loadRequest(digest.get());

@@ -40,7 +40,7 @@ record PostgresHeldReplyStore(Database database) implements HeldReplyStore {
   private static final String FIND_STATE =
       """
       select run, delivered_call, exists (select from held_reply h
-        where h.tenant = c.tenant and h.run = c.run and h.response = c.id), approval_used
+        where h.tenant = c.tenant and h.run = c.run and h.response = c.id) as held, approval_used
       from model_call c where id = ? and tenant = ?
       """;
 
@@ -67,22 +67,18 @@ record PostgresHeldReplyStore(Database database) implements HeldReplyStore {
   }
 
   private static int delete(Connection connection, Call call) throws SQLException {
-    return Sql.update(
-        connection,
-        "delete from held_reply where " + IS_CALL,
-        call.run().tenant(),
-        call.run().id(),
-        call.number());
+    String sql = "delete from held_reply where " + IS_CALL;
+    return Sql.update(connection, sql, call.run().tenant(), call.run().id(), call.number());
   }
 
   @Override
   public Optional<RunId> find(String tenant, String requestKey) {
-    return findText(
-            "select run from held_reply where tenant = ? and request = ? and "
-                + IS_CURRENT
-                + " order by held_at limit 1",
-            tenant,
-            requestKey)
+    String sql =
+        "select run from held_reply where tenant = ? and request = ? and "
+            + IS_CURRENT
+            + " order by held_at limit 1";
+    return database
+        .callOrRefuse(it -> Sql.first(it, sql, row -> row.getString("run"), tenant, requestKey))
         .map(id -> new RunId(tenant, id));
   }
 
@@ -90,23 +86,18 @@ record PostgresHeldReplyStore(Database database) implements HeldReplyStore {
   public Set<String> findTenants() {
     String query = "select distinct tenant from held_reply where request is not null and ";
     return Set.copyOf(
-        database.callOrRefuse(it -> Sql.query(it, query + IS_CURRENT, row -> row.getString(1))));
+        database.callOrRefuse(
+            it -> Sql.query(it, query + IS_CURRENT, row -> row.getString("tenant"))));
   }
 
   @Override
   public Optional<String> findLatestWaiter(Call call) {
-    return findText(
-        "select waiter from held_reply where " + IS_CALL,
-        call.run().tenant(),
-        call.run().id(),
-        call.number());
-  }
-
-  private Optional<String> findText(String query, Object... parameters) {
-    return database
-        .callOrRefuse(it -> Sql.query(it, query, row -> row.getString(1), parameters))
-        .stream()
-        .findFirst();
+    String sql = "select waiter from held_reply where " + IS_CALL;
+    RunId run = call.run();
+    return database.callOrRefuse(
+        it ->
+            Sql.first(
+                it, sql, row -> row.getString("waiter"), run.tenant(), run.id(), call.number()));
   }
 
   @Override
@@ -138,16 +129,15 @@ record PostgresHeldReplyStore(Database database) implements HeldReplyStore {
   public State findState(String tenant, String responseId) {
     Sql.RowMapper<State> mapper =
         row -> {
-          if (row.getObject(2) != null) {
-            RunId run = new RunId(tenant, row.getString(1));
-            return new State.HandedOut(new Call(run, row.getLong(2)), row.getBoolean(4));
+          if (row.getObject("delivered_call") != null) {
+            RunId run = new RunId(tenant, row.getString("run"));
+            return new State.HandedOut(
+                new Call(run, row.getLong("delivered_call")), row.getBoolean("approval_used"));
           }
-          return row.getBoolean(3) ? new State.Held() : new State.Untracked();
+          return row.getBoolean("held") ? new State.Held() : new State.Untracked();
         };
     return database
-        .callOrRefuse(it -> Sql.query(it, FIND_STATE, mapper, responseId, tenant))
-        .stream()
-        .findFirst()
+        .callOrRefuse(it -> Sql.first(it, FIND_STATE, mapper, responseId, tenant))
         .orElseGet(State.Untracked::new);
   }
 }

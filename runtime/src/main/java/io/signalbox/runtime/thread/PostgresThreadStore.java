@@ -236,15 +236,13 @@ public final class PostgresThreadStore implements ThreadStore {
     Optional<UUID> digest = ThreadDigests.parse(reference.digest());
     if (thread.isEmpty()
         || digest.isEmpty()
-        || Sql.query(
-                connection,
-                "select 1 from model_thread where id = ? and tenant = ? and caller = ? and coalesce(end_user, '') = ?",
-                _ -> true,
-                thread.get(),
-                tenant,
-                ColumnArrays.storable(owner.principal()),
-                owner.endUser().orElse(""))
-            .isEmpty()) {
+        || !Sql.exists(
+            connection,
+            "select 1 from model_thread where id = ? and tenant = ? and caller = ? and coalesce(end_user, '') = ?",
+            thread.get(),
+            tenant,
+            ColumnArrays.storable(owner.principal()),
+            owner.endUser().orElse(""))) {
       return Optional.empty();
     }
     Optional<ThreadContentReader> reader = ThreadContentReader.open(connection, keys, thread.get());
@@ -313,8 +311,8 @@ public final class PostgresThreadStore implements ThreadStore {
               return Set.copyOf(
                   where.query(
                       connection,
-                      "select unnest(client_keys) from model_call where %s",
-                      row -> row.getObject(1, UUID.class)));
+                      "select unnest(client_keys) as key from model_call where %s",
+                      row -> row.getObject("key", UUID.class)));
             });
     return clientIds.stream().filter(id -> !known.contains(key.apply(id))).toList();
   }

@@ -67,7 +67,7 @@ record PromptPreviewReader(Connection connection, ContentKeyStore keys, String t
                     row.getInt("blocks"),
                     row.getBytes("content")),
             tenant,
-            connection.createArrayOf("text", ids.toArray()));
+            ids);
     Map<String, ContentCipher> ciphers =
         keys.lookUp(connection, segments.stream().map(Segment::keyId).distinct().toList())
             .ciphers();

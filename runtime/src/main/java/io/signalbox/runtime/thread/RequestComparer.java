@@ -126,9 +126,9 @@ final class RequestComparer {
 
   private static SegmentLink readLink(ResultSet row) throws SQLException {
     return new SegmentLink(
-        row.getObject(1, UUID.class),
-        Optional.ofNullable(row.getObject(2, UUID.class)),
-        row.getInt(3));
+        row.getObject("id", UUID.class),
+        Optional.ofNullable(row.getObject("parent", UUID.class)),
+        row.getInt("position"));
   }
 
   /** A block whose key has been destroyed equals only itself. */

@@ -2,13 +2,12 @@ package io.signalbox.runtime.thread;
 
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.runtime.encryption.ContentKeyStore;
-import java.sql.PreparedStatement;
-import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The statement that stores requests. It rejects a request whose writer had an outdated view: the
@@ -95,7 +94,7 @@ final class RequestInsert {
     return requests.isEmpty();
   }
 
-  int bind(PreparedStatement statement, int first) throws SQLException {
-    return segments.bind(statement, requests.bind(statement, first));
+  Stream<Object> parameters() {
+    return Stream.concat(requests.parameters(), segments.parameters());
   }
 }

@@ -5,9 +5,8 @@ import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -30,23 +29,21 @@ final class SqlConditions {
     if (visibility.namespaces().isEmpty()) {
       return where;
     }
-    Object[] visible =
+    List<String> visible =
         Sql.query(
                 connection,
                 "select distinct namespace from model_usage where tenant = ?",
-                row -> row.getString(1),
+                row -> row.getString("namespace"),
                 visibility.tenant())
             .stream()
             .filter(visibility.namespaces().get())
-            .toArray();
-    return where.and("namespace = any (?)", connection.createArrayOf("text", visible));
+            .toList();
+    return where.and("namespace = any (?)", visible);
   }
 
   SqlConditions and(String condition, Object... values) {
     conditions.add(condition);
-    for (Object value : values) {
-      parameters.add(value instanceof Instant it ? it.atOffset(ZoneOffset.UTC) : value);
-    }
+    parameters.addAll(Arrays.asList(values));
     return this;
   }
 

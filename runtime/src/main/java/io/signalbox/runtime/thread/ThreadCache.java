@@ -75,12 +75,10 @@ final class ThreadCache {
    */
   int discard(Connection connection) throws SQLException {
     List<UUID> known = List.copyOf(threads.asMap().keySet());
-    int changed =
-        Sql.update(
-            connection,
-            "update model_thread set generation = cast(random() * 9e18 as bigint)"
-                + " where id = any (cast(? as uuid[]))",
-            Sql.textArray(connection, known, UUID::toString));
+    String sql =
+        "update model_thread set generation = cast(random() * 9e18 as bigint)"
+            + " where id = any (cast(? as uuid[]))";
+    int changed = Sql.update(connection, sql, Sql.column(known, UUID::toString));
     threads.invalidateAll();
     segments.invalidateAll();
     return changed;

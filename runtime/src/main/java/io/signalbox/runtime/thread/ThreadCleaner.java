@@ -66,7 +66,7 @@ public record ThreadCleaner(ContentKeyStore keys, Optional<Duration> keepWithout
           where (c.tenant, c.run, c.reason) = (d.tenant, d.run, d.reason) and d.waits),
         taken as (delete from model_cleanup c using due d
           where (c.tenant, c.run, c.reason) = (d.tenant, d.run, d.reason) and not d.waits)
-      select tenant, run, reason = 'deleted' from due d
+      select tenant, run, reason = 'deleted' as deleted from due d
       where not waits and (reason <> 'unstarted' or %s) order by tenant
       """
           .formatted(
@@ -108,11 +108,10 @@ public record ThreadCleaner(ContentKeyStore keys, Optional<Duration> keepWithout
     Sql.forceCustomPlans(connection);
     // One cleaner at a time, because two could lock the same threads and totals in different
     // orders.
-    if (!Sql.query(
-            connection,
-            "select pg_try_advisory_xact_lock(hashtext('signalbox.thread-cleaner'))",
-            row -> row.getBoolean(1))
-        .getFirst()) {
+    if (!Sql.single(
+        connection,
+        "select pg_try_advisory_xact_lock(hashtext('signalbox.thread-cleaner')) as locked",
+        row -> row.getBoolean("locked"))) {
       return false;
     }
     Sql.update(connection, SWEEP);
@@ -120,14 +119,15 @@ public record ThreadCleaner(ContentKeyStore keys, Optional<Duration> keepWithout
         Sql.query(
             connection,
             TAKE,
-            row -> new DueRun(row.getString(1), row.getString(2), row.getBoolean(3)));
+            row ->
+                new DueRun(
+                    row.getString("tenant"), row.getString("run"), row.getBoolean("deleted")));
     ThreadPruner pruner = new ThreadPruner(connection, keys);
     for (List<DueRun> runs : due.stream().collect(Collectors.groupingBy(DueRun::tenant)).values()) {
       String tenant = runs.getFirst().tenant();
       pruner.erase(tenant, runs.stream().map(DueRun::run).toList());
-      Object[] deleted = runs.stream().filter(DueRun::isDeleted).map(DueRun::run).toArray();
-      pruner.deleteCalls(
-          "tenant = ? and run = any (?)", tenant, connection.createArrayOf("text", deleted));
+      List<String> deleted = runs.stream().filter(DueRun::isDeleted).map(DueRun::run).toList();
+      pruner.deleteCalls("tenant = ? and run = any (?)", tenant, deleted);
     }
     if (keepWithoutRun.isPresent()) {
       pruner.deleteCalls(EXPIRED_WITHOUT_RUN, keepWithoutRun.get().toMillis());

@@ -19,7 +19,7 @@ import java.util.UUID;
 final class ThreadContentReader {
   private static final String FIND_PREFIX =
       """
-      select c.n - 1, s.digests from unnest(cast(? as uuid[])) with ordinality c (id, n)
+      select c.n - 1 as candidate, s.digests from unnest(cast(? as uuid[])) with ordinality c (id, n)
       join model_segment s on s.id = c.id order by c.n desc limit 1
       """;
   private static final String READ_CHAIN =
@@ -59,8 +59,8 @@ final class ThreadContentReader {
             connection,
             FIND_PREFIX,
             row -> {
-              int index = known.length() + row.getInt(1);
-              byte[] digests = row.getBytes(2);
+              int index = known.length() + row.getInt("candidate");
+              byte[] digests = row.getBytes("digests");
               cache.putSegment(thread, chain.get(index), digests);
               return ThreadCache.StoredPrefix.match(chain, index, digests);
             },
@@ -69,15 +69,10 @@ final class ThreadContentReader {
   }
 
   Optional<RequestHeads> findRequest(UUID digest) throws SQLException {
-    return Sql.query(
-            connection,
-            "select digest, kept, lengths, heads from model_request"
-                + " where thread = ? and digest = ? limit 1",
-            RequestHeads::read,
-            thread.id(),
-            digest)
-        .stream()
-        .findFirst();
+    String sql =
+        "select digest, kept, lengths, heads from model_request"
+            + " where thread = ? and digest = ? limit 1";
+    return Sql.first(connection, sql, RequestHeads::read, thread.id(), digest);
   }
 
   /** Loads a request, unless its content was not kept or has been removed. */
@@ -114,7 +109,7 @@ final class ThreadContentReader {
         Sql.query(
             connection,
             READ_CHAIN,
-            row -> Map.entry(row.getInt(1), row.getBytes(2)),
+            row -> Map.entry(row.getInt("position"), row.getBytes("content")),
             request.head(part).orElseThrow().segment(),
             from)) {
       Optional<List<RequestBlock>> decoded =
@@ -145,7 +140,8 @@ final class ThreadContentReader {
   private Optional<RequestBlock> loadResponse(ModelCallRecord call, boolean includeHeld)
       throws SQLException {
     return decodeFirst(
-            "select response from model_call where id = ? and tenant = ? and response is not null"
+            "select response as content from model_call"
+                + " where id = ? and tenant = ? and response is not null"
                 + (includeHeld ? "" : " and response_held is null"),
             call.id(),
             call.origin().tenant())
@@ -154,8 +150,7 @@ final class ThreadContentReader {
 
   private Optional<List<RequestBlock>> decodeFirst(String query, Object... parameters)
       throws SQLException {
-    return Sql.query(connection, query, row -> row.getBytes(1), parameters).stream()
-        .findFirst()
+    return Sql.first(connection, query, row -> row.getBytes("content"), parameters)
         .flatMap(it -> SegmentCodec.decode(it, thread.cipher()));
   }
 

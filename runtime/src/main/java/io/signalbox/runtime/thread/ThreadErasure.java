@@ -64,7 +64,9 @@ public record ThreadErasure(ContentKeyStore keys, Connection connection) {
                 RUNS,
                 row ->
                     new ThreadRun(
-                        new RunId(tenant, row.getString(1)), row.getBoolean(2), row.getBoolean(3)),
+                        new RunId(tenant, row.getString("run")),
+                        row.getBoolean("held"),
+                        row.getBoolean("idle")),
                 tenant,
                 tenant,
                 id,

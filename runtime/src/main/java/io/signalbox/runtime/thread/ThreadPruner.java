@@ -3,7 +3,6 @@ package io.signalbox.runtime.thread;
 import io.signalbox.protocol.RunId;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
-import java.sql.Array;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -51,7 +50,7 @@ final class ThreadPruner {
       select parent, position, total, greatest(
         (select max(c.position) from model_segment c where c.parent = s.id),
         coalesce((select blocks from requests where blocks = s.total limit 1),
-          (select max(blocks) from requests)))
+          (select max(blocks) from requests))) as needed
       from segment s
       """;
 
@@ -78,17 +77,19 @@ final class ThreadPruner {
   /** Removes the requests and responses of runs. Their calls stay in the log. */
   void erase(String tenant, List<String> runs) throws SQLException {
     Sql.forceCustomPlans(connection);
-    Array ids = connection.createArrayOf("text", runs.toArray());
-    Array qualified =
-        connection.createArrayOf(
-            "text", runs.stream().map(it -> new RunId(tenant, it).text()).toArray());
+    List<String> qualified = runs.stream().map(it -> new RunId(tenant, it).text()).toList();
     List<ThreadVersion> threads = new ArrayList<>();
     for (UUID id :
         Sql.query(
-            connection, THREADS, row -> row.getObject(1, UUID.class), qualified, tenant, ids)) {
+            connection,
+            THREADS,
+            row -> row.getObject("thread", UUID.class),
+            qualified,
+            tenant,
+            runs)) {
       ThreadVersion.lock(connection, keys, id, "update").ifPresent(threads::add);
     }
-    Sql.update(connection, ERASE_CALLS, ERASED, tenant, ids);
+    Sql.update(connection, ERASE_CALLS, ERASED, tenant, runs);
     for (ThreadVersion thread : threads) {
       Sql.update(
           connection,
@@ -101,9 +102,9 @@ final class ThreadPruner {
               connection,
               """
               with gone as (delete from model_request where thread = ? and run = any (?) returning heads)
-              select distinct unnest(heads) from gone
+              select distinct unnest(heads) as head from gone
               """,
-              row -> row.getObject(1, UUID.class),
+              row -> row.getObject("head", UUID.class),
               thread.id(),
               qualified));
       Sql.update(connection, DELETE_IF_EMPTY, thread.id());
@@ -133,10 +134,10 @@ final class ThreadPruner {
 
   private static SegmentUse readUse(ResultSet row) throws SQLException {
     return new SegmentUse(
-        Optional.ofNullable(row.getObject(1, UUID.class)),
-        row.getInt(2),
-        row.getInt(3),
-        row.getInt(4));
+        Optional.ofNullable(row.getObject("parent", UUID.class)),
+        row.getInt("position"),
+        row.getInt("total"),
+        row.getInt("needed"));
   }
 
   private void shorten(ThreadVersion thread, UUID id, int count) throws SQLException {

@@ -7,7 +7,6 @@ import io.signalbox.protocol.guardrail.PseudonymStore.SensitiveValue;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -33,25 +32,25 @@ public record ThreadPseudonyms(ContentKeyStore keys, Connection connection) {
       select ?, kind, decode(digest, 'hex'), pseudonym
       from unnest(?, ?, ?) as v (kind, digest, pseudonym) order by kind, digest
       on conflict (thread, digest, kind) do update set kind = excluded.kind
-      returning kind || encode(digest, 'hex'), pseudonym
+      returning kind || encode(digest, 'hex') as key, pseudonym
       """;
 
   private static final String SELECT =
       """
-      select kind || encode(digest, 'hex'), pseudonym from thread_pseudonym
+      select kind || encode(digest, 'hex') as key, pseudonym from thread_pseudonym
       where thread = ? and digest = any (array(select decode(unnest(?), 'hex')))
       """;
   private static final String KEYED_THREADS =
       """
       select t.id, k.master, k.wrapped, array(select encode(digest, 'hex')
-        from thread_pseudonym p where p.thread = t.id)
+        from thread_pseudonym p where p.thread = t.id) as digests
       from model_thread t join content_key k on k.persistence_id = 'thread|' || t.id
       where t.tenant = ? and k.wrapped is not null
         and exists (select 1 from thread_pseudonym p where p.thread = t.id)
       """;
   private static final String RUNS =
       """
-      select substr(run, strpos(run, '|') + 1) from model_request where thread = ?
+      select substr(run, strpos(run, '|') + 1) as run from model_request where thread = ?
       union select run from model_call where thread = ? and run is not null and response is not null
       limit ?
       """;
@@ -67,8 +66,7 @@ public record ThreadPseudonyms(ContentKeyStore keys, Connection connection) {
     }
     Map<SensitiveValue, String> digests = new HashMap<>();
     values.forEach(it -> digests.put(it, digest(id.get(), version.get().cipher(), it.value())));
-    Map<String, String> stored =
-        query(SELECT, id.get(), Sql.textArray(connection, List.copyOf(values), digests::get));
+    Map<String, String> stored = query(SELECT, id.get(), Sql.column(values, digests::get));
     List<SensitiveValue> missing =
         values.stream().filter(it -> !stored.containsKey(it.kind() + digests.get(it))).toList();
     if (!missing.isEmpty()) {
@@ -76,9 +74,9 @@ public record ThreadPseudonyms(ContentKeyStore keys, Connection connection) {
           query(
               INSERT,
               id.get(),
-              Sql.textArray(connection, missing, SensitiveValue::kind),
-              Sql.textArray(connection, missing, digests::get),
-              Sql.textArray(connection, missing, SensitiveValue::newPseudonym)));
+              Sql.column(missing, SensitiveValue::kind),
+              Sql.column(missing, digests::get),
+              Sql.column(missing, SensitiveValue::newPseudonym)));
     }
     return values.stream()
         .collect(
@@ -92,30 +90,27 @@ public record ThreadPseudonyms(ContentKeyStore keys, Connection connection) {
     Optional<UUID> digest = ThreadDigests.parse(call.request());
     return thread.isPresent()
         && digest.isPresent()
-        && !Sql.query(
-                connection,
-                "select 1 from model_request where thread = ? and digest = ? and run = ? and kept",
-                _ -> true,
-                thread.get(),
-                digest.get(),
-                run.text())
-            .isEmpty();
+        && Sql.exists(
+            connection,
+            "select 1 from model_request where thread = ? and digest = ? and run = ? and kept",
+            thread.get(),
+            digest.get(),
+            run.text());
   }
 
   /** Finds the runs of the encrypted threads in which a value was redacted, up to about a limit. */
   public Set<String> findRuns(String tenant, String value, int max) throws SQLException {
     Set<String> runs = new LinkedHashSet<>();
-    try (PreparedStatement select = connection.prepareStatement(KEYED_THREADS)) {
-      select.setString(1, tenant);
-      select.setFetchSize(100);
-      try (ResultSet row = select.executeQuery()) {
-        while (runs.size() < max && row.next()) {
-          UUID id = row.getObject(1, UUID.class);
-          String digest =
-              digest(id, keys.unwrap(row.getString(2), Optional.of(row.getBytes(3))), value);
-          if (List.of((String[]) row.getArray(4).getArray()).contains(digest)) {
-            runs.addAll(Sql.query(connection, RUNS, it -> it.getString(1), id, id, max));
-          }
+    try (ResultSet row = Sql.open(connection, 100, KEYED_THREADS, tenant)) {
+      while (runs.size() < max && row.next()) {
+        UUID id = row.getObject("id", UUID.class);
+        String digest =
+            digest(
+                id,
+                keys.unwrap(row.getString("master"), Optional.of(row.getBytes("wrapped"))),
+                value);
+        if (Sql.texts(row, "digests").contains(digest)) {
+          runs.addAll(Sql.query(connection, RUNS, it -> it.getString("run"), id, id, max));
         }
       }
     }
@@ -124,7 +119,11 @@ public record ThreadPseudonyms(ContentKeyStore keys, Connection connection) {
 
   private Map<String, String> query(String sql, Object... parameters) throws SQLException {
     Map<String, String> found = new HashMap<>();
-    Sql.query(connection, sql, row -> Map.entry(row.getString(1), row.getString(2)), parameters)
+    Sql.query(
+            connection,
+            sql,
+            row -> Map.entry(row.getString("key"), row.getString("pseudonym")),
+            parameters)
         .forEach(it -> found.put(it.getKey(), it.getValue()));
     return found;
   }

@@ -26,9 +26,9 @@ record ThreadRow(UUID id, Optional<String> name, Owner owner, Instant createdAt)
   static ThreadRow read(ResultSet row) throws SQLException {
     return new ThreadRow(
         row.getObject("id", UUID.class),
-        Optional.ofNullable(row.getString("name")),
+        Sql.optionalText(row, "name"),
         CallOwnerColumns.read(row),
-        Sql.optionalInstant(row, "created_at").orElseThrow());
+        Sql.instant(row, "created_at"));
   }
 
   CallLogCursor cursor() {
@@ -78,24 +78,24 @@ record ThreadRow(UUID id, Optional<String> name, Owner owner, Instant createdAt)
     ModelCallRows.putOwner(json, owner);
     json.put("createdAt", createdAt.toString());
     VisibilitySql.Condition listed = CallOwnerColumns.SQL.listed(reader);
-    return Sql.query(
-            connection,
-            """
-            select max(started_at) as last_call_at, count(*), sum(input_tokens), sum(cached_tokens),
-              sum(output_tokens), coalesce(sum(cost_micros), 0)
+    return Sql.single(
+        connection,
+        """
+            select max(started_at) as last_call_at, count(*) as calls, sum(input_tokens) as input_tokens,
+              sum(cached_tokens) as cached_tokens, sum(output_tokens) as output_tokens,
+              coalesce(sum(cost_micros), 0) as cost_micros
             from model_call where thread = ? and %s
             """
-                .formatted(listed.sql()),
-            row -> {
-              Sql.optionalInstant(row, "last_call_at")
-                  .ifPresent(it -> json.put("lastCallAt", it.toString()));
-              return json.put("calls", row.getLong(2))
-                  .put("inputTokens", row.getLong(3))
-                  .put("cachedInputTokens", row.getLong(4))
-                  .put("outputTokens", row.getLong(5))
-                  .put("costMicros", row.getBigDecimal(6).toBigInteger());
-            },
-            Stream.concat(Stream.of(id), listed.parameters().stream()).toArray())
-        .getFirst();
+            .formatted(listed.sql()),
+        row -> {
+          Sql.optionalInstant(row, "last_call_at")
+              .ifPresent(it -> json.put("lastCallAt", it.toString()));
+          return json.put("calls", row.getLong("calls"))
+              .put("inputTokens", row.getLong("input_tokens"))
+              .put("cachedInputTokens", row.getLong("cached_tokens"))
+              .put("outputTokens", row.getLong("output_tokens"))
+              .put("costMicros", row.getBigDecimal("cost_micros").toBigInteger());
+        },
+        Stream.concat(Stream.of(id), listed.parameters().stream()).toArray());
   }
 }

@@ -157,9 +157,9 @@ public final class ThreadSearcher {
       Sql.RowMapper<SegmentRow> mapper =
           row ->
               new SegmentRow(
-                  Optional.ofNullable(row.getObject(1, UUID.class)),
-                  row.getInt(2),
-                  SegmentCodec.decode(row.getBytes(3), thread.cipher()));
+                  Optional.ofNullable(row.getObject("parent", UUID.class)),
+                  row.getInt("position"),
+                  SegmentCodec.decode(row.getBytes("content"), thread.cipher()));
       for (SegmentRow row : Sql.query(connection, SEGMENT, mapper, id)) {
         row.blocks().ifPresent(it -> segments.put(id, searchBlocks(row, it, part)));
       }

@@ -27,20 +27,17 @@ record ThreadSeeker(Connection connection, String tenant, UUID thread) {
           order by started_at, id limit ?) skipped
         order by started_at desc, id desc limit 1
         """;
-    return Sql.query(
+    return Sql.first(
             connection,
             lastSkipped,
             row -> {
               CallLogCursor cursor =
-                  new CallLogCursor(
-                      Sql.optionalInstant(row, "started_at").orElseThrow(), row.getString("id"));
-              return new CallLog.ThreadPosition(row.getLong(3), Optional.of(cursor.encode()));
+                  new CallLogCursor(Sql.instant(row, "started_at"), row.getString("id"));
+              return new CallLog.ThreadPosition(row.getLong("count"), Optional.of(cursor.encode()));
             },
             tenant,
             thread,
             wanted)
-        .stream()
-        .findFirst()
         .orElse(CallLog.ThreadPosition.FIRST);
   }
 
@@ -53,7 +50,7 @@ record ThreadSeeker(Connection connection, String tenant, UUID thread) {
     }
     return inThread()
         .and("(started_at, id) < (?, ?)", call.get().result().startedAt(), id)
-        .query(connection, "select count(*) from model_call where %s", row -> row.getLong(1))
+        .query(connection, "select count(*) from model_call where %s", row -> row.getLong("count"))
         .getFirst();
   }
 

@@ -55,12 +55,8 @@ record ThreadVersion(UUID id, long generation, Optional<ContentCipher> cipher) {
   /** Locks a thread's row in the mode {@code share} or {@code update}, and loads its key. */
   static Optional<ThreadVersion> lock(
       Connection connection, ContentKeyStore keys, UUID id, String mode) throws SQLException {
-    List<Long> generation =
-        Sql.query(
-            connection,
-            "select generation from model_thread where id = ? for " + mode,
-            row -> row.getLong(1),
-            id);
+    String sql = "select generation from model_thread where id = ? for " + mode;
+    List<Long> generation = Sql.query(connection, sql, row -> row.getLong("generation"), id);
     return generation.isEmpty()
         ? Optional.empty()
         : Optional.of(new ThreadVersion(id, generation.getFirst(), keys.of(connection, keyId(id))));

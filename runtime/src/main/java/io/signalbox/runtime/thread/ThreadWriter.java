@@ -2,19 +2,19 @@ package io.signalbox.runtime.thread;
 
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.StatementBatcher;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Commits all waiting writes in one round trip and one transaction (group commit). A large write
@@ -28,9 +28,12 @@ final class ThreadWriter {
   /** A unique violation and a deadlock both mean that another node wrote the same rows. */
   private static final Set<String> RACE_STATES = Set.of("23505", "40P01");
 
-  /** Each statement is planned once, and its plan must stay good while the tables grow. */
+  /**
+   * Each statement is planned once, and its plan must stay good while the tables grow. This query
+   * returns an {@code n}, as the inserts do, but one that matches no write.
+   */
   private static final String PLAN_WITH_INDEXES =
-      "select set_config('enable_seqscan', 'off', true),"
+      "select -1 as n, set_config('enable_seqscan', 'off', true),"
           + " set_config('plan_cache_mode', 'force_generic_plan', true);";
 
   private static final String REQUESTS = PLAN_WITH_INDEXES + RequestInsert.SQL;
@@ -79,21 +82,14 @@ final class ThreadWriter {
         case ThreadWrite.CallRows rows -> calls.add(i, rows);
       }
     }
-    List<Boolean> accepted = new ArrayList<>(Collections.nCopies(writes.size(), false));
+    Set<Integer> accepted = new HashSet<>();
     String sql = requests.isEmpty() ? CALLS : calls.isEmpty() ? REQUESTS : BOTH;
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      int next = requests.isEmpty() ? 1 : requests.bind(statement, 1);
-      if (!calls.isEmpty()) {
-        calls.bind(statement, next);
-      }
-      statement.execute();
-      while (statement.getMoreResults()) {
-        try (ResultSet rows = statement.getResultSet()) {
-          while (rows.next()) {
-            accepted.set(rows.getInt(1), true);
-          }
-        }
-      }
+    Stream<Object> parameters =
+        Stream.concat(
+            requests.isEmpty() ? Stream.empty() : requests.parameters(),
+            calls.isEmpty() ? Stream.empty() : calls.parameters());
+    try {
+      Sql.forEach(connection, sql, row -> accepted.add(row.getInt("n")), parameters.toArray());
     } catch (SQLException e) {
       if (!RACE_STATES.contains(String.valueOf(e.getSQLState()))) {
         throw e;
@@ -102,6 +98,6 @@ final class ThreadWriter {
         connection.rollback();
       }
     }
-    return accepted;
+    return IntStream.range(0, writes.size()).mapToObj(accepted::contains).toList();
   }
 }

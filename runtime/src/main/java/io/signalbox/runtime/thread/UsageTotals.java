@@ -135,7 +135,9 @@ final class UsageTotals {
     List<Object> parameters = new ArrayList<>();
     CallDimensionSql dimensions = new CallDimensionSql(visibility.tenant(), visibility.owners());
     StringBuilder groups = new StringBuilder();
-    query.by().forEach(it -> groups.append(dimensions.expression(it, parameters)).append(", "));
+    for (int i = 0; i < query.by().size(); i++) {
+      groups.append(dimensions.expression(query.by().get(i), parameters) + " as by_" + i + ", ");
+    }
     boolean byThread = query.by().contains("thread") || query.values().containsKey("thread");
     if (byThread) {
       parameters.add(query.firstDay().atStartOfDay().atOffset(ZoneOffset.UTC));
@@ -148,7 +150,7 @@ final class UsageTotals {
     String sql =
         "select "
             + groups
-            + eachTotal("coalesce(sum(%1$s), 0)")
+            + eachTotal("coalesce(sum(%1$s), 0) as %1$s")
             + " from "
             + (byThread ? BY_THREAD : "model_usage")
             + " where %s"
@@ -167,11 +169,11 @@ final class UsageTotals {
 
   private static ObjectNode toItem(UsageQuery query, ResultSet row) throws SQLException {
     ObjectNode item = Json.object();
-    for (String dimension : query.by()) {
-      item.put(dimension, row.getString(item.size() + 1));
+    for (int i = 0; i < query.by().size(); i++) {
+      item.put(query.by().get(i), row.getString("by_" + i));
     }
-    for (String total : UsageQuery.TOTALS) {
-      item.put(total, row.getBigDecimal(item.size() + 1).toBigInteger());
+    for (int i = 0; i < TOTALS.size(); i++) {
+      item.put(UsageQuery.TOTALS.get(i), row.getBigDecimal(TOTALS.get(i).getKey()).toBigInteger());
     }
     return item;
   }

@@ -6,9 +6,8 @@ import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.audit.ChainHead;
 import io.signalbox.runtime.failover.AffectedRunTable;
 import io.signalbox.runtime.storage.BulkRows;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,22 +46,22 @@ final class ChainHeadTracker {
    */
   static ChainHeadTracker load(Connection connection, List<StoredJournalRow> rows, long entities)
       throws SQLException {
-    String[] ids =
-        rows.stream().map(StoredJournalRow::persistenceId).distinct().toArray(String[]::new);
+    List<String> ids = rows.stream().map(StoredJournalRow::persistenceId).distinct().toList();
     Map<String, TrackedHead> heads = new HashMap<>();
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select ordinal, persistence_id, seq_nr, digest, started_by from entity_head"
-                + " where persistence_id = any(?)")) {
-      statement.setArray(1, connection.createArrayOf("text", ids));
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
+    Sql.forEach(
+        connection,
+        "select ordinal, persistence_id, seq_nr, digest, started_by from entity_head"
+            + " where persistence_id = any(?)",
+        row -> {
           ChainHead head =
-              new ChainHead(row.getLong(1), row.getString(2), row.getLong(3), row.getString(4));
-          heads.put(head.id(), new TrackedHead(head, row.getString(5)));
-        }
-      }
-    }
+              new ChainHead(
+                  row.getLong("ordinal"),
+                  row.getString("persistence_id"),
+                  row.getLong("seq_nr"),
+                  row.getString("digest"));
+          heads.put(head.id(), new TrackedHead(head, row.getString("started_by")));
+        },
+        ids);
     return new ChainHeadTracker(heads, entities);
   }
 

@@ -26,28 +26,28 @@ final class ChangeFeed {
   private static final int MAX_ROWS = 2_000;
 
   private static final String CURRENT_POSITION =
-      "select cast(xid as text) || '-' || ordering from view_offset where name = 'views'";
+      "select cast(xid as text) || '-' || ordering as position from view_offset where name = 'views'";
   private static final String AHEAD =
       "select true from view_offset where name = 'views' and (xid, ordering) < (cast(? as xid8), ?)";
 
   private static final String SINCE =
       """
-      select cast(j.xid as text) || '-' || j.ordering, j.persistence_id
+      select cast(j.xid as text) || '-' || j.ordering as position, j.persistence_id
       from event_journal_live j, view_offset o
       where o.name = 'views' and (j.xid, j.ordering) > (cast(? as xid8), ?)
         and (j.xid, j.ordering) <= (o.xid, o.ordering)
       order by j.xid, j.ordering limit ?
       """;
   private static final String RUNS =
-      "select 'run', id, status, namespace from run_view"
+      "select 'run' as kind, id, status, namespace from run_view"
           + " where tenant = ? and id = any (?) and not hidden and %s";
   private static final String APPROVALS =
-      "select 'approval', a.id, a.status, r.namespace from approval_view a"
+      "select 'approval' as kind, a.id, a.status, r.namespace from approval_view a"
           + " join run_view r on r.tenant = a.tenant and r.id = a.run"
           + " where a.tenant = ? and a.run = any (?) and %s order by a.requested_at desc limit 500";
 
   private static final String BUSY =
-      "select distinct split_part(entity_id, '|', 2) from wake"
+      "select distinct split_part(entity_id, '|', 2) as agent from wake"
           + " where kind = 'session' and split_part(entity_id, '|', 1) = ?"
           + " and split_part(entity_id, '|', 2) = any (?)";
 
@@ -56,16 +56,14 @@ final class ChangeFeed {
   static Reply since(Connection connection, ListChanges query) throws SQLException {
     if (query.after().isEmpty()) {
       List<String> current =
-          ViewRows.query(connection, CURRENT_POSITION, _ -> {}, row -> row.getString(1));
+          Sql.query(connection, CURRENT_POSITION, row -> row.getString("position"));
       return new Reply.Changed(List.of(), current.isEmpty() ? "0-0" : current.getFirst());
     }
     Matcher position = POSITION.matcher(query.after().get());
     if (!position.matches()) {
       throw InvalidQueryException.of("/after", "is not a position in this stream");
     }
-    if (!Sql.query(
-            connection, AHEAD, _ -> true, position.group(1), Long.parseLong(position.group(2)))
-        .isEmpty()) {
+    if (Sql.exists(connection, AHEAD, position.group(1), Long.parseLong(position.group(2)))) {
       // A failover has lost this position, so every change up to it would be skipped.
       return since(connection, new ListChanges(query.by(), Optional.empty(), query.replyTo()));
     }
@@ -74,17 +72,12 @@ final class ChangeFeed {
     String[] last = {query.after().get()};
     Set<String> runs = new LinkedHashSet<>();
     List<SessionId> sessions = new ArrayList<>();
-    ViewRows.forEach(
+    Sql.forEach(
         connection,
         SINCE,
-        statement -> {
-          statement.setString(1, position.group(1));
-          statement.setLong(2, Long.parseLong(position.group(2)));
-          statement.setInt(3, MAX_ROWS);
-        },
         row -> {
-          last[0] = row.getString(1);
-          String[] id = row.getString(2).split("\\|", 4);
+          last[0] = row.getString("position");
+          String[] id = row.getString("persistence_id").split("\\|", 4);
           if (id.length > 2 && id[1].equals(tenant)) {
             switch (id[0]) {
               case "run" -> runs.add(id[2]);
@@ -92,7 +85,10 @@ final class ChangeFeed {
               default -> {} // Other entities are internal to the gateway.
             }
           }
-        });
+        },
+        position.group(1),
+        Long.parseLong(position.group(2)),
+        MAX_ROWS);
     List<Change> changes = new ArrayList<>();
     if (!runs.isEmpty()) {
       changes.addAll(read(connection, RUNS, tenant, runs, OwnerColumns.SQL.listed(visibility)));
@@ -102,14 +98,7 @@ final class ChangeFeed {
     List<String> agents = findAgents(connection, tenant, sessions, visibility);
     if (!agents.isEmpty()) {
       List<String> busy =
-          ViewRows.query(
-              connection,
-              BUSY,
-              statement -> {
-                statement.setString(1, tenant);
-                statement.setArray(2, connection.createArrayOf("text", agents.toArray()));
-              },
-              row -> row.getString(1));
+          Sql.query(connection, BUSY, row -> row.getString("agent"), tenant, agents);
       agents.forEach(
           it ->
               changes.add(
@@ -133,8 +122,8 @@ final class ChangeFeed {
         row -> row.getString("agent"),
         OwnerColumns.parameters(
             listed,
-            Sql.textArray(connection, sessions, SessionId::agent),
-            Sql.textArray(connection, sessions, SessionId::session),
+            Sql.column(sessions, SessionId::agent),
+            Sql.column(sessions, SessionId::session),
             tenant));
   }
 
@@ -145,17 +134,15 @@ final class ChangeFeed {
       Set<String> runs,
       VisibilitySql.Condition visible)
       throws SQLException {
-    return ViewRows.query(
+    return Sql.query(
         connection,
         sql.formatted(visible.sql()),
-        statement ->
-            Sql.bind(
-                statement, OwnerColumns.parameters(visible, tenant, runs.toArray(String[]::new))),
         row ->
             new Change(
-                row.getString(1),
-                row.getString(2),
-                row.getString(3),
-                Optional.of(row.getString(4))));
+                row.getString("kind"),
+                row.getString("id"),
+                row.getString("status"),
+                Optional.of(row.getString("namespace"))),
+        OwnerColumns.parameters(visible, tenant, runs.toArray(String[]::new)));
   }
 }

@@ -7,10 +7,10 @@ import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.view.ViewQuery.ListDecidable;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.runtime.run.interpreter.ApprovalRules;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -70,26 +70,24 @@ final class DecidableApprovalQuery {
   private static List<Candidate> readAfter(
       Connection connection, ListDecidable query, PageCursor cursor) throws SQLException {
     Principal by = query.by();
-    String[] names = ApprovalQueries.namesOf(by);
-    return ViewRows.query(
+
+    return Sql.query(
         connection,
         SQL,
-        statement -> {
-          statement.setString(1, by.tenant());
-          statement.setObject(2, cursor.at().atOffset(ZoneOffset.UTC));
-          statement.setString(3, cursor.id());
-          statement.setObject(4, query.now().atOffset(ZoneOffset.UTC));
-          statement.setBoolean(5, by.localAdmin());
-          statement.setArray(6, connection.createArrayOf("text", names));
-          statement.setInt(7, BATCH_SIZE);
-        },
         row ->
             new Candidate(
-                new PageCursor(ViewRows.instant(row, "ends_at"), row.getString("id")),
+                new PageCursor(Sql.instant(row, "ends_at"), row.getString("id")),
                 row.getString("namespace"),
                 UnreadableRows.read(
                     "approval_view",
                     row.getString("id"),
-                    () -> ViewRows.fromJson(row.getString("body"), VIEW))));
+                    () -> ViewRows.fromJson(row.getString("body"), VIEW))),
+        by.tenant(),
+        cursor.at(),
+        cursor.id(),
+        query.now(),
+        by.localAdmin(),
+        List.of(ApprovalQueries.namesOf(by)),
+        BATCH_SIZE);
   }
 }

@@ -25,7 +25,6 @@ import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 
@@ -54,8 +53,8 @@ final class DiagnosisQuery {
   /** Finds the policies and agents that changed between the two runs. */
   private static final String CHANGED =
       """
-      select c.kind, c.name, coalesce(w.version, 'none'), c.version, w.body ->> 'model',
-        c.body ->> 'model'
+      select c.kind, c.name, coalesce(w.version, 'none') as old_version, c.version,
+              w.body ->> 'model' as old_model, c.body ->> 'model' as model
       from resource c
       left join lateral (
         select o.version, o.body from resource o
@@ -159,23 +158,23 @@ final class DiagnosisQuery {
 
   private List<Difference> resourceChanges(String tenant, Instant successful, Instant now)
       throws SQLException {
-    return ViewRows.query(
+    return Sql.query(
         connection,
         CHANGED,
-        statement -> {
-          statement.setString(1, tenant);
-          statement.setObject(2, successful.atOffset(ZoneOffset.UTC));
-          statement.setObject(3, now.atOffset(ZoneOffset.UTC));
-        },
         row -> {
-          String resource = row.getString(1) + " " + row.getString(2);
-          String oldModel = row.getString(5);
-          String newModel = row.getString(6);
+          String resource = row.getString("kind") + " " + row.getString("name");
+          String oldModel = row.getString("old_model");
+          String newModel = row.getString("model");
           return oldModel != null && newModel != null && !oldModel.equals(newModel)
               ? new Difference("model of " + resource, oldModel, newModel)
               : new Difference(
-                  resource, "version " + row.getString(3), "version " + row.getString(4));
-        });
+                  resource,
+                  "version " + row.getString("old_version"),
+                  "version " + row.getString("version"));
+        },
+        tenant,
+        successful,
+        now);
   }
 
   private JsonNode definition(RunId run, String digest) throws SQLException {
@@ -184,13 +183,6 @@ final class DiagnosisQuery {
   }
 
   private List<String> queryStrings(String sql, String tenant, String id) throws SQLException {
-    return ViewRows.query(
-        connection,
-        sql,
-        statement -> {
-          statement.setString(1, tenant);
-          statement.setString(2, id);
-        },
-        row -> row.getString(1));
+    return Sql.query(connection, sql, row -> row.getString("body"), tenant, id);
   }
 }

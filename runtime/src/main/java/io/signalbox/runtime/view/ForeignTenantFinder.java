@@ -1,5 +1,6 @@
 package io.signalbox.runtime.view;
 
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ public final class ForeignTenantFinder {
   private static final String HAS_ACTIVE_WORK =
       """
       select exists (select 1 from schedule where tenant = ?)
-          or exists (select 1 from run_view where tenant = ? and ended_at is null)
+          or exists (select 1 from run_view where tenant = ? and ended_at is null) as active
       """;
 
   private ForeignTenantFinder() {}
@@ -39,21 +40,13 @@ public final class ForeignTenantFinder {
       throws SQLException {
     List<String> foreignTenants = new ArrayList<>();
     for (String tenant :
-        ViewRows.query(connection, TENANTS, _ -> {}, row -> row.getString(1)).stream()
+        Sql.query(connection, TENANTS, row -> row.getString("tenant")).stream()
             .filter(isHomedElsewhere)
             .toList()) {
-      ViewRows.forEach(
-          connection,
-          HAS_ACTIVE_WORK,
-          statement -> {
-            statement.setString(1, tenant);
-            statement.setString(2, tenant);
-          },
-          row -> {
-            if (row.getBoolean(1)) {
-              foreignTenants.add(tenant);
-            }
-          });
+      if (Sql.single(
+          connection, HAS_ACTIVE_WORK, row -> row.getBoolean("active"), tenant, tenant)) {
+        foreignTenants.add(tenant);
+      }
     }
     return foreignTenants;
   }

@@ -101,14 +101,8 @@ public record JdbcSessionJournals(Database database, ContentKeyStore keys)
   }
 
   private static long countDeleted(Connection connection, String id) throws SQLException {
-    return Sql.query(
-            connection,
-            "select turns from tombstone where persistence_id = ?",
-            row -> row.getLong("turns"),
-            id)
-        .stream()
-        .findFirst()
-        .orElse(0L);
+    String sql = "select turns from tombstone where persistence_id = ?";
+    return Sql.first(connection, sql, row -> row.getLong("turns"), id).orElse(0L);
   }
 
   @Override
@@ -128,7 +122,7 @@ public record JdbcSessionJournals(Database database, ContentKeyStore keys)
                         row.getString("agent"),
                         OwnedNames.plain(row.getString("id")),
                         row.getString("why"),
-                        ViewRows.instant(row, "since"),
+                        Sql.instant(row, "since"),
                         OwnerColumns.read(row)),
                 OwnerColumns.parameters(listed, tenant)));
   }

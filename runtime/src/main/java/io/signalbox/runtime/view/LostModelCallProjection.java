@@ -18,10 +18,10 @@ import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.thread.LostCallLog;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -213,20 +213,19 @@ final class LostModelCallProjection {
     /** Returns the first result among the rows that have one of the JSON strings, newest first. */
     <B extends Stored, T> Optional<T> findLast(
         Class<B> type, Function<B, Optional<T>> find, String... strings) throws SQLException {
-      try (PreparedStatement statement = connection.prepareStatement(EARLIER_ROWS)) {
-        statement.setString(1, loss.row().persistenceId());
-        statement.setLong(2, loss.row().sequenceNumber());
-        statement.setArray(
-            3,
-            connection.createArrayOf("text", Stream.of(strings).map(ViewRows::toJson).toArray()));
-        statement.setFetchSize(FETCH_SIZE);
-        try (ResultSet row = statement.executeQuery()) {
-          Optional<T> found = Optional.empty();
-          while (found.isEmpty() && row.next()) {
-            found = find.apply(JournalRow.read(row.getBytes(1), type, cipher).batch());
-          }
-          return found;
+      try (ResultSet row =
+          Sql.open(
+              connection,
+              FETCH_SIZE,
+              EARLIER_ROWS,
+              loss.row().persistenceId(),
+              loss.row().sequenceNumber(),
+              Stream.of(strings).map(ViewRows::toJson).toList())) {
+        Optional<T> found = Optional.empty();
+        while (found.isEmpty() && row.next()) {
+          found = find.apply(JournalRow.read(row.getBytes("event_payload"), type, cipher).batch());
         }
+        return found;
       }
     }
   }

@@ -43,13 +43,13 @@ final class OverviewQuery {
 
   private static final String FAULTED =
       """
-      select 'faulted', namespace, count(*) from run_view
+      select 'faulted' as status, namespace, count(*) from run_view
       where tenant = ? and status = 'faulted' and ended_at >= ? and not hidden and %s group by namespace
       """;
 
   private static final String UNKNOWN_OUTCOMES =
       """
-      select 'unknownOutcomes', namespace, count(*) from run_view
+      select 'unknownOutcomes' as status, namespace, count(*) from run_view
       where tenant = ? and jsonb_path_exists(waiting_for, '$[*] ? (@ starts with "outcome ")') and %s
       group by namespace
       """;
@@ -69,13 +69,7 @@ final class OverviewQuery {
     VisibilitySql.Condition listed = OwnerColumns.SQL.listed(visibility);
     count(connection, ACTIVE, listed, runs, tenant);
     count(connection, UNKNOWN_OUTCOMES, listed, runs, tenant);
-    count(
-        connection,
-        FAULTED,
-        listed,
-        runs,
-        tenant,
-        query.now().minus(RECENT).atOffset(ZoneOffset.UTC));
+    count(connection, FAULTED, listed, runs, tenant, query.now().minus(RECENT));
     ListDecidable decidable =
         new ListDecidable(
             query.by(), query.now(), PageQuery.MAX_SIZE, Optional.empty(), query.replyTo());
@@ -97,28 +91,30 @@ final class OverviewQuery {
       Map<String, Map<String, Long>> runs,
       Object... parameters)
       throws SQLException {
-    ViewRows.forEach(
+    Sql.forEach(
         connection,
         sql.formatted(listed.sql()),
-        statement -> Sql.bind(statement, OwnerColumns.parameters(listed, parameters)),
         row ->
-            runs.computeIfAbsent(row.getString(1), _ -> new HashMap<>())
-                .put(row.getString(2), row.getLong(3)));
+            runs.computeIfAbsent(row.getString("status"), _ -> new HashMap<>())
+                .put(row.getString("namespace"), row.getLong("count")),
+        OwnerColumns.parameters(listed, parameters));
   }
 
   private static List<Spent> usageToday(Connection connection, Summarize query)
       throws SQLException {
-    return ViewRows.query(
+    return Sql.query(
         connection,
         SPENT,
-        statement -> {
-          statement.setString(1, query.by().tenant());
-          statement.setObject(2, LocalDate.ofInstant(query.now(), ZoneOffset.UTC));
-        },
         row ->
             new Spent(
-                row.getString(1),
-                new Usage(row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5))));
+                row.getString("agent"),
+                new Usage(
+                    row.getLong("calls"),
+                    row.getLong("input_tokens"),
+                    row.getLong("output_tokens"),
+                    row.getLong("cost_micros"))),
+        query.by().tenant(),
+        LocalDate.ofInstant(query.now(), ZoneOffset.UTC));
   }
 
   private static List<ViewQuery.ModelSpent> modelsToday(Connection connection, Summarize query)
@@ -126,29 +122,29 @@ final class OverviewQuery {
     Permissions rights = query.by().rights();
     VisibilitySql.Condition spending = CallOwnerColumns.SQL.spending(Visibility.of(query.by()));
     Map<String, Usage> byModel = new TreeMap<>();
-    ViewRows.forEach(
+    Sql.forEach(
         connection,
         """
-        select namespace, model, sum(calls), sum(input_tokens), sum(output_tokens), sum(cost_micros)
+        select namespace, model, sum(calls) as calls, sum(input_tokens) as input_tokens,
+                sum(output_tokens) as output_tokens, sum(cost_micros) as cost_micros
         from model_usage where tenant = ? and day = ? and calls > 0 and %s
         group by namespace, model order by 6 desc, 3 desc limit 10000
         """
             .formatted(spending.sql()),
-        statement ->
-            Sql.bind(
-                statement,
-                OwnerColumns.parameters(
-                    spending,
-                    query.by().tenant(),
-                    LocalDate.ofInstant(query.now(), ZoneOffset.UTC))),
         row -> {
-          if (rights.allowsIn(row.getString(1), "usage:read")) {
+          if (rights.allowsIn(row.getString("namespace"), "usage:read")) {
             byModel.merge(
-                row.getString(2),
-                new Usage(row.getLong(3), row.getLong(4), row.getLong(5), row.getLong(6)),
+                row.getString("model"),
+                new Usage(
+                    row.getLong("calls"),
+                    row.getLong("input_tokens"),
+                    row.getLong("output_tokens"),
+                    row.getLong("cost_micros")),
                 Usage::plus);
           }
-        });
+        },
+        OwnerColumns.parameters(
+            spending, query.by().tenant(), LocalDate.ofInstant(query.now(), ZoneOffset.UTC)));
     return byModel.entrySet().stream()
         .map(it -> new ViewQuery.ModelSpent(it.getKey(), it.getValue()))
         .sorted(Comparator.comparingLong(it -> -it.usage().costMicros()))

@@ -39,12 +39,11 @@ final class OwnerBackfill {
   /** Fills some rows, and returns whether more are probably left. */
   static boolean fillNext(Connection connection) throws SQLException {
     boolean hasWork =
-        Sql.query(
-                connection,
-                "select exists (select from run_view where owner is null)"
-                    + " or exists (select from session_view where owner is null) as found",
-                row -> row.getBoolean("found"))
-            .getFirst();
+        Sql.single(
+            connection,
+            "select exists (select from run_view where owner is null)"
+                + " or exists (select from session_view where owner is null) as found",
+            row -> row.getBoolean("found"));
     if (!hasWork) {
       return false;
     }

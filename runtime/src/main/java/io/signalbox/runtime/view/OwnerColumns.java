@@ -1,10 +1,10 @@
 package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.access.Owner;
+import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -27,9 +27,7 @@ public final class OwnerColumns {
     return principal == null
         ? Owner.ADMINISTRATORS
         : new Owner(
-            principal,
-            Optional.ofNullable(row.getString("owner_team")),
-            Optional.ofNullable(row.getString("end_user")));
+            principal, Sql.optionalText(row, "owner_team"), Sql.optionalText(row, "end_user"));
   }
 
   /** Returns the values with the condition's parameters after them. */

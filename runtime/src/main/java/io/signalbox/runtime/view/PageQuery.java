@@ -1,12 +1,10 @@
 package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +46,7 @@ final class PageQuery {
       String columns,
       int limit,
       Optional<String> cursor,
-      ViewRows.RowMapper<T> mapper,
+      Sql.RowMapper<T> mapper,
       PageBuilder<T, R> reply)
       throws SQLException {
     cursor
@@ -60,14 +58,14 @@ final class PageQuery {
             .formatted(table, timeColumn, columns, String.join(" and ", conditions), size + 1);
     List<PageCursor> cursors = new ArrayList<>();
     List<Optional<T>> rows =
-        ViewRows.query(
+        Sql.query(
             connection,
             sql,
-            this::bind,
             row -> {
-              cursors.add(new PageCursor(ViewRows.instant(row, timeColumn), row.getString("id")));
+              cursors.add(new PageCursor(Sql.instant(row, timeColumn), row.getString("id")));
               return UnreadableRows.read(table, row.getString("id"), () -> mapper.map(row));
-            });
+            },
+            values.toArray());
     List<T> items = new ArrayList<>();
     List<String> unreadable = new ArrayList<>();
     for (int i = 0; i < Math.min(size, rows.size()); i++) {
@@ -78,12 +76,5 @@ final class PageQuery {
         items,
         rows.size() <= size ? Optional.empty() : Optional.of(cursors.get(size - 1).encode()),
         unreadable);
-  }
-
-  private void bind(PreparedStatement statement) throws SQLException {
-    for (int i = 0; i < values.size(); i++) {
-      Object value = values.get(i);
-      statement.setObject(i + 1, value instanceof Instant at ? at.atOffset(ZoneOffset.UTC) : value);
-    }
   }
 }

@@ -57,7 +57,7 @@ final class RunFailureProjection {
       throws SQLException {
     VisibilitySql.Condition searchable = OwnerColumns.SQL.searchable(visibility);
     List<String> others =
-        ViewRows.query(
+        Sql.query(
             connection,
             """
       select o.run from run_failure f
@@ -70,9 +70,8 @@ final class RunFailureProjection {
       order by w.started_at desc limit %d
       """
                 .formatted(searchable.sql(), MAX_COUNTED),
-            statement ->
-                Sql.bind(statement, OwnerColumns.parameters(searchable, run.tenant(), run.id())),
-            row -> row.getString(1));
+            row -> row.getString("run"),
+            OwnerColumns.parameters(searchable, run.tenant(), run.id()));
     return new Alike(others.size(), others.subList(0, Math.min(MAX_LISTED, others.size())));
   }
 }

@@ -8,6 +8,7 @@ import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
 import io.signalbox.runtime.storage.EntityJournalReader;
+import io.signalbox.runtime.storage.Sql;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -39,7 +40,8 @@ final class RunHistoryQuery {
       order by 1
       """;
   private static final String LAST =
-      "select coalesce(max(sequence_number), 0) from event_journal_live where persistence_id = ?";
+      "select coalesce(max(sequence_number), 0) as last_row"
+          + " from event_journal_live where persistence_id = ?";
 
   private final Connection connection;
   private final DecryptingRowReader reader;
@@ -62,9 +64,7 @@ final class RunHistoryQuery {
 
   /** Returns the sequence number of the last row, or 0 if the run is unknown. */
   long lastRow() throws SQLException {
-    return ViewRows.query(
-            connection, LAST, it -> it.setString(1, persistenceId), row -> row.getLong(1))
-        .getFirst();
+    return Sql.single(connection, LAST, row -> row.getLong("last_row"), persistenceId);
   }
 
   /** Returns the size of the rows read so far. */
@@ -92,16 +92,13 @@ final class RunHistoryQuery {
    */
   List<RunEventBatch> keyBatches(String task) throws SQLException {
     List<Long> rows =
-        ViewRows.query(
+        Sql.query(
             connection,
             LANDMARKS,
-            statement -> {
-              statement.setString(1, persistenceId);
-              statement.setString(2, persistenceId);
-              statement.setBytes(
-                  3, ("\"task\":" + ViewRows.toJson(task)).getBytes(StandardCharsets.UTF_8));
-            },
-            row -> row.getLong(1));
+            row -> row.getLong("sequence_number"),
+            persistenceId,
+            persistenceId,
+            ("\"task\":" + ViewRows.toJson(task)).getBytes(StandardCharsets.UTF_8));
     List<RunEventBatch> batches = new ArrayList<>();
     for (int i = 0; i < rows.size() && bytes < MAX_BYTES; i++) {
       batches.addAll(readBatches(rows.get(i), 1));
@@ -114,15 +111,13 @@ final class RunHistoryQuery {
       throws SQLException {
     String id = "session|" + session.text();
     String marker = "\"key\":" + ViewRows.toJson(key);
-    return ViewRows.query(
+    return Sql.query(
         connection,
         EXCHANGE,
-        statement -> {
-          statement.setString(1, id);
-          statement.setBytes(2, marker.getBytes(StandardCharsets.UTF_8));
-          statement.setInt(3, limit);
-        },
-        row -> reader.readBatch(id, row.getBytes(1), SessionEventBatch.class));
+        row -> reader.readBatch(id, row.getBytes("event_payload"), SessionEventBatch.class),
+        id,
+        marker.getBytes(StandardCharsets.UTF_8),
+        limit);
   }
 
   HistoryPage readPage(long lastRow, long after, int limit) throws SQLException {

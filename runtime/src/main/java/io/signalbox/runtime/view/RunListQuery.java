@@ -116,7 +116,7 @@ final class RunListQuery {
         select run from model_call where tenant = ? and id = ? and run is not null
         union all select id from run_view where tenant = ? and id = ? and hidden
         """,
-        row -> row.getString(1),
+        row -> row.getString("run"),
         tenant,
         id,
         tenant,
@@ -142,10 +142,10 @@ final class RunListQuery {
         visibility.listsContentOf(owner)
             ? ViewRows.fromJson(row.getString("labels"), LABELS)
             : Map.of(),
-        ViewRows.instant(row, "started_at"),
-        ViewRows.optionalInstant(row, "ended_at"),
+        Sql.instant(row, "started_at"),
+        Sql.optionalInstant(row, "ended_at"),
         ViewRows.fromJson(row.getString("waiting_for"), TEXTS),
-        Optional.ofNullable(row.getString("started_by")),
+        Sql.optionalText(row, "started_by"),
         Optional.ofNullable(row.getObject("cost_micros", Long.class)),
         owner);
   }

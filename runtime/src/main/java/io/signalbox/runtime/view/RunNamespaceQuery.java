@@ -18,19 +18,20 @@ final class RunNamespaceQuery {
   static Reply of(Connection connection, FindNamespaces query) throws SQLException {
     Map<String, WorkflowRef> workflows = new HashMap<>();
     Map<String, Owner> owners = new HashMap<>();
-    ViewRows.forEach(
+    Sql.forEach(
         connection,
         "select id, namespace, workflow, version, "
             + OwnerColumns.NAMES
             + " from run_view where tenant = ? and id = any (?)",
-        statement -> Sql.bind(statement, query.tenant(), query.runs().toArray(String[]::new)),
         row -> {
           workflows.put(
               row.getString("id"),
               new WorkflowRef(
                   row.getString("namespace"), row.getString("workflow"), row.getString("version")));
           owners.put(row.getString("id"), OwnerColumns.read(row));
-        });
+        },
+        query.tenant(),
+        query.runs().toArray(String[]::new));
     return new Reply.Namespaces(workflows, owners);
   }
 

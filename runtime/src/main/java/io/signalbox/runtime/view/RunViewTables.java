@@ -9,8 +9,8 @@ import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Delegation;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.storage.BulkRows;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -62,30 +62,39 @@ final class RunViewTables {
             "select tenant, id, namespace, workflow, version, digest, status, labels, started_at,"
                 + " ended_at, hidden, open from run_view where tenant = wanted.tenant and id ="
                 + " wanted.id");
-    return ViewRows.query(
+    return Sql.query(
         connection,
         sql,
-        statement -> bind(statement, ids),
         row ->
             new RunViewRow(
-                new RunId(row.getString(1), row.getString(2)),
-                new WorkflowRef(row.getString(3), row.getString(4), row.getString(5)),
-                row.getString(6),
-                readOr(row, RunStatus.RUNNING, () -> RunStatus.parse(row.getString(7))),
+                new RunId(row.getString("tenant"), row.getString("id")),
+                new WorkflowRef(
+                    row.getString("namespace"),
+                    row.getString("workflow"),
+                    row.getString("version")),
+                row.getString("digest"),
+                readOr(row, RunStatus.RUNNING, () -> RunStatus.parse(row.getString("status"))),
                 readOr(
-                    row, Map.of(), () -> Map.copyOf(ViewRows.fromJson(row.getString(8), LABELS))),
-                ViewRows.instant(row, "started_at"),
-                ViewRows.optionalInstant(row, "ended_at"),
-                row.getBoolean(11),
-                readOr(row, Map.of(), () -> Map.copyOf(ViewRows.fromJson(row.getString(12), OPEN))),
-                Optional.empty()));
+                    row,
+                    Map.of(),
+                    () -> Map.copyOf(ViewRows.fromJson(row.getString("labels"), LABELS))),
+                Sql.instant(row, "started_at"),
+                Sql.optionalInstant(row, "ended_at"),
+                row.getBoolean("hidden"),
+                readOr(
+                    row,
+                    Map.of(),
+                    () -> Map.copyOf(ViewRows.fromJson(row.getString("open"), OPEN))),
+                Optional.empty()),
+        Sql.column(ids, RunId::tenant),
+        Sql.column(ids, RunId::id));
   }
 
   /** An unreadable column is replaced, because its run's later rows must still be applied. */
   private static <T> T readOr(
       ResultSet row, T replacement, UnreadableRows.Conversion<T, SQLException> column)
       throws SQLException {
-    return UnreadableRows.read("run_view", row.getString(2), column).orElse(replacement);
+    return UnreadableRows.read("run_view", row.getString("id"), column).orElse(replacement);
   }
 
   private Map<RunId, Map<String, ApprovalView>> loadApprovals(List<RunId> ids) throws SQLException {
@@ -94,30 +103,26 @@ final class RunViewTables {
             "select tenant, body, id from approval_view"
                 + " where status = 'open' and tenant = wanted.tenant and run = wanted.id");
     Map<RunId, Map<String, ApprovalView>> found = new HashMap<>();
-    ViewRows.forEach(
+    Sql.forEach(
         connection,
         sql,
-        statement -> bind(statement, ids),
         row -> {
-          String tenant = row.getString(1);
+          String tenant = row.getString("tenant");
           UnreadableRows.read(
                   "approval_view",
-                  row.getString(3),
-                  () -> ViewRows.fromJson(row.getString(2), new TypeReference<ApprovalView>() {}))
+                  row.getString("id"),
+                  () ->
+                      ViewRows.fromJson(
+                          row.getString("body"), new TypeReference<ApprovalView>() {}))
               .ifPresent(
                   approval ->
                       found
                           .computeIfAbsent(new RunId(tenant, approval.run()), _ -> new HashMap<>())
                           .put(approval.id(), approval));
-        });
+        },
+        Sql.column(ids, RunId::tenant),
+        Sql.column(ids, RunId::id));
     return found;
-  }
-
-  private void bind(PreparedStatement statement, List<RunId> ids) throws SQLException {
-    Object[] tenants = ids.stream().map(RunId::tenant).toArray();
-    Object[] runs = ids.stream().map(RunId::id).toArray();
-    statement.setArray(1, connection.createArrayOf("text", tenants));
-    statement.setArray(2, connection.createArrayOf("text", runs));
   }
 
   /** Runs converted to rows of the two tables. */

@@ -7,10 +7,12 @@ import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.protocol.view.ViewQuery.Search;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Stores one principal's saved searches for runs, which no other principal can see. */
 record SavedSearchTable(Connection connection, Principal by) {
@@ -48,16 +50,9 @@ record SavedSearchTable(Connection connection, Principal by) {
   }
 
   private List<Search> query(String sql, String... parameters) throws SQLException {
-    return ViewRows.query(
+    return Sql.query(
         connection,
         sql,
-        statement -> {
-          statement.setString(1, by.tenant());
-          statement.setString(2, by.id());
-          for (int i = 0; i < parameters.length; i++) {
-            statement.setString(3 + i, parameters[i]);
-          }
-        },
         row ->
             new Search(
                 row.getString("id"),
@@ -66,6 +61,7 @@ record SavedSearchTable(Connection connection, Principal by) {
                         "saved_search",
                         row.getString("id"),
                         () -> ViewRows.fromJson(row.getString("query"), QUERY))
-                    .orElse(Map.of())));
+                    .orElse(Map.of())),
+        Stream.concat(Stream.of(by.tenant(), by.id()), Stream.of(parameters)).toArray());
   }
 }

@@ -4,9 +4,9 @@ import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.view.ViewQuery.ListSchedules;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.protocol.view.ViewQuery.ScheduleRow;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Optional;
 
 /** Reads pages of the list of schedules. */
 final class ScheduleListQuery {
@@ -28,9 +28,9 @@ final class ScheduleListQuery {
                     row.getString("namespace"), row.getString("name"), row.getString("version")),
                 row.getString("kind"),
                 row.getString("expression"),
-                ViewRows.optionalInstant(row, "next_at"),
-                ViewRows.optionalInstant(row, "last_at"),
-                Optional.ofNullable(row.getString("last_run"))),
+                Sql.optionalInstant(row, "next_at"),
+                Sql.optionalInstant(row, "last_at"),
+                Sql.optionalText(row, "last_run")),
         (items, next, _) -> new Reply.Schedules(items, next));
   }
 }

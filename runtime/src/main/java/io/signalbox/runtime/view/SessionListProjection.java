@@ -11,6 +11,7 @@ import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.runtime.storage.BulkRows;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -118,8 +119,8 @@ final class SessionListProjection {
         row ->
             new ViewQuery.SessionRow(
                 row.getString("name"),
-                ViewRows.instant(row, "last_at"),
-                Optional.ofNullable(row.getString("replay")),
+                Sql.instant(row, "last_at"),
+                Sql.optionalText(row, "replay"),
                 OwnerColumns.read(row)),
         (items, next, _) -> new Reply.Sessions(items, next));
   }

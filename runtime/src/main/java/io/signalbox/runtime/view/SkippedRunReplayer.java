@@ -9,7 +9,6 @@ import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.view.SkippedRunTable.SkippedRun;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
@@ -76,20 +75,16 @@ record SkippedRunReplayer(ViewSettings settings, ContentKeyStore keys) {
     SubscriptionProjection subscriptions = new SubscriptionProjection();
     NotificationProjection notifications = new NotificationProjection();
     RunFailureProjection failures = new RunFailureProjection();
-    try (PreparedStatement statement = connection.prepareStatement(ROWS)) {
-      Sql.bind(statement, id, id);
-      statement.setFetchSize(FETCH_SIZE);
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          RunEventBatch batch =
-              JournalRow.read(row.getBytes(2), RunEventBatch.class, cipher).batch();
-          RunProjection before = view;
-          view = before.apply(batch);
-          failures.add(run, batch);
-          if (row.getLong(1) >= skipped.firstRow() && !skipped.isErased()) {
-            subscriptions.apply(run, batch);
-            notifications.apply(run, batch, before, view);
-          }
+    try (ResultSet row = Sql.open(connection, FETCH_SIZE, ROWS, id, id)) {
+      while (row.next()) {
+        RunEventBatch batch =
+            JournalRow.read(row.getBytes("event_payload"), RunEventBatch.class, cipher).batch();
+        RunProjection before = view;
+        view = before.apply(batch);
+        failures.add(run, batch);
+        if (row.getLong("sequence_number") >= skipped.firstRow() && !skipped.isErased()) {
+          subscriptions.apply(run, batch);
+          notifications.apply(run, batch, before, view);
         }
       }
     }

@@ -63,13 +63,17 @@ final class SkippedRunTable {
         """
         select s.persistence_id, s.first_row,
           exists (select 1 from content_key k
-                  where k.persistence_id = s.persistence_id and k.wrapped is null),
-          exists (select 1 from tombstone t where t.persistence_id = s.persistence_id)
+                  where k.persistence_id = s.persistence_id and k.wrapped is null) as erased,
+          exists (select 1 from tombstone t where t.persistence_id = s.persistence_id) as deleted
         from skipped_run s where %s order by s.persistence_id limit ?
         """
             .formatted(condition),
         row ->
-            new SkippedRun(row.getString(1), row.getLong(2), row.getBoolean(3), row.getBoolean(4)),
+            new SkippedRun(
+                row.getString("persistence_id"),
+                row.getLong("first_row"),
+                row.getBoolean("erased"),
+                row.getBoolean("deleted")),
         persistenceId,
         limit);
   }

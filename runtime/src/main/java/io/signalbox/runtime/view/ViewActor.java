@@ -160,9 +160,8 @@ public final class ViewActor {
 
   private Reply withStatementTimeout(Connection connection, Database.Work<Reply> work)
       throws SQLException {
-    try (var statement = connection.createStatement()) {
-      statement.execute("set local statement_timeout = " + settings.statementTimeout().toMillis());
-    }
+    Sql.execute(
+        connection, "set local statement_timeout = " + settings.statementTimeout().toMillis());
     return work.execute(connection);
   }
 
@@ -223,25 +222,23 @@ public final class ViewActor {
 
   private static Reply lag(Connection connection) throws SQLException {
     Sql.forceCustomPlans(connection);
-    return ViewRows.query(
+    return Sql.first(
             connection,
             """
             select o.fault, (select count(*) from (select 1 from event_journal_live j
                 where (j.xid, j.ordering) > (o.xid, o.ordering)
-                order by j.xid, j.ordering limit ?) as behind),
+                order by j.xid, j.ordering limit ?) as behind) as lag,
                    (select count(*) from run_view
-                    where jsonb_path_exists(waiting_for, '$[*] ? (@ starts with "outcome ")'))
+                    where jsonb_path_exists(waiting_for, '$[*] ? (@ starts with "outcome ")')) as unknown
             from view_offset o where o.name = 'views'
             """,
-            statement -> statement.setLong(1, MAX_COUNTED_LAG),
             row -> {
-              String fault = row.getString(1);
+              String fault = row.getString("fault");
               return fault == null
-                  ? (Reply) new Reply.Backlog(row.getLong(2), row.getLong(3))
+                  ? (Reply) new Reply.Backlog(row.getLong("lag"), row.getLong("unknown"))
                   : busy("The views have stopped: " + fault);
-            })
-        .stream()
-        .findFirst()
+            },
+            MAX_COUNTED_LAG)
         .orElseGet(() -> busy("The views have lost their offset."));
   }
 }

@@ -2,11 +2,7 @@ package io.signalbox.runtime.view;
 
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -66,19 +62,22 @@ final class ViewOffsetTable {
 
   /** Checks cheaply for new rows, without taking a lock or a transaction id. */
   boolean hasPendingWork() throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.setQueryTimeout(settings.statementSeconds());
-      try (ResultSet row = statement.executeQuery(PEEK)) {
-        if (!row.next()) {
-          throw new ViewConsistencyException(
-              "table view_offset has lost its row; insert ('views', '0', 0)");
-        }
-        if (row.getBoolean("ahead")) {
-          throw new ViewConsistencyException(RENUMBER_ADVICE);
-        }
-        return row.getBoolean("pending") || row.getBoolean("faulted");
-      }
+    List<Boolean> pending =
+        Sql.queryWithin(
+            connection,
+            settings.statementTimeout(),
+            PEEK,
+            row -> {
+              if (row.getBoolean("ahead")) {
+                throw new ViewConsistencyException(RENUMBER_ADVICE);
+              }
+              return row.getBoolean("pending") || row.getBoolean("faulted");
+            });
+    if (pending.isEmpty()) {
+      throw new ViewConsistencyException(
+          "table view_offset has lost its row; insert ('views', '0', 0)");
     }
+    return pending.getFirst();
   }
 
   /** The position of a row in reading order. */
@@ -89,11 +88,10 @@ final class ViewOffsetTable {
 
   /** Sets timeouts, so that a node that hangs in this transaction does not block other readers. */
   ViewOffsetTable withTimeouts() throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(
-          "set local idle_in_transaction_session_timeout = %1$d; set local statement_timeout = %1$d"
-              .formatted(settings.statementTimeout().toMillis()));
-    }
+    String sql =
+        "set local idle_in_transaction_session_timeout = %1$d; set local statement_timeout = %1$d"
+            .formatted(settings.statementTimeout().toMillis());
+    Sql.execute(connection, sql);
     Sql.forceCustomPlans(connection);
     return this;
   }
@@ -115,36 +113,36 @@ final class ViewOffsetTable {
   }
 
   private Optional<Offset> readOffset(String lock) throws SQLException {
-    return Sql.query(
-            connection,
-            "select xid::text, ordering, entities from view_offset where name = 'views'" + lock,
-            row -> new Offset(new Position(row.getString(1), row.getLong(2)), row.getLong(3)))
-        .stream()
-        .findFirst();
+    return Sql.first(
+        connection,
+        "select xid::text, ordering, entities from view_offset where name = 'views'" + lock,
+        row ->
+            new Offset(
+                new Position(row.getString("xid"), row.getLong("ordering")),
+                row.getLong("entities")));
   }
 
   /** Reads one batch. */
   List<StoredJournalRow> readAfter(Position position) throws SQLException {
     long startedAt = System.nanoTime();
-    try (PreparedStatement statement = connection.prepareStatement(NEXT)) {
-      Sql.bind(
-          statement, position.transactionId(), position.ordering(), settings.batch(), MAX_BYTES);
-      List<StoredJournalRow> rows = new ArrayList<>();
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          rows.add(
-              new StoredJournalRow(
-                  row.getString(1),
-                  row.getLong(2),
-                  row.getString(3),
-                  row.getLong(4),
-                  row.getString(5),
-                  row.getBytes(6)));
-        }
-      }
-      ViewWorkPhase.FETCH.recordSince(startedAt);
-      return rows;
-    }
+    List<StoredJournalRow> rows =
+        Sql.query(
+            connection,
+            NEXT,
+            row ->
+                new StoredJournalRow(
+                    row.getString("xid"),
+                    row.getLong("ordering"),
+                    row.getString("persistence_id"),
+                    row.getLong("sequence_number"),
+                    row.getString("event_ser_manifest"),
+                    row.getBytes("event_payload")),
+            position.transactionId(),
+            position.ordering(),
+            settings.batch(),
+            MAX_BYTES);
+    ViewWorkPhase.FETCH.recordSince(startedAt);
+    return rows;
   }
 
   /** Returns whether the batch is full, so that more rows may be available immediately. */
@@ -154,32 +152,21 @@ final class ViewOffsetTable {
   }
 
   void saveOffset(Position last, long entities) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "update view_offset set xid = cast(? as xid8), ordering = ?, entities = ?, fault ="
-                + " null, fault_at = null where name = 'views'")) {
-      statement.setString(1, last.transactionId());
-      statement.setLong(2, last.ordering());
-      statement.setLong(3, entities);
-      statement.executeUpdate();
-    }
+    String sql =
+        "update view_offset set xid = cast(? as xid8), ordering = ?, entities = ?, fault ="
+            + " null, fault_at = null where name = 'views'";
+    Sql.update(connection, sql, last.transactionId(), last.ordering(), entities);
   }
 
   /** Clears the recorded fault once no unreadable row remains. */
   void clearFault() throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.executeUpdate(
-          "update view_offset set fault = null, fault_at = null where name = 'views'");
-    }
+    Sql.update(
+        connection, "update view_offset set fault = null, fault_at = null where name = 'views'");
   }
 
   /** Records why the views have stopped, so that every node can report it. */
   static void recordFault(Connection connection, String description) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "update view_offset set fault = ?, fault_at = now() where name = 'views'")) {
-      statement.setString(1, description);
-      statement.executeUpdate();
-    }
+    String sql = "update view_offset set fault = ?, fault_at = now() where name = 'views'";
+    Sql.update(connection, sql, description);
   }
 }

@@ -81,11 +81,6 @@ public record ViewSettings(
         : pause.compareTo(maxPollInterval) > 0 ? maxPollInterval : pause;
   }
 
-  /** Returns the statement timeout for JDBC, in whole seconds and at least one. */
-  int statementSeconds() {
-    return (int) Math.max(1, statementTimeout.toSeconds());
-  }
-
   private static void requirePositive(String key, Duration value) {
     if (value.isZero() || value.isNegative()) {
       throw invalid(key, value, "must be positive");

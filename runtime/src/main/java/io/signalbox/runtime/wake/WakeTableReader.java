@@ -1,8 +1,8 @@
 package io.signalbox.runtime.wake;
 
+import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.view.ViewSettings;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.OffsetDateTime;
@@ -54,10 +54,10 @@ final class WakeTableReader {
       select pg_snapshot_xmin(pg_current_snapshot()) >= cast(? as xid8)
         and (select true from event_journal_live j
           where (j.xid, j.ordering) > (o.xid, o.ordering) and j.xid < cast(? as xid8)
-          order by j.xid, j.ordering limit 1) is null
+          order by j.xid, j.ordering limit 1) is null as caught_up
       from view_offset o where o.name = 'views'
       """;
-  private static final String MARK = "select pg_snapshot_xmax(pg_current_snapshot())";
+  private static final String MARK = "select pg_snapshot_xmax(pg_current_snapshot()) as mark";
 
   private final ViewSettings settings;
 
@@ -84,16 +84,12 @@ final class WakeTableReader {
    */
   List<WakePing> claimDue(Connection connection, boolean roundRobin) throws SQLException {
     ViewSettings.WakerSettings waker = settings.waker();
-    try (PreparedStatement statement = prepare(connection, roundRobin ? DUE_ROUND_ROBIN : DUE)) {
-      int next = 1;
-      statement.setInt(next++, waker.batch());
-      if (roundRobin) {
-        statement.setInt(next++, waker.batch());
-      }
-      statement.setDouble(next++, waker.maxBackoff().toMillis() / 1000.0);
-      statement.setDouble(next, waker.minBackoff().toMillis() / 1000.0);
-      return readPings(statement);
-    }
+    int batch = waker.batch();
+    double max = waker.maxBackoff().toMillis() / 1000.0;
+    double min = waker.minBackoff().toMillis() / 1000.0;
+    return roundRobin
+        ? query(connection, DUE_ROUND_ROBIN, WakeTableReader::readPing, batch, batch, max, min)
+        : query(connection, DUE, WakeTableReader::readPing, batch, max, min);
   }
 
   /**
@@ -102,33 +98,29 @@ final class WakeTableReader {
    */
   Active active(Connection connection, Position after) throws SQLException {
     ViewSettings.WakerSettings waker = settings.waker();
-    try (PreparedStatement statement = prepare(connection, ACTIVE)) {
-      statement.setObject(1, after.nextCheck());
-      statement.setString(2, after.kind());
-      statement.setString(3, after.entityId());
-      statement.setDouble(4, 2 * waker.maxBackoff().toMillis() / 1000.0);
-      statement.setInt(5, waker.batch());
-      List<WakePing> pings = new ArrayList<>();
-      Position last = after;
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          pings.add(readPing(row));
-          last =
-              new Position(
-                  row.getObject(4, OffsetDateTime.class), row.getString(1), row.getString(2));
-        }
-      }
-      return new Active(pings, last);
-    }
+    List<WakePing> pings = new ArrayList<>();
+    List<Position> positions =
+        query(
+            connection,
+            ACTIVE,
+            row -> {
+              pings.add(readPing(row));
+              return new Position(
+                  row.getObject("next_check", OffsetDateTime.class),
+                  row.getString("kind"),
+                  row.getString("entity_id"));
+            },
+            after.nextCheck(),
+            after.kind(),
+            after.entityId(),
+            2 * waker.maxBackoff().toMillis() / 1000.0,
+            waker.batch());
+    return new Active(pings, positions.isEmpty() ? after : positions.getLast());
   }
 
   /** Returns a transaction id that is greater than that of everything written so far. */
   String currentMark(Connection connection) throws SQLException {
-    try (PreparedStatement statement = prepare(connection, MARK);
-        ResultSet row = statement.executeQuery()) {
-      row.next();
-      return row.getString(1);
-    }
+    return query(connection, MARK, row -> row.getString("mark")).getFirst();
   }
 
   /**
@@ -136,32 +128,17 @@ final class WakeTableReader {
    * mark.
    */
   boolean caughtUp(Connection connection, String mark) throws SQLException {
-    try (PreparedStatement statement = prepare(connection, CAUGHT_UP)) {
-      statement.setString(1, mark);
-      statement.setString(2, mark);
-      try (ResultSet row = statement.executeQuery()) {
-        return row.next() && row.getBoolean(1);
-      }
-    }
+    return query(connection, CAUGHT_UP, row -> row.getBoolean("caught_up"), mark, mark)
+        .contains(true);
   }
 
-  private PreparedStatement prepare(Connection connection, String sql) throws SQLException {
-    PreparedStatement statement = connection.prepareStatement(sql);
-    statement.setQueryTimeout((int) Math.max(1, settings.statementTimeout().toSeconds()));
-    return statement;
-  }
-
-  private static List<WakePing> readPings(PreparedStatement statement) throws SQLException {
-    List<WakePing> pings = new ArrayList<>();
-    try (ResultSet row = statement.executeQuery()) {
-      while (row.next()) {
-        pings.add(readPing(row));
-      }
-    }
-    return pings;
+  private <T> List<T> query(
+      Connection connection, String sql, Sql.RowMapper<T> mapper, Object... parameters)
+      throws SQLException {
+    return Sql.queryWithin(connection, settings.statementTimeout(), sql, mapper, parameters);
   }
 
   private static WakePing readPing(ResultSet row) throws SQLException {
-    return new WakePing(row.getString(1), row.getString(2), row.getLong(3));
+    return new WakePing(row.getString("kind"), row.getString("entity_id"), row.getLong("seen_at"));
   }
 }

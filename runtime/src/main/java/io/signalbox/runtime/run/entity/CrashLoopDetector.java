@@ -2,11 +2,9 @@ package io.signalbox.runtime.run.entity;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -127,23 +125,17 @@ public final class CrashLoopDetector {
   }
 
   private static void update(Connection connection, String sql, RunId run) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      statement.setString(1, run.tenant());
-      statement.setString(2, run.id());
-      statement.executeUpdate();
-    }
+    Sql.update(connection, sql, run.tenant(), run.id());
   }
 
   private static Map<RunId, Integer> read(Connection connection) throws SQLException {
     Map<RunId, Integer> found = new HashMap<>();
-    try (Statement statement = connection.createStatement();
-        ResultSet row =
-            statement.executeQuery(
-                "select tenant, run, begun from long_turn where at > now() - interval '1 day'")) {
-      while (row.next()) {
-        found.put(new RunId(row.getString(1), row.getString(2)), row.getInt(3));
-      }
-    }
+    Sql.forEach(
+        connection,
+        "select tenant, run, begun from long_turn where at > now() - interval '1 day'",
+        row ->
+            found.put(
+                new RunId(row.getString("tenant"), row.getString("run")), row.getInt("begun")));
     return found;
   }
 }
