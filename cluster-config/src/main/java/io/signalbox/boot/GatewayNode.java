@@ -15,8 +15,8 @@ import io.signalbox.boot.postgres.RetryPause;
 import io.signalbox.boot.telemetry.MetricsSetup;
 import io.signalbox.boot.telemetry.NodeMetrics;
 import io.signalbox.boot.telemetry.OtlpSettings;
+import io.signalbox.extension.ExtensionRegistry;
 import io.signalbox.http.HttpSettings;
-import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.runtime.RuntimeSettings;
 import io.signalbox.runtime.audit.CheckpointSigner;
 import java.io.IOException;
@@ -24,7 +24,6 @@ import java.io.InterruptedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -88,6 +87,8 @@ public final class GatewayNode implements AutoCloseable {
   public static void validateSettings(Config config) throws InvalidConfigurationException {
     BootSettings settings = BootSettings.from(config);
     var _ = HttpSettings.from(config);
+    ExtensionRegistry extensions = ExtensionRegistry.installed();
+    extensions.validate(config);
     var _ = AgentsSettings.from(config, Optional.empty());
     var _ = RuntimeSettings.from(config.getConfig("signalbox.runtime"));
     var _ = OtlpSettings.from(config.getConfig("signalbox.telemetry"));
@@ -113,18 +114,18 @@ public final class GatewayNode implements AutoCloseable {
    */
   public static GatewayNode start(Config config, ServerArguments arguments)
       throws IOException, InvalidConfigurationException {
-    return start(config, arguments, List.of());
+    return start(config, arguments, ExtensionRegistry.installed());
   }
 
-  /** Starts a node that serves these resource kinds in addition to the built-in ones. */
+  /** Starts a node with these extensions instead of the installed ones. */
   public static GatewayNode start(
-      Config config, ServerArguments arguments, List<ResourceKind<?>> additionalKinds)
+      Config config, ServerArguments arguments, ExtensionRegistry extensions)
       throws IOException, InvalidConfigurationException {
     BootSettings settings = BootSettings.from(config);
     DataFolders.createTraversable(settings.data());
     DataFolderLock folderLock = DataFolderLock.acquire(settings.data(), arguments.node());
     try {
-      return start(config, arguments, settings, folderLock, additionalKinds);
+      return start(config, arguments, settings, folderLock, extensions);
     } catch (IOException | InvalidConfigurationException | RuntimeException e) {
       folderLock.close();
       throw e;
@@ -136,11 +137,11 @@ public final class GatewayNode implements AutoCloseable {
       ServerArguments arguments,
       BootSettings settings,
       DataFolderLock folderLock,
-      List<ResourceKind<?>> additionalKinds)
+      ExtensionRegistry extensions)
       throws IOException, InvalidConfigurationException {
     AdminKey key = AdminKey.loadOrCreate(settings.adminKey(), settings.data());
     // Report configuration errors before the database starts.
-    NodeAssembly.ModuleSettings.from(config, key, Optional.empty());
+    NodeAssembly.ModuleSettings.from(config, key, Optional.empty(), extensions);
     NodeDatabase store = NodeDatabase.open(settings, arguments.node() == 1);
     CompletableFuture<Done> migrated = new CompletableFuture<>();
     Thread.ofVirtual().name("migrations").start(() -> migrate(store, migrated));
@@ -163,9 +164,10 @@ public final class GatewayNode implements AutoCloseable {
               system,
               store.database(),
               store.probe(),
-              NodeAssembly.ModuleSettings.from(config, key, Optional.of(store.gatewayDatabase())),
+              NodeAssembly.ModuleSettings.from(
+                  config, key, Optional.of(store.gatewayDatabase()), extensions),
               MetricsSetup.start(fullConfig, system.getWhenTerminated()),
-              additionalKinds);
+              extensions);
       NodeMetrics.watch(system);
       URI address = assembly.startHttp();
       CompletableFuture<Done> drained = new CompletableFuture<>();

@@ -13,11 +13,12 @@ import io.signalbox.agents.tool.sql.GatewayDatabase;
 import io.signalbox.boot.config.InvalidConfigurationException;
 import io.signalbox.boot.database.JournalLatency;
 import io.signalbox.boot.database.WriteProbe;
+import io.signalbox.extension.ExtensionContext;
+import io.signalbox.extension.ExtensionRegistry;
 import io.signalbox.http.HttpDependencies;
 import io.signalbox.http.HttpModule;
 import io.signalbox.http.HttpSettings;
 import io.signalbox.http.rest.ResourceKindRegistry;
-import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
@@ -27,6 +28,7 @@ import io.signalbox.protocol.transcript.TranscriptAnalyzer;
 import io.signalbox.runtime.RuntimeModule;
 import io.signalbox.runtime.RuntimeSettings;
 import io.signalbox.runtime.SharedServicesModule;
+import io.signalbox.runtime.erasure.ExtensionEraser;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.view.ForeignTenantFinder;
 import java.io.IOException;
@@ -53,7 +55,7 @@ final class NodeAssembly implements AutoCloseable {
   private final Database database;
   private final ModuleSettings settings;
   private final Supplier<String> metrics;
-  private final List<ResourceKind<?>> additionalKinds;
+  private final ExtensionRegistry extensions;
   private final ReadinessMonitor health;
   private final CompletableFuture<HttpDependencies> backends = new CompletableFuture<>();
   private final CompletableFuture<Done> ready = new CompletableFuture<>();
@@ -68,9 +70,14 @@ final class NodeAssembly implements AutoCloseable {
      *
      * @param gateway the gateway's database, for tools that may read it
      */
-    static ModuleSettings from(Config config, AdminKey adminKey, Optional<GatewayDatabase> gateway)
+    static ModuleSettings from(
+        Config config,
+        AdminKey adminKey,
+        Optional<GatewayDatabase> gateway,
+        ExtensionRegistry extensions)
         throws InvalidConfigurationException {
       try {
+        extensions.validate(config);
         return new ModuleSettings(
             adminKey,
             HttpSettings.from(config),
@@ -88,8 +95,8 @@ final class NodeAssembly implements AutoCloseable {
       WriteProbe probe,
       ModuleSettings settings,
       Supplier<String> metrics,
-      List<ResourceKind<?>> additionalKinds) {
-    this.additionalKinds = List.copyOf(additionalKinds);
+      ExtensionRegistry extensions) {
+    this.extensions = extensions;
     this.system = system;
     this.database = database;
     this.settings = settings;
@@ -131,6 +138,9 @@ final class NodeAssembly implements AutoCloseable {
     CompletableFuture<TenantConnectionSource> catalog = new CompletableFuture<>();
     TenantConnectionSource stored = TenantConnectionSource.deferred(catalog);
     AgentsSettings agentSettings = settings.agents().withStored(stored);
+    ExtensionContext node = new ExtensionContext(system, database, agentSettings);
+    ExtensionEraser eraser = new ExtensionEraser(database, extensions.erasureHooks(node));
+    eraser.register();
     BlobStore blobs = RuntimeModule.blobs(system, database, settings.runtime());
     CompletableFuture<ModelCallRulesSource> modelCallRules = new CompletableFuture<>();
     CompletableFuture<TranscriptAnalyzer> transcripts = new CompletableFuture<>();
@@ -173,7 +183,8 @@ final class NodeAssembly implements AutoCloseable {
             agents.dispatcher(),
             blobs,
             Optional.of(settings.adminKey().administrator()),
-            this::isHomedElsewhere);
+            this::isHomedElsewhere,
+            eraser);
     catalog.complete(runtime.connections());
     modelCallRules.complete(runtime.modelCallRules()::apply);
     transcripts.complete(runtime.transcripts());
@@ -184,7 +195,8 @@ final class NodeAssembly implements AutoCloseable {
     CoordinatedShutdown.get(system).addTask("settle-calls", "last-calls", calls::finishCalls);
     drain = Optional.of(calls);
     if (hasApiRole()) {
-      backends.complete(apiBackends(agentSettings, agents, runtime, blobs, sharedServices));
+      backends.complete(apiBackends(node, agents, runtime, blobs, sharedServices));
+      Blocking.await(api.thenCompose(HttpModule::opened));
     }
     // This must come last, because clients send requests as soon as the node reports that it is
     // ready.
@@ -192,17 +204,17 @@ final class NodeAssembly implements AutoCloseable {
   }
 
   private HttpDependencies apiBackends(
-      AgentsSettings agentSettings,
+      ExtensionContext node,
       AgentsModule.Services agents,
       RuntimeModule.Services runtime,
       BlobStore blobs,
       SharedAgentServices sharedServices) {
     ResourceKindRegistry resourceKinds =
-        ResourceKindRegistry.builtIn(
-            agents.detectors(), settings.agents().models().providerNames(), agents.connections());
-    for (ResourceKind<?> kind : additionalKinds) {
-      resourceKinds = resourceKinds.with(kind);
-    }
+        extensions.addKindsTo(
+            ResourceKindRegistry.builtIn(
+                agents.detectors(),
+                settings.agents().models().providerNames(),
+                agents.connections()));
     return new HttpDependencies(
         runtime.catalog(),
         runtime.events(),
@@ -213,15 +225,16 @@ final class NodeAssembly implements AutoCloseable {
             system,
             database,
             settings.runtime(),
-            AgentsModule.startNotifier(system, agentSettings)),
+            AgentsModule.startNotifier(system, node.agents())),
         runtime.audit(),
         blobs,
         sharedServices,
-        SharedServicesModule.suites(system, database, AgentsModule.pseudonymizer(agentSettings)),
+        SharedServicesModule.suites(system, database, AgentsModule.pseudonymizer(node.agents())),
         SharedServicesModule.signOn(database, sharedServices.people(), settings.runtime().tokens()),
         agents.tools(),
         ToolSourceAssembly.create(settings.agents().tools()),
         resourceKinds,
+        routes -> extensions.routes(node, routes),
         agents.models(),
         new ConfiguredResources(agents.connections(), settings.runtime().tokens().issuers()),
         metrics,

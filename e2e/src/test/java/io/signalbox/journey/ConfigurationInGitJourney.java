@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
+import io.signalbox.extension.ExtensionRegistry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -42,7 +43,7 @@ class ConfigurationInGitJourney {
           """
                   .formatted(ISSUER.name())
               + LiveGateway.masterKey(),
-          List.of(new ResourceKindJourney.RunbookKind()));
+          ExtensionRegistry.installed().with(new ResourceKindJourney.RunbookExtension()));
 
   @TempDir static Path root;
 

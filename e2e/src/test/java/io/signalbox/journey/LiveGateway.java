@@ -4,7 +4,7 @@ import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.config.ConfigLoader;
 import io.signalbox.boot.config.ServerArguments;
-import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.extension.ExtensionRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
 
   private final TestDatabase database = new TestDatabase();
   private final String settings;
-  private final List<ResourceKind<?>> additionalKinds;
+  private final ExtensionRegistry extensions;
   private final List<AutoCloseable> open = new java.util.ArrayList<>();
   private Client client = new Client(java.net.URI.create("http://127.0.0.1:1"), "");
 
@@ -37,13 +37,13 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
    * @param settings in HOCON
    */
   LiveGateway(String settings) {
-    this(settings, List.of());
+    this(settings, ExtensionRegistry.installed());
   }
 
-  /** Creates a gateway that also serves the given resource kinds. */
-  LiveGateway(String settings, List<ResourceKind<?>> additionalKinds) {
+  /** Creates a gateway with these extensions instead of the installed ones. */
+  LiveGateway(String settings, ExtensionRegistry extensions) {
     this.settings = settings;
-    this.additionalKinds = additionalKinds;
+    this.extensions = extensions;
   }
 
   /** Returns the line of settings that gives a gateway a master key. */
@@ -80,7 +80,7 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
     database.beforeAll(context);
     Path data = TestDataFolders.make("live");
     open.add(() -> TestDataFolders.delete(data));
-    GatewayNode gateway = start(data, address(database), settings, additionalKinds);
+    GatewayNode gateway = start(data, address(database), settings, extensions);
     open.addFirst(gateway);
     gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
     client = new Client(gateway.address(), key(data));
@@ -97,12 +97,11 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
 
   /** A gateway in this folder that has not yet become ready. */
   static GatewayNode start(Path data, String database, String settings) throws Exception {
-    return start(data, database, settings, List.of());
+    return start(data, database, settings, ExtensionRegistry.installed());
   }
 
-  private static GatewayNode start(
-      Path data, String database, String settings, List<ResourceKind<?>> additionalKinds)
-      throws Exception {
+  static GatewayNode start(
+      Path data, String database, String settings, ExtensionRegistry extensions) throws Exception {
     // Pekko resets a new connection that is not set up within five seconds. Loading the classes for
     // the first one can take longer on a busy machine.
     String defaults =
@@ -125,7 +124,7 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
                 "0",
                 "--config",
                 file.toString()));
-    return GatewayNode.start(ConfigLoader.load(arguments, Map.of()), arguments, additionalKinds);
+    return GatewayNode.start(ConfigLoader.load(arguments, Map.of()), arguments, extensions);
   }
 
   static String address(TestDatabase database) {

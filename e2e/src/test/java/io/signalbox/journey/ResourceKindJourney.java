@@ -3,6 +3,8 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.extension.Extension;
+import io.signalbox.extension.ExtensionRegistry;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.support.json.JsonFieldReader;
@@ -14,7 +16,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class ResourceKindJourney implements ReferenceScenarios {
   @RegisterExtension
   static final LiveGateway GATEWAY =
-      new LiveGateway(LiveGateway.masterKey(), List.of(new RunbookKind()));
+      new LiveGateway(
+          LiveGateway.masterKey(), ExtensionRegistry.installed().with(new RunbookExtension()));
 
   private final Client admin = GATEWAY.client();
 
@@ -24,6 +27,18 @@ class ResourceKindJourney implements ReferenceScenarios {
   }
 
   record Runbook(String name, String owner, List<String> steps) {}
+
+  record RunbookExtension() implements Extension {
+    @Override
+    public String name() {
+      return "runbooks";
+    }
+
+    @Override
+    public List<ResourceKind<?>> resourceKinds() {
+      return List.of(new RunbookKind());
+    }
+  }
 
   record RunbookKind() implements ResourceKind<Runbook> {
     @Override

@@ -64,6 +64,22 @@ final class ApiEndpoints {
             settings.heartbeat(),
             dependencies.mcp(),
             dependencies.toolSources().missingCredentials().keySet());
+    JobService jobs =
+        new JobService(
+            modules,
+            starter,
+            ClientConnections.of(system),
+            dependencies.sharedServices(),
+            LiveExchanges.of(system));
+    List<HttpEndpoint> extensions =
+        dependencies
+            .extensionRoutes()
+            .apply(
+                new RouteContext(
+                    jobs,
+                    dependencies.models(),
+                    new RequestAuthenticator(modules.access())::hasAccess,
+                    clock));
     RestEndpoints rest =
         new RestEndpoints(
             system,
@@ -82,17 +98,12 @@ final class ApiEndpoints {
             dependencies.toolHealth(),
             dependencies.externalResources(),
             dependencies.toolSources(),
-            dependencies.resourceKinds());
+            dependencies.resourceKinds().withPermissionsOf(extensions),
+            extensions);
     ModelRunAuthorizer modelRuns =
         new ModelRunAuthorizer(
             dependencies.models(), dependencies.sharedServices().threads(), dependencies.blobs());
-    JobService jobs =
-        new JobService(
-            modules,
-            starter,
-            ClientConnections.of(system),
-            dependencies.sharedServices(),
-            LiveExchanges.of(system));
+
     ModelRequestService models =
         new ModelRequestService(
             system,
@@ -101,6 +112,7 @@ final class ApiEndpoints {
             dependencies.models(),
             dependencies.sharedServices().threads(),
             clock);
+
     ConsoleSessionCookie cookie = new ConsoleSessionCookie(settings.publicUrl());
     PersonalKeyRoutes personalKeys =
         new PersonalKeyRoutes(modules, RequestAuthenticator::credentialOf);

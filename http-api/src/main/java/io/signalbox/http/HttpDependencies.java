@@ -1,5 +1,6 @@
 package io.signalbox.http;
 
+import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ModuleClient;
 import io.signalbox.http.rest.ResourceKindRegistry;
 import io.signalbox.http.runs.BlobInliner;
@@ -41,6 +42,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param toolHealth the health of tools on this node
  * @param toolSources imports OpenAPI documents, and knows which built-in tools lack credentials
  * @param resourceKinds the kinds of tenant resources to serve
+ * @param extensionRoutes creates the routes of all extensions
  * @param models the models of the configured providers
  * @param externalResources the providers, secrets and roles that exist outside the catalog
  * @param prometheus supplies the metrics in Prometheus text format
@@ -62,6 +64,7 @@ public record HttpDependencies(
     ToolHealth.Source toolHealth,
     ToolSources toolSources,
     ResourceKindRegistry resourceKinds,
+    Function<RouteContext, List<HttpEndpoint>> extensionRoutes,
     ModelDirectory models,
     ExternalResources externalResources,
     Supplier<String> prometheus,

@@ -46,6 +46,7 @@ public final class HttpModule {
   private final ConsoleRoute console;
   private final AtomicBoolean ready;
   private final AtomicReference<ServingMode> serving;
+  private final CompletableFuture<Done> opened = new CompletableFuture<>();
 
   /** Determines how requests are currently handled. */
   private sealed interface ServingMode {
@@ -146,11 +147,19 @@ public final class HttpModule {
             ready,
             "The gateway is starting. See /health/ready.");
     var _ =
-        dependencies.thenAccept(
-            available -> {
-              module.serving.set(new ServingMode.Open(module.pipeline(settings, site, available)));
-              ready.set(true);
-            });
+        dependencies
+            .thenAccept(
+                available -> {
+                  module.serving.set(
+                      new ServingMode.Open(module.pipeline(settings, site, available)));
+                  ready.set(true);
+                  module.opened.complete(Done.getInstance());
+                })
+            .exceptionally(
+                failure -> {
+                  module.opened.completeExceptionally(failure);
+                  return null;
+                });
     return module;
   }
 
@@ -179,6 +188,11 @@ public final class HttpModule {
             settings.connectors().get(),
             settings.homeClusters(),
             dependencies.thenApply(HttpDependencies::blobs));
+  }
+
+  /** Completes when the API is served, and fails if its routes cannot be assembled. */
+  public CompletionStage<Done> opened() {
+    return opened;
   }
 
   /** Makes the readiness check fail from now on. */

@@ -35,6 +35,24 @@ final class RequestRouter {
       List<HttpEndpoint> endpoints, Function<HttpRequest, Optional<HttpEndpoint>> fallback) {
     this.routes = endpoints.stream().map(e -> new Route(e, e.segments())).toList();
     this.fallback = fallback;
+    for (int i = 0; i < routes.size(); i++) {
+      requireReachable(routes.get(i), routes.subList(0, i));
+    }
+  }
+
+  /**
+   * The first match wins, so a route must not be a repetition or a special case of an earlier one.
+   */
+  private static void requireReachable(Route route, List<Route> earlier) {
+    String method = route.endpoint().method();
+    for (Route other : earlier) {
+      if (other.endpoint().method().equals(method)
+          && matchPattern(other.segments(), route.segments()).isPresent()) {
+        throw new IllegalArgumentException(
+            "The route %s %s clashes with %s. Change its path, or remove the extension that adds it."
+                .formatted(method, route.endpoint().pattern(), other.endpoint().pattern()));
+      }
+    }
   }
 
   Match find(HttpRequest request) {

@@ -54,6 +54,7 @@ class AnonymousAdmissionTest {
             dependencies.toolHealth(),
             dependencies.toolSources(),
             dependencies.resourceKinds(),
+            dependencies.extensionRoutes(),
             dependencies.models(),
             dependencies.externalResources(),
             dependencies.prometheus(),

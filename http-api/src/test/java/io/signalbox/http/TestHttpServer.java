@@ -105,6 +105,7 @@ final class TestHttpServer {
         new ToolSources(new UnavailableOpenApiImporter(), Map.of()),
         ResourceKindRegistry.builtIn(
             () -> Map.of("ticket", new TicketDetectorSpec()), Set.of("openai")),
+        _ -> List.of(),
         ModelDirectory.EMPTY,
         ExternalResources.NONE,
         () -> "# metrics\n",

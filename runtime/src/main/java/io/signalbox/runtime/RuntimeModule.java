@@ -36,6 +36,7 @@ import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.dryrun.DryRunExecutor;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.erasure.ContentEraser;
+import io.signalbox.runtime.erasure.ExtensionEraser;
 import io.signalbox.runtime.erasure.JournalRemover;
 import io.signalbox.runtime.event.EventRouter;
 import io.signalbox.runtime.failover.AffectedRunMonitor;
@@ -144,7 +145,8 @@ public final class RuntimeModule {
       ActorRef<Perform> dispatcher,
       BlobStore blobs,
       Optional<AccessActor.Administrator> administrator,
-      Predicate<String> isHomedElsewhere) {
+      Predicate<String> isHomedElsewhere,
+      ExtensionEraser extensions) {
     InstantSource clock = InstantSource.system();
     ContentKeyStore keys = ContentKeyStore.of(Adapter.toClassic(system));
     UnreadableEntityTable.start(system, database);
@@ -220,6 +222,7 @@ public final class RuntimeModule {
                 .withRole(NodeRole.RUNTIME.text())
                 .withSettings(withoutAutoPassivation(system)));
     AffectedRunMonitor.start(system, database);
+    SharedServicesModule.scheduleMaintenance(system, "erasure hooks", extensions::cleanBatch);
     if (Cluster.get(system).selfMember().hasRole(NodeRole.RUNTIME.text())) {
       startBackgroundWork(system, database, settings, clock);
     }
@@ -244,7 +247,7 @@ public final class RuntimeModule {
             database,
             settings.audit(),
             keys,
-            new ContentEraser(system, database, keys)::erase,
+            new ContentEraser(system, database, keys, extensions)::erase,
             new JournalRemover(system, database, keys)::delete),
         tenant ->
             catalog

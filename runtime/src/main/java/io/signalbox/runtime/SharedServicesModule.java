@@ -144,7 +144,8 @@ public final class SharedServicesModule {
         pseudonymizer);
   }
 
-  private static void scheduleMaintenance(ActorSystem<?> system, String name, Runnable work) {
+  /** Runs the work every two seconds on a virtual thread, unless its last run is still busy. */
+  public static void scheduleMaintenance(ActorSystem<?> system, String name, Runnable work) {
     AtomicBoolean busy = new AtomicBoolean();
     system
         .scheduler()

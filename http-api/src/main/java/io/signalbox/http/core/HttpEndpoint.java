@@ -148,6 +148,11 @@ public record HttpEndpoint(
     return access == Access.ADMIN ? "admin:" + text : text;
   }
 
+  /** Returns whether a permission decides who may use the endpoint, or how much they see. */
+  public boolean hasPermission() {
+    return access != Access.OPEN && access != Access.EVERYBODY;
+  }
+
   /** Returns the kind of the permissions for a collection, such as {@code policy} for policies. */
   public static String permissionKind(String collection) {
     return collection.replaceAll("ies$", "y").replaceAll("s$", "");

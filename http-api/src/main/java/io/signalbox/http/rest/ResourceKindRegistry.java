@@ -20,6 +20,7 @@ import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.guardrail.DetectorCatalog;
 import io.signalbox.protocol.openapi.OpenApiService;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -35,9 +36,11 @@ public final class ResourceKindRegistry {
           "workflow", "agent", "tool", "freeze", "grant", OpenApiService.KIND, AccessSettings.KIND);
 
   private final List<ResourceKind<?>> kinds;
+  private final PermissionKinds routePermissions;
 
-  private ResourceKindRegistry(List<ResourceKind<?>> kinds) {
+  private ResourceKindRegistry(List<ResourceKind<?>> kinds, PermissionKinds routePermissions) {
     this.kinds = kinds;
+    this.routePermissions = routePermissions;
   }
 
   /**
@@ -48,7 +51,7 @@ public final class ResourceKindRegistry {
    */
   public static ResourceKindRegistry builtIn(
       DetectorCatalog detectors, Set<String> modelProviders, ConnectionDirectory connections) {
-    return new ResourceKindRegistry(List.of())
+    return new ResourceKindRegistry(List.of(), PermissionKinds.BUILT_IN)
         .with(new BudgetKind(new BudgetScopeValidator(modelProviders)))
         .with(new ChannelKind(new SecretUseCheck(connections)))
         .with(new GuardrailKind(detectors))
@@ -95,7 +98,19 @@ public final class ResourceKindRegistry {
           "The name or path of the resource kind '%s' at %s is already in use. Choose another."
               .formatted(kind.name(), kind.path()));
     }
-    return new ResourceKindRegistry(Stream.concat(kinds.stream(), Stream.of(kind)).toList());
+    return new ResourceKindRegistry(
+        Stream.concat(kinds.stream(), Stream.of(kind)).toList(), routePermissions);
+  }
+
+  /** Returns a registry whose roles may also grant the permissions of these routes. */
+  public ResourceKindRegistry withPermissionsOf(List<HttpEndpoint> routes) {
+    return new ResourceKindRegistry(
+        kinds,
+        routePermissions.plus(
+            routes.stream()
+                .filter(HttpEndpoint::hasPermission)
+                .map(it -> PermissionKinds.kindOf(it.permission(Map.of())))
+                .toList()));
   }
 
   /** Returns the kinds in the order of registration. */
@@ -106,9 +121,9 @@ public final class ResourceKindRegistry {
         .toList();
   }
 
-  /** Returns the built-in kinds of permission and those of the registered resource kinds. */
+  /** Returns the kinds of permission of the routes and of the registered resource kinds. */
   public PermissionKinds permissionKinds() {
-    return PermissionKinds.BUILT_IN.plus(
+    return routePermissions.plus(
         kinds.stream()
             .map(it -> HttpEndpoint.permissionKind(it.path().substring("/v1/".length())))
             .toList());

@@ -86,7 +86,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Assembles the routes of the REST API. */
+/** Assembles the routes of the REST API, and gives those of extensions the same filters. */
 public record RestEndpoints(
     ActorSystem<?> system,
     InstantSource clock,
@@ -98,10 +98,12 @@ public record RestEndpoints(
     ToolHealth.Source toolHealth,
     ExternalResources externalResources,
     ToolSources toolSources,
-    ResourceKindRegistry resourceKinds) {
+    ResourceKindRegistry resourceKinds,
+    List<HttpEndpoint> extensions) {
 
   public RestEndpoints {
     hooks = Map.copyOf(hooks);
+    extensions = List.copyOf(extensions);
   }
 
   /** Returns all REST endpoints below {@code /v1}. */
@@ -118,8 +120,8 @@ public record RestEndpoints(
         clients ->
             featureEndpoints(clients, starter, modelRuns, decisions, streamLimiter, modelContent);
     List<HttpEndpoint> features =
-        Stream.concat(
-                build.apply(modules).stream(), new ReferenceRoutes(references).endpoints().stream())
+        Stream.of(build.apply(modules), new ReferenceRoutes(references).endpoints(), extensions)
+            .flatMap(List::stream)
             .map(new ReferenceFilter(references)::wrap)
             .map(new OwnershipFilter(modules)::wrap)
             .map(modelContent::wrap)

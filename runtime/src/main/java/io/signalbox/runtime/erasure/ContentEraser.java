@@ -29,8 +29,11 @@ public final class ContentEraser {
   private final Database database;
   private final ContentKeyStore keys;
   private final ThreadEraser threads;
+  private final ExtensionEraser extensions;
 
-  public ContentEraser(ActorSystem<?> system, Database database, ContentKeyStore keys) {
+  public ContentEraser(
+      ActorSystem<?> system, Database database, ContentKeyStore keys, ExtensionEraser extensions) {
+    this.extensions = extensions;
     this.runs =
         new RunContentEraser(
             ClusterSharding.get(system),
@@ -69,6 +72,7 @@ public final class ContentEraser {
                     request.thread().stream().iterator(),
                     thread -> threads.erase(request, thread, result)))
         .thenCompose(_ -> onVirtualThread(() -> eraseCasesWithoutRuns(request, result)))
+        .thenCompose(_ -> onVirtualThread(() -> extensions.erase(request, result)))
         .thenApply(_ -> result);
   }
 

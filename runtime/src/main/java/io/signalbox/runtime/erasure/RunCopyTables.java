@@ -55,6 +55,7 @@ record RunCopyTables(Connection connection, RunId run) {
   void removeCopies() throws SQLException {
     scrubResponses(RESPONSES, run.id());
     new ReplayTable(connection).erase(run);
+    ExtensionEraser.enqueue(connection, run);
 
     Sql.update(
         connection, "delete from a2a_push where tenant = ? and task = ?", run.tenant(), run.id());

@@ -1,0 +1,45 @@
+package io.signalbox.extension;
+
+import com.typesafe.config.Config;
+import io.signalbox.http.RouteContext;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.runtime.erasure.ErasureHook;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A feature outside the core. A node loads each class that a jar lists in {@code
+ * META-INF/services/io.signalbox.extension.Extension}, and does not start if the extension uses a
+ * name or a route that is taken. An extension is trusted code, and all nodes need the same ones.
+ */
+public interface Extension {
+  /** Returns a unique name, such as {@code vendor-tools}. It is stored, so it must never change. */
+  String name();
+
+  /**
+   * Checks the extension's settings, which its {@code reference.conf} declares, before anything
+   * starts.
+   *
+   * @throws IllegalArgumentException if a setting is invalid
+   */
+  default void validate(Config config) {}
+
+  /** Returns the kinds of resource that the catalog stores for the extension. */
+  default List<ResourceKind<?>> resourceKinds() {
+    return List.of();
+  }
+
+  /**
+   * Creates the extension's routes, once on each node that serves the API. Their requests are
+   * authenticated, authorized and audited like all others.
+   */
+  default List<HttpEndpoint> routes(ExtensionContext node, RouteContext api) {
+    return List.of();
+  }
+
+  /** Creates the hook that an extension needs if it stores content outside the journals. */
+  default Optional<ErasureHook> erasureHook(ExtensionContext node) {
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,71 @@
+package io.signalbox.extension;
+
+import com.typesafe.config.Config;
+import io.signalbox.http.RouteContext;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.rest.ResourceKindRegistry;
+import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.runtime.erasure.ErasureHook;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The extensions of a node, ordered by their unique names. */
+public record ExtensionRegistry(List<Extension> all) {
+  public ExtensionRegistry {
+    all = all.stream().sorted(Comparator.comparing(Extension::name)).toList();
+    Set<String> names = new HashSet<>();
+    for (Extension extension : all) {
+      if (!names.add(extension.name())) {
+        throw new IllegalArgumentException(
+            "Two extensions are named '%s'. Remove one of them.".formatted(extension.name()));
+      }
+    }
+  }
+
+  /** Loads the extensions on the class path. */
+  public static ExtensionRegistry installed() {
+    return new ExtensionRegistry(
+        ServiceLoader.load(Extension.class, Extension.class.getClassLoader()).stream()
+            .map(ServiceLoader.Provider::get)
+            .toList());
+  }
+
+  /** Returns a registry that also has this extension. */
+  public ExtensionRegistry with(Extension extension) {
+    return new ExtensionRegistry(Stream.concat(all.stream(), Stream.of(extension)).toList());
+  }
+
+  /** Checks the settings of all extensions. */
+  public void validate(Config config) {
+    all.forEach(it -> it.validate(config));
+  }
+
+  /** Returns the given kinds and those of all extensions. */
+  public ResourceKindRegistry addKindsTo(ResourceKindRegistry builtIn) {
+    ResourceKindRegistry registry = builtIn;
+    for (Extension extension : all) {
+      for (ResourceKind<?> kind : extension.resourceKinds()) {
+        registry = registry.with(kind);
+      }
+    }
+    return registry;
+  }
+
+  /** Creates the routes of all extensions. */
+  public List<HttpEndpoint> routes(ExtensionContext node, RouteContext api) {
+    return all.stream().flatMap(it -> it.routes(node, api).stream()).toList();
+  }
+
+  /** Creates the erasure hooks, by the name of their extension. */
+  public Map<String, ErasureHook> erasureHooks(ExtensionContext node) {
+    Map<String, ErasureHook> hooks = new HashMap<>();
+    all.forEach(it -> it.erasureHook(node).ifPresent(hook -> hooks.put(it.name(), hook)));
+    return hooks;
+  }
+}

@@ -1,0 +1,129 @@
+package io.signalbox.runtime.erasure;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.audit.ErasureRequest;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Calls the erasure hooks of extensions. The database remembers each extension that has had a hook.
+ * While one is absent, its removed runs wait in a queue, and every erasure reports it as refused.
+ * Methods block.
+ *
+ * @param hooks this node's hooks, by the name of their extension
+ */
+public record ExtensionEraser(Database database, Map<String, ErasureHook> hooks) {
+  private static final Logger LOG = LoggerFactory.getLogger(ExtensionEraser.class);
+
+  private static final String LEASE =
+      """
+      with taken as materialized (select extension, tenant, run from extension_cleanup
+        where extension = ? and due <= now() order by due limit 1000 for update skip locked)
+      update extension_cleanup c set due = now() + interval '1 minute' from taken t
+      where (c.extension, c.tenant, c.run) = (t.extension, t.tenant, t.run)
+      returning c.tenant, c.run
+      """;
+
+  public ExtensionEraser {
+    hooks = Map.copyOf(hooks);
+  }
+
+  /** Records this node's hooks. It must precede the first content that an extension stores. */
+  public void register() {
+    for (String name : hooks.keySet()) {
+      database.callOrRefuse(
+          it ->
+              Sql.update(
+                  it,
+                  "insert into erasure_hook (extension) values (?) on conflict do nothing",
+                  name));
+    }
+  }
+
+  /** Queues an erased or deleted run for all hooks, including the absent ones. */
+  static void enqueue(Connection connection, RunId run) throws SQLException {
+    Sql.update(
+        connection,
+        "insert into extension_cleanup (extension, tenant, run)"
+            + " select extension, ?, ? from erasure_hook on conflict do nothing",
+        run.tenant(),
+        run.id());
+  }
+
+  /** Passes a batch of queued runs to each of this node's hooks. */
+  public void cleanBatch() {
+    hooks.forEach((name, hook) -> leaseDue(name).forEach(run -> clean(name, hook, run)));
+  }
+
+  private List<RunId> leaseDue(String name) {
+    return database.callOrRefuse(
+        it ->
+            Sql.query(
+                it, LEASE, row -> new RunId(row.getString("tenant"), row.getString("run")), name));
+  }
+
+  private void clean(String name, ErasureHook hook, RunId run) {
+    try {
+      database.callOrRefuse(
+          connection -> {
+            hook.eraseRun(connection, run);
+            return Sql.update(
+                connection,
+                "delete from extension_cleanup where extension = ? and tenant = ? and run = ?",
+                name,
+                run.tenant(),
+                run.id());
+          });
+    } catch (RuntimeException e) {
+      LOG.warn(
+          "The extension {} failed to erase run {} and will retry: {}", name, run, e.toString());
+    }
+  }
+
+  /** Adds each extension's part to the list {@code erased} or {@code refused} of the result. */
+  void erase(ErasureRequest request, ObjectNode result) {
+    for (String name :
+        database.callOrRefuse(
+            it ->
+                Sql.query(
+                    it,
+                    "select extension from erasure_hook order by 1",
+                    row -> row.getString("extension")))) {
+      ErasureHook hook = hooks.get(name);
+      if (hook == null) {
+        refuseAbsent(name, result);
+        continue;
+      }
+      try {
+        for (String id : database.callOrRefuse(it -> hook.erase(it, request))) {
+          result.withArray("erased").addObject().put("extension", name).put("id", id);
+        }
+      } catch (RuntimeException e) {
+        LOG.warn("The erasure hook of the extension {} failed.", name, e);
+        ContentEraser.refuse(
+            result,
+            "extension",
+            name,
+            "The extension %s failed to erase its content. Repeat the request.".formatted(name));
+      }
+    }
+  }
+
+  private static void refuseAbsent(String name, ObjectNode result) {
+    ContentEraser.refuse(
+        result,
+        "extension",
+        name,
+        "The extension "
+            + name
+            + " is not installed, so the content that it stored remains."
+            + " Install it and repeat the request.");
+  }
+}
