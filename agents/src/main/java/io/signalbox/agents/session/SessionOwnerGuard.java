@@ -2,6 +2,7 @@ package io.signalbox.agents.session;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.OwnedNames;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SessionOwners;
 import java.util.Optional;
@@ -13,7 +14,8 @@ final class SessionOwnerGuard {
 
   /**
    * Returns whether the message must be kept from another owner's history. Only a workflow shares a
-   * session, by a name without an owner, which it cannot use while teams are separated.
+   * session, by a name without an owner, which it cannot use while teams are separated. The same
+   * holds for a session whose journal names no sender.
    */
   static boolean isForeign(SessionState state, RunId run, MessageOrigin origin) {
     Optional<String> key = OwnedNames.findKey(state.id().session());
@@ -25,7 +27,9 @@ final class SessionOwnerGuard {
         .owner()
         .map(
             it ->
-                (isNamedAfterRun || SessionOwners.isDirect(origin.namespaces()))
+                (isNamedAfterRun
+                        || (SessionOwners.isDirect(origin.namespaces())
+                            && !it.equals(Owner.ADMINISTRATORS)))
                     && !OwnedNames.isSame(it, origin.owner()))
         .orElseGet(
             () ->

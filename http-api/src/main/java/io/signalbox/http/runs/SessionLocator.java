@@ -115,14 +115,16 @@ public record SessionLocator(SessionJournalReader journals) {
     }
     SessionId plain = new SessionId(call.tenant(), agent, OwnedNames.plain(name));
     Optional<Owner> first = journals.findOwner(plain);
+    boolean takesPlainName =
+        OwnedNames.isSame(owner, call.caller().owner()) && takesPlainNames(call, agent);
     if (first.isEmpty()) {
-      return new Located(
-          OwnedNames.isSame(owner, call.caller().owner()) && takesPlainNames(call, agent)
-              ? plain
-              : own,
-          owner);
+      return new Located(takesPlainName ? plain : own, owner);
     }
-    return OwnedNames.isSame(first.get(), owner) || acceptsOther.test(first.get())
+    // An early or unreadable journal names no sender. Its caller must not get an empty session.
+    boolean hasNoSender = first.get().equals(Owner.ADMINISTRATORS);
+    return OwnedNames.isSame(first.get(), owner)
+            || (hasNoSender && takesPlainName)
+            || acceptsOther.test(first.get())
         ? new Located(plain, first.get())
         : new Located(own, owner);
   }
