@@ -56,6 +56,7 @@ public final class OpenApiServiceParser {
   static OpenApiService read(String name, JsonFieldReader fields) {
     NamedResourceHandler.validateCommonFields(fields, name);
     fields.ignore("warnings");
+    fields.ignore("ownership"); // A preview can be given the response to a GET.
     fields.text("documentDigest");
     if (!NAME.matcher(name).matches() || name.equals("preview")) {
       fields.addError("name", NAME_RULE + ", and must not be 'preview'");
