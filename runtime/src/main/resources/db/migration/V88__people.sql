@@ -6,6 +6,7 @@ create table person (
   email           text,
   groups          text[]      not null default '{}', -- at the identity provider
   roles           text[]      not null default '{}', -- to which the last token's claims were mapped
+  claims_at       timestamptz, -- when the groups and roles were stated; an older token does not replace them
   last_sign_in_at timestamptz,
   disabled_at     timestamptz,
   disabled_by     text,
@@ -13,6 +14,7 @@ create table person (
   updated_at      timestamptz not null default now(),
   primary key (tenant, principal)
 );
+create index person_lower_principal on person (tenant, lower(principal));
 
 alter table api_key
   add column name         text,

@@ -25,10 +25,6 @@ create table scim_member (
 );
 create index scim_member_user on scim_member (user_id);
 
--- When the person's groups and roles were stated. An older token does not replace them.
-alter table person add column claims_at timestamptz;
-create index person_lower_principal on person (tenant, lower(principal));
-
 -- The terminals that wait for a person to confirm their code.
 create table terminal_login (
   code text primary key,
