@@ -64,7 +64,9 @@ def _read_result(result: dict[str, Any], approval: str | None = None) -> Result:
 class Job:
     """An open job. Pass `base_url`, `key` and `headers` to a model client, and `mcp_url` and `headers` to an MCP client."""
 
-    def __init__(self, client: Client, name: str, idle: int | None = None, task: str | None = None, on_behalf_of: str | None = None) -> None:
+    def __init__(
+        self, client: Client, name: str, idle: int | None = None, task: str | None = None, on_behalf_of: str | None = None
+    ) -> None:
         opening: JobOpening = {}
         if task is not None:
             opening["task"] = task
@@ -132,7 +134,9 @@ class Job:
 
 
 @contextmanager
-def job(name: str, *, client: Client | None = None, idle: int | None = None, task: str | None = None, on_behalf_of: str | None = None) -> Iterator[Job]:
+def job(
+    name: str, *, client: Client | None = None, idle: int | None = None, task: str | None = None, on_behalf_of: str | None = None
+) -> Iterator[Job]:
     """Opens or resumes a job. Raises SignalboxError (409) if the job has already ended.
 
     The job ends when the block exits. If the block raises or leaves a call pending, the job stays open

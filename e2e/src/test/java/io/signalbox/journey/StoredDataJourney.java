@@ -14,6 +14,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +33,7 @@ class StoredDataJourney {
   @ValueSource(ints = {1, 2, 3, 4, 5})
   void aDatabaseOfAnEarlierReleaseOpensAndItsWorkContinues(int format, @TempDir Path data)
       throws Exception {
-    restore(format);
+    restore("format-" + format);
     try (GatewayNode gateway = LiveGateway.start(data, LiveGateway.address(DATABASE), "")) {
       gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
       Client client = new Client(gateway.address(), LiveGateway.key(data));
@@ -68,6 +69,47 @@ class StoredDataJourney {
     }
   }
 
+  /** Commit d07087d9 wrote this dump. It recorded principals, but knew no owners and no teams. */
+  @Test
+  void storedWorkBelongsToThePrincipalThatMadeIt(@TempDir Path data) throws Exception {
+    restore("format-5-owners");
+    try (GatewayNode gateway = LiveGateway.start(data, LiveGateway.address(DATABASE), "")) {
+      gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      Client admin = new Client(gateway.address(), LiveGateway.key(data));
+      admin.put("/v1/teams/search", "{members: ['user:mate']}").expect(201);
+      admin.put("/v1/teams/sales", "{members: ['user:dev']}").expect(201);
+      admin.put("/v1/access-settings", "{separation: teams}").expect(200);
+      seesOnlyTheWorkOf(admin.keyFor("user:dev", ""), "dev", "bot");
+      seesOnlyTheWorkOf(admin.keyFor("service:search/bot", ""), "bot", "dev");
+      seesOnlyTheWorkOf(admin.keyFor("user:mate", ""), "bot", "dev");
+    }
+  }
+
+  private static void seesOnlyTheWorkOf(Client client, String own, String other) throws Exception {
+    for (String list : List.of("/v1/runs", "/v1/agents/echo/sessions")) {
+      String field = list.endsWith("sessions") ? "session" : "id";
+      List<String> ids =
+          Eventually.get(
+              "the backfill of " + list,
+              () -> client.get(list).expect(200).json().path("items").findValuesAsText(field),
+              it -> it.contains(own));
+      assertThat(ids).as(list).doesNotContain(other, other + ".job");
+    }
+    for (String path :
+        List.of(
+            "/v1/runs/%s",
+            "/v1/runs/%s.job", "/v1/agents/echo/sessions/%s", "/v1/workflows/released/%s")) {
+      client.get(path.replace("%s", own)).expect(200);
+      client.get(path.replace("%s", other)).problem(404);
+    }
+    for (String list : List.of("/v1/agents", "/v1/model-calls", "/v1/threads")) {
+      assertThat(client.get(list).expect(200).response().body())
+          .as(list)
+          .contains("words of " + own)
+          .doesNotContain("words of " + other);
+    }
+  }
+
   private static void theStartersScopesStillApply(Client client) throws Exception {
     client
         .post(
@@ -80,8 +122,8 @@ class StoredDataJourney {
     assertThat(client.types("scoped")).contains("tool.refused").doesNotContain("tool.called");
   }
 
-  private static void restore(int format) throws Exception {
-    Path dump = Path.of("src/test/resources/released/format-" + format + ".sql.gz");
+  private static void restore(String name) throws Exception {
+    Path dump = Path.of("src/test/resources/released/" + name + ".sql.gz");
     try (InputStream sql = new GZIPInputStream(Files.newInputStream(dump));
         Connection connection = JournalChainReader.open(DATABASE);
         Statement statement = connection.createStatement()) {

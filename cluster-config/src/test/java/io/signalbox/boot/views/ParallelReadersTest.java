@@ -118,7 +118,8 @@ class ParallelReadersTest {
     BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
     views.reader(new Database(database.pool(), held::add), FOUR);
     Thread batch = Thread.startVirtualThread(held.take());
-    eventually(() -> assertThat(held).hasSize(1 + 4)); // the next rows, and four slices
+    // The next rows, four slices, and the two periodic jobs: skipped runs and missing owners.
+    eventually(() -> assertThat(held).hasSize(1 + 4 + 2));
     database.callBlocking(
         connection ->
             Sql.query(

@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Test;
 /** A place in a session's stream needs nothing but itself, so any node goes on from it. */
 class AgentSessionEventCursorTest {
   private static List<String> after(String told, String now) {
-    AgentSessionEventCursor first = new AgentSessionEventCursor("0");
+    AgentSessionEventCursor first = new AgentSessionEventCursor("0", true);
     first.applyPartialAnswer("", told);
-    AgentSessionEventCursor second = new AgentSessionEventCursor(first.result().cursor());
+    AgentSessionEventCursor second = new AgentSessionEventCursor(first.result().cursor(), true);
     second.applyPartialAnswer("", now);
     return second.result().events().stream()
         .map(it -> it.data().path("text").asText(it.type()))
@@ -18,13 +18,22 @@ class AgentSessionEventCursorTest {
   }
 
   @Test
-  void noWordIsToldTwice() {
+  void anotherReaderGetsNoUnfinishedWordBecauseItMayBecomeACredential() {
+    AgentSessionEventCursor cursor = new AgentSessionEventCursor("0", false);
+    cursor.applyPartialAnswer("", "Use ghp_16C7");
+    assertThat(cursor.result().events())
+        .extracting(it -> it.data().path("text").asText())
+        .containsExactly("Use ");
+  }
+
+  @Test
+  void textIsNotSentTwice() {
     assertThat(after("Good ", "Good day")).containsExactly("day");
     assertThat(after("Good ", "Good ")).isEmpty();
   }
 
   @Test
-  void whereTheModelBeganAnewWhatWasToldIsTakenBack() {
+  void sentTextIsDiscardedWhenTheModelStartsOver() {
     assertThat(after("Good ", "Hello there")).containsExactly("discard", "Hello there");
   }
 }
