@@ -6,6 +6,7 @@
   <name>Signalbox :: Benchmarks</name>
   <dependencies>
     <dependency><groupId>io.signalbox</groupId><artifactId>cluster-config</artifactId></dependency>
+    <dependency><groupId>io.signalbox</groupId><artifactId>knowledge</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
   </dependencies>

@@ -24,9 +24,7 @@ import io.signalbox.agents.tool.ToolSettings;
 import io.signalbox.agents.tool.a2a.A2aPushSender;
 import io.signalbox.agents.tool.connector.ConnectorExecutor;
 import io.signalbox.agents.tool.egress.EgressGuard;
-import io.signalbox.agents.tool.http.DocumentFetcher;
 import io.signalbox.agents.tool.http.OutboundHttpTransport;
-import io.signalbox.agents.tool.http.RequestAuthorization;
 import io.signalbox.agents.tool.mcp.McpConnectionPool;
 import io.signalbox.agents.tool.mcp.McpQueryService;
 import io.signalbox.agents.tool.mcp.McpServerMonitor;
@@ -40,7 +38,6 @@ import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.agents.tool.support.ToolExecutor;
 import io.signalbox.protocol.NodeRole;
-import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
 import io.signalbox.protocol.agent.SessionCommand;
@@ -52,7 +49,6 @@ import io.signalbox.protocol.guardrail.DetectorCatalog;
 import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.mcp.McpDirectRequest;
-import io.signalbox.protocol.memory.KnowledgeService;
 import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.run.Outcome;
@@ -65,7 +61,6 @@ import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolHealth;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer;
-import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -306,35 +301,6 @@ public final class AgentsModule {
       @Override
       public Outcome probe(Perform call) throws CallException {
         return connector.probe(call);
-      }
-    };
-  }
-
-  /**
-   * Returns a function that downloads documents, subject to the egress rules. The function blocks
-   * and throws {@link RefusalException} on failure.
-   */
-  public static Function<URI, KnowledgeService.DocumentContent> documentFetcher(
-      AgentsSettings settings) {
-    return address -> {
-      try (OutboundHttpTransport transport =
-          new OutboundHttpTransport(
-              settings.tools().http(), settings.tools().egress(), InstantSource.system())) {
-        var response =
-            DocumentFetcher.fetch(
-                transport
-                    .scope(Duration.ofMinutes(1))
-                    .withMaxBytes(KnowledgeService.MAX_DOCUMENT_BYTES),
-                address,
-                RequestAuthorization.NONE,
-                "the document");
-        return new KnowledgeService.DocumentContent(
-            response.body(), response.headers().firstValue("content-type").orElse(""));
-      } catch (CallException e) {
-        throw RefusalException.invalid(
-            e.outcome() instanceof Outcome.Failed failed
-                ? failed.detail()
-                : "No response was received for the document.");
       }
     };
   }

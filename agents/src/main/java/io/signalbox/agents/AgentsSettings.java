@@ -1,21 +1,17 @@
 package io.signalbox.agents;
 
 import com.typesafe.config.Config;
-import io.signalbox.agents.builtin.LocalEmbedder;
-import io.signalbox.agents.encoder.EncoderLoader;
-import io.signalbox.agents.encoder.EncoderSettings;
 import io.signalbox.agents.guardrail.enforcement.GuardrailSettings;
 import io.signalbox.agents.model.call.TokenEstimateSettings;
 import io.signalbox.agents.model.provider.ModelsSettings;
-import io.signalbox.agents.model.provider.RemoteEmbedder;
 import io.signalbox.agents.notify.NotificationSettings;
 import io.signalbox.agents.session.SessionSettings;
+import io.signalbox.agents.tool.ToolSet;
 import io.signalbox.agents.tool.ToolSettings;
 import io.signalbox.agents.tool.quota.QuotaTimeouts;
 import io.signalbox.agents.tool.sql.GatewayDatabase;
 import io.signalbox.protocol.connection.TenantConnectionSource;
-import io.signalbox.protocol.memory.TextEmbeddingModel;
-import io.signalbox.protocol.support.platform.Installation;
+import java.util.List;
 import java.util.Optional;
 
 /** The settings of the agents module, read at startup. Each part validates itself. */
@@ -26,42 +22,29 @@ public record AgentsSettings(
     NotificationSettings notifications,
     QuotaTimeouts quota,
     TokenEstimateSettings estimate,
-    GuardrailSettings guardrails,
-    TextEmbeddingModel embeddings,
-    EncoderLoader encoders) {
+    GuardrailSettings guardrails) {
   /**
    * Reads {@code signalbox.agents} from the root configuration.
    *
    * @param gateway the gateway's own database, for tools that may read it
    */
-  public static AgentsSettings from(Config config, Optional<GatewayDatabase> gateway) {
+  public static AgentsSettings from(
+      Config config, Optional<GatewayDatabase> gateway, List<ToolSet> toolSets) {
     Config section = config.getConfig("signalbox.agents");
-    ToolSettings tools = ToolSettings.from(config, gateway);
+
     return new AgentsSettings(
         SessionSettings.from(section.getConfig("sessions")),
         ModelsSettings.from(section.getConfig("models")),
-        tools,
+        ToolSettings.from(config, gateway, toolSets),
         NotificationSettings.from(section.getConfig("notifications")),
         QuotaTimeouts.from(section.getConfig("quota")),
         TokenEstimateSettings.from(section.getConfig("quota")),
-        GuardrailSettings.from(section.getConfig("guardrails")),
-        section.getString("embeddings.model").isEmpty()
-            ? new LocalEmbedder(Installation.current())
-            : new RemoteEmbedder(section.getConfig("embeddings"), tools.egress()),
-        new EncoderLoader(EncoderSettings.from(section), tools.egress(), Installation.current()));
+        GuardrailSettings.from(section.getConfig("guardrails")));
   }
 
   /** Returns these settings for a node whose catalog provides stored secrets and providers. */
   public AgentsSettings withStored(TenantConnectionSource source) {
     return new AgentsSettings(
-        sessions,
-        models,
-        tools.withStored(source),
-        notifications,
-        quota,
-        estimate,
-        guardrails,
-        embeddings,
-        encoders);
+        sessions, models, tools.withStored(source), notifications, quota, estimate, guardrails);
   }
 }

@@ -69,7 +69,7 @@ class AgentsModuleTest {
     var module =
         AgentsModule.start(
             kit.system(),
-            AgentsSettings.from(CONFIG, Optional.empty()),
+            AgentsSettings.from(CONFIG, Optional.empty(), List.of()),
             new InMemoryBlobStore(),
             ModelCallRulesSource.none(),
             new InMemoryPseudonymStore(),

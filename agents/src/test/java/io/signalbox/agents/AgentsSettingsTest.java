@@ -9,6 +9,7 @@ import io.signalbox.agents.model.provider.ModelsSettings;
 import io.signalbox.agents.session.SessionSettings;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,7 +20,8 @@ class AgentsSettingsTest {
   private static AgentsSettings with(String overrides) {
     return AgentsSettings.from(
         ConfigFactory.parseString(overrides).withFallback(ConfigFactory.load()).resolve(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   @Test

@@ -17,6 +17,7 @@ import io.signalbox.boot.telemetry.NodeMetrics;
 import io.signalbox.boot.telemetry.OtlpSettings;
 import io.signalbox.extension.ExtensionRegistry;
 import io.signalbox.http.HttpSettings;
+import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.runtime.RuntimeSettings;
 import io.signalbox.runtime.audit.CheckpointSigner;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.io.InterruptedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -89,7 +91,7 @@ public final class GatewayNode implements AutoCloseable {
     var _ = HttpSettings.from(config);
     ExtensionRegistry extensions = ExtensionRegistry.installed();
     extensions.validate(config);
-    var _ = AgentsSettings.from(config, Optional.empty());
+    var _ = AgentsSettings.from(config, Optional.empty(), extensions.tools(config));
     var _ = RuntimeSettings.from(config.getConfig("signalbox.runtime"));
     var _ = OtlpSettings.from(config.getConfig("signalbox.telemetry"));
     NodeDatabase.validate(settings.database(), config);
@@ -190,6 +192,11 @@ public final class GatewayNode implements AutoCloseable {
   /** Returns the address at which this node serves HTTP. */
   public URI address() {
     return address;
+  }
+
+  /** Completes with all routes, including those of extensions, when this node serves the API. */
+  public CompletionStage<List<HttpEndpoint>> routes() {
+    return assembly.routes();
   }
 
   /** Completes when this node is first ready, or fails if it never can be. */

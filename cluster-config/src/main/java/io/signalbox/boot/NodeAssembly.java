@@ -15,15 +15,19 @@ import io.signalbox.boot.database.JournalLatency;
 import io.signalbox.boot.database.WriteProbe;
 import io.signalbox.extension.ExtensionContext;
 import io.signalbox.extension.ExtensionRegistry;
+import io.signalbox.extension.MemoryContext;
 import io.signalbox.http.HttpDependencies;
 import io.signalbox.http.HttpModule;
 import io.signalbox.http.HttpSettings;
+import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.rest.ResourceKindRegistry;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.connection.TenantConnectionSource;
+import io.signalbox.protocol.memory.MemoryServices;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer;
 import io.signalbox.runtime.RuntimeModule;
 import io.signalbox.runtime.RuntimeSettings;
@@ -81,7 +85,7 @@ final class NodeAssembly implements AutoCloseable {
         return new ModuleSettings(
             adminKey,
             HttpSettings.from(config),
-            AgentsSettings.from(config, gateway),
+            AgentsSettings.from(config, gateway, extensions.tools(config)),
             RuntimeSettings.from(config.getConfig("signalbox.runtime")));
       } catch (IllegalArgumentException | ConfigException e) {
         throw new InvalidConfigurationException(String.valueOf(e.getMessage()));
@@ -139,28 +143,28 @@ final class NodeAssembly implements AutoCloseable {
     TenantConnectionSource stored = TenantConnectionSource.deferred(catalog);
     AgentsSettings agentSettings = settings.agents().withStored(stored);
     ExtensionContext node = new ExtensionContext(system, database, agentSettings);
-    ExtensionEraser eraser = new ExtensionEraser(database, extensions.erasureHooks(node));
-    eraser.register();
+
     BlobStore blobs = RuntimeModule.blobs(system, database, settings.runtime());
     CompletableFuture<ModelCallRulesSource> modelCallRules = new CompletableFuture<>();
     CompletableFuture<TranscriptAnalyzer> transcripts = new CompletableFuture<>();
     CompletableFuture<MemoryCallGuard> memoryCalls = new CompletableFuture<>();
-    var fetcher = AgentsModule.documentFetcher(settings.agents());
+    CallLog.Pricing pricing = new StoredProviderPrices(agentSettings.models(), stored).pricing();
     SharedAgentServices sharedServices =
         SharedServicesModule.start(
             system,
             database,
             blobs,
-            settings.runtime().memories(),
-            MemoryCallGuard.guarding(
-                agentSettings.encoders().embedder().orElse(agentSettings.embeddings()),
-                () -> Blocking.await(memoryCalls)),
-            agentSettings.encoders().reranker(),
-            new StoredProviderPrices(agentSettings.models(), stored).pricing(),
-            (tenant, url) -> Blocking.await(memoryCalls).fetch(tenant, () -> fetcher.apply(url)),
+            threads ->
+                extensions.memory(
+                    node, new MemoryContext(threads, pricing, () -> Blocking.await(memoryCalls))),
+            pricing,
             AgentsModule.pushNotifier(settings.agents()),
             tenant -> Blocking.await(memoryCalls).accounting().isFrozen(tenant),
             PortableCheckpoints::readBefore);
+    boolean hasMemory = !sharedServices.memories().equals(MemoryServices.ABSENT.memories());
+    ExtensionEraser eraser =
+        new ExtensionEraser(database, extensions.erasureHooks(node), hasMemory);
+    eraser.register();
     AgentsModule.Services agents =
         AgentsModule.start(
             system,
@@ -196,7 +200,7 @@ final class NodeAssembly implements AutoCloseable {
     drain = Optional.of(calls);
     if (hasApiRole()) {
       backends.complete(apiBackends(node, agents, runtime, blobs, sharedServices));
-      Blocking.await(api.thenCompose(HttpModule::opened));
+      var _ = Blocking.await(routes()); // The node must not start if two routes clash.
     }
     // This must come last, because clients send requests as soon as the node reports that it is
     // ready.
@@ -264,6 +268,10 @@ final class NodeAssembly implements AutoCloseable {
 
   private boolean hasApiRole() {
     return Cluster.get(system).selfMember().hasRole(NodeRole.API.text());
+  }
+
+  CompletionStage<List<HttpEndpoint>> routes() {
+    return api.thenCompose(HttpModule::routes);
   }
 
   /** Reports the node as not ready while it continues to serve requests. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a dry run executes a definition with stubs and stores nothing. */
-class DryRunJourney {
+class DryRunJourney implements ApiDocumentScenarios {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
 
   private static final String REFUND =
@@ -39,6 +39,11 @@ class DryRunJourney {
 
   private JsonNode tried(String tasks, String standIns) throws Exception {
     return attempt(tasks, standIns).expect(200).json();
+  }
+
+  @Override
+  public LiveGateway gateway() {
+    return GATEWAY;
   }
 
   @Test

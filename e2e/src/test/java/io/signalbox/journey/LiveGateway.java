@@ -5,6 +5,7 @@ import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.config.ConfigLoader;
 import io.signalbox.boot.config.ServerArguments;
 import io.signalbox.extension.ExtensionRegistry;
+import io.signalbox.http.core.HttpEndpoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
   private final String settings;
   private final ExtensionRegistry extensions;
   private final List<AutoCloseable> open = new java.util.ArrayList<>();
+  private List<HttpEndpoint> routes = List.of();
   private Client client = new Client(java.net.URI.create("http://127.0.0.1:1"), "");
 
   LiveGateway() {
@@ -71,6 +73,10 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
     return client;
   }
 
+  List<HttpEndpoint> routes() {
+    return routes;
+  }
+
   TestDatabase database() {
     return database;
   }
@@ -84,6 +90,7 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
     open.addFirst(gateway);
     gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
     client = new Client(gateway.address(), key(data));
+    routes = gateway.routes().toCompletableFuture().getNow(List.of());
   }
 
   @Override

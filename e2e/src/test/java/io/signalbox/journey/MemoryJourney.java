@@ -8,14 +8,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.zaxxer.hikari.HikariDataSource;
-import io.signalbox.agents.AgentsSettings;
+import io.signalbox.agents.model.provider.RemoteEmbedder;
+import io.signalbox.agents.tool.ToolSettings;
+import io.signalbox.knowledge.memory.MemorySettings;
+import io.signalbox.knowledge.memory.PostgresMemoryStore;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.memory.MemoryService;
 import io.signalbox.protocol.support.crypto.EntityKeyExchange;
 import io.signalbox.runtime.encryption.ContentKeyStore;
-import io.signalbox.runtime.memory.MemorySettings;
-import io.signalbox.runtime.memory.PostgresMemoryStore;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.thread.EmbeddingCallLogger;
 import io.signalbox.runtime.thread.PostgresThreadStore;
@@ -395,7 +396,9 @@ class MemoryJourney {
           new PostgresMemoryStore(
               new Database(pool, Runnable::run),
               ContentKeyStore.of(config),
-              AgentsSettings.from(config, Optional.empty()).embeddings(),
+              new RemoteEmbedder(
+                  config.getConfig("signalbox.agents.embeddings"),
+                  ToolSettings.from(config, Optional.empty(), List.of()).egress()),
               Optional.empty(),
               new EmbeddingCallLogger(
                   new PostgresThreadStore(

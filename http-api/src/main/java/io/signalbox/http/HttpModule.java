@@ -46,7 +46,7 @@ public final class HttpModule {
   private final ConsoleRoute console;
   private final AtomicBoolean ready;
   private final AtomicReference<ServingMode> serving;
-  private final CompletableFuture<Done> opened = new CompletableFuture<>();
+  private final CompletableFuture<List<HttpEndpoint>> routes = new CompletableFuture<>();
 
   /** Determines how requests are currently handled. */
   private sealed interface ServingMode {
@@ -146,21 +146,21 @@ public final class HttpModule {
             console,
             ready,
             "The gateway is starting. See /health/ready.");
-    var _ =
-        dependencies
-            .thenAccept(
-                available -> {
-                  module.serving.set(
-                      new ServingMode.Open(module.pipeline(settings, site, available)));
-                  ready.set(true);
-                  module.opened.complete(Done.getInstance());
-                })
-            .exceptionally(
-                failure -> {
-                  module.opened.completeExceptionally(failure);
-                  return null;
-                });
+    var _ = dependencies.thenAccept(available -> module.open(settings, site, available));
     return module;
+  }
+
+  private void open(HttpSettings settings, List<HttpEndpoint> site, HttpDependencies dependencies) {
+    try {
+      List<HttpEndpoint> api =
+          ApiEndpoints.endpoints(system, settings, dependencies, InstantSource.system());
+      List<HttpEndpoint> all = Stream.concat(site.stream(), api.stream()).toList();
+      serving.set(new ServingMode.Open(pipeline(settings, all, dependencies)));
+      ready.set(true);
+      routes.complete(all);
+    } catch (RuntimeException | LinkageError e) {
+      routes.completeExceptionally(e);
+    }
   }
 
   private CompletionStage<Listening> bindAndGetPort(HttpSettings settings) {
@@ -190,9 +190,9 @@ public final class HttpModule {
             dependencies.thenApply(HttpDependencies::blobs));
   }
 
-  /** Completes when the API is served, and fails if its routes cannot be assembled. */
-  public CompletionStage<Done> opened() {
-    return opened;
+  /** Completes with all routes when the API is served, and fails if they cannot be assembled. */
+  public CompletionStage<List<HttpEndpoint>> routes() {
+    return routes;
   }
 
   /** Makes the readiness check fail from now on. */
@@ -237,14 +237,12 @@ public final class HttpModule {
   }
 
   private RequestPipeline pipeline(
-      HttpSettings settings, List<HttpEndpoint> site, HttpDependencies dependencies) {
-    List<HttpEndpoint> api =
-        ApiEndpoints.endpoints(system, settings, dependencies, InstantSource.system());
+      HttpSettings settings, List<HttpEndpoint> endpoints, HttpDependencies dependencies) {
     ModuleClients modules = dependencies.moduleClients(system, settings);
     return new RequestPipeline(
         system,
         settings,
-        new RequestRouter(Stream.concat(site.stream(), api.stream()).toList(), console::find),
+        new RequestRouter(endpoints, console::find),
         new RequestAuthenticator(modules.access()),
         AccessWatcher.start(system, modules.access()),
         new HomeClusterProxy(

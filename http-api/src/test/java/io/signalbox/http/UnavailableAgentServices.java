@@ -10,7 +10,7 @@ import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.incident.IncidentSearch;
-import io.signalbox.protocol.memory.KnowledgeService;
+import io.signalbox.protocol.memory.KnowledgeDirectory;
 import io.signalbox.protocol.memory.MemoryService;
 import io.signalbox.protocol.policy.PolicyLinter;
 import io.signalbox.protocol.recording.RecordingReader;
@@ -34,7 +34,7 @@ public final class UnavailableAgentServices {
           away(ConversationStore.class),
           away(SessionJournalReader.class),
           away(MemoryService.class),
-          away(KnowledgeService.class),
+          away(KnowledgeDirectory.class),
           away(A2aPushConfigStore.class),
           away(ThreadStore.class),
           away(CallLog.class),

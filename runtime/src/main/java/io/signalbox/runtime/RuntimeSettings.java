@@ -11,7 +11,6 @@ import io.signalbox.runtime.definition.FunctionCatalogs;
 import io.signalbox.runtime.definition.SchemaDirectories;
 import io.signalbox.runtime.event.EventSettings;
 import io.signalbox.runtime.lifecycle.LifecycleSettings;
-import io.signalbox.runtime.memory.MemorySettings;
 import io.signalbox.runtime.notify.NotifySettings;
 import io.signalbox.runtime.oidc.TokenSettings;
 import io.signalbox.runtime.quota.QuotaSettings;
@@ -47,7 +46,6 @@ public record RuntimeSettings(
     AuditSettings audit,
     TokenSettings tokens,
     ConsoleSessionSettings sessions,
-    MemorySettings memories,
     List<String> metadataOnlyTenants) {
   public RuntimeSettings {
     metadataOnlyTenants = List.copyOf(metadataOnlyTenants);
@@ -106,7 +104,6 @@ public record RuntimeSettings(
         AuditSettings.from(runtime.getConfig("audit")),
         TokenSettings.from(runtime.getConfig("tokens")),
         ConsoleSessionSettings.from(runtime.getConfig("sessions")),
-        MemorySettings.from(runtime.getConfig("memories")),
         runtime.getStringList("metadata-only-tenants"));
   }
 

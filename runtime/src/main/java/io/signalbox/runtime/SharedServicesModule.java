@@ -8,12 +8,11 @@ import io.signalbox.protocol.agent.SessionCheckpointReader;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
-import io.signalbox.protocol.memory.KnowledgeService;
-import io.signalbox.protocol.memory.TextEmbeddingModel;
-import io.signalbox.protocol.memory.TextReranker;
+import io.signalbox.protocol.memory.MemoryServices;
 import io.signalbox.protocol.suite.Pseudonymizer;
 import io.signalbox.protocol.suite.SuiteServices;
 import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.protocol.thread.ThreadStore;
 import io.signalbox.runtime.access.JdbcPersonDirectory;
 import io.signalbox.runtime.access.JdbcScimStore;
 import io.signalbox.runtime.access.JdbcTerminalLoginStore;
@@ -23,10 +22,6 @@ import io.signalbox.runtime.activity.StoredContentSearch;
 import io.signalbox.runtime.conversation.ConversationEntity;
 import io.signalbox.runtime.conversation.ConversationService;
 import io.signalbox.runtime.encryption.ContentKeyStore;
-import io.signalbox.runtime.knowledge.KnowledgeRepository;
-import io.signalbox.runtime.knowledge.KnowledgeSynchronizer;
-import io.signalbox.runtime.memory.MemorySettings;
-import io.signalbox.runtime.memory.PostgresMemoryStore;
 import io.signalbox.runtime.notify.JdbcA2aPushStore;
 import io.signalbox.runtime.oidc.TokenSettings;
 import io.signalbox.runtime.policy.condition.CallViewLinter;
@@ -36,16 +31,13 @@ import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.suite.PostgresDraftStore;
 import io.signalbox.runtime.suite.PostgresEvaluationStore;
 import io.signalbox.runtime.suite.PostgresSuiteStore;
-import io.signalbox.runtime.thread.EmbeddingCallLogger;
 import io.signalbox.runtime.thread.PostgresCallLog;
 import io.signalbox.runtime.thread.PostgresThreadStore;
 import io.signalbox.runtime.view.JdbcSessionJournals;
-import java.net.URI;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
@@ -62,19 +54,15 @@ public final class SharedServicesModule {
   private SharedServicesModule() {}
 
   /**
-   * Starts the services. The {@code fetcher} downloads a document for a tenant, and the {@code
-   * pusher} sends a task status notification. Both wait while {@code isFrozen} holds for the
-   * tenant.
+   * Starts the services. The {@code pusher} sends a task status notification, and waits while
+   * {@code isFrozen} holds for the tenant.
    */
   public static SharedAgentServices start(
       ActorSystem<?> system,
       Database database,
       BlobStore blobs,
-      MemorySettings settings,
-      TextEmbeddingModel embeddings,
-      Optional<TextReranker> reranker,
+      Function<ThreadStore, MemoryServices> startMemory,
       CallLog.Pricing pricing,
-      BiFunction<String, URI, KnowledgeService.DocumentContent> fetcher,
       BiPredicate<A2aPushConfigStore.PushConfig, String> pusher,
       Predicate<String> isFrozen,
       SessionCheckpointReader checkpoints) {
@@ -86,25 +74,13 @@ public final class SharedServicesModule {
                 it -> ConversationEntity.create(it.getEntityId(), it.getShard()))
             .withRole(NodeRole.RUNTIME.text()));
     PostgresThreadStore threads = new PostgresThreadStore(database, keys);
-    PostgresMemoryStore memories =
-        new PostgresMemoryStore(
-            database,
-            keys,
-            embeddings,
-            reranker,
-            new EmbeddingCallLogger(threads, pricing, embeddings.model()),
-            settings);
-    KnowledgeRepository libraries = new KnowledgeRepository(database, memories, settings);
+    MemoryServices memory = startMemory.apply(threads);
     JdbcA2aPushStore pushes = new JdbcA2aPushStore(database, pusher, isFrozen);
 
     scheduleMaintenance(system, "threads", threads::runMaintenance);
-    scheduleMaintenance(system, "memories", memories::runMaintenance);
+
     if (Cluster.get(system).selfMember().hasRole(NodeRole.RUNTIME.text())) {
       scheduleMaintenance(system, "pushes", pushes::sendDue);
-      scheduleMaintenance(
-          system,
-          "knowledge",
-          new KnowledgeSynchronizer(database, libraries, fetcher, isFrozen)::synchronize);
     }
     CallLog callLog = new PostgresCallLog(database, keys, pricing);
     ActivityStores stores = new ActivityStores(database, keys, blobs, callLog);
@@ -112,13 +88,13 @@ public final class SharedServicesModule {
     return new SharedAgentServices(
         new ConversationService(sharding, database, keys),
         journals,
-        memories,
-        libraries,
+        memory.memories(),
+        memory.knowledge(),
         pushes,
         threads,
         callLog,
         new JoinedThreadActivity(stores),
-        new StoredContentSearch(stores, memories),
+        new StoredContentSearch(stores, memory.memories()),
         new CallViewLinter(),
         new PostgresReplayStore(database, keys),
         new JournalRecordingReader(stores, journals, checkpoints),

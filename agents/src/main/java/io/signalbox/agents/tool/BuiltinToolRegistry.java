@@ -3,14 +3,11 @@ package io.signalbox.agents.tool;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.agents.tool.codescan.CodeScanExecutor;
-import io.signalbox.agents.tool.github.GitHubTools;
 import io.signalbox.agents.tool.http.OutboundHttpTransport;
-import io.signalbox.agents.tool.jira.JiraTools;
-import io.signalbox.agents.tool.slack.SlackTools;
 import io.signalbox.agents.tool.support.ToolExecutor;
 import io.signalbox.agents.tool.support.ToolOutcomes;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,34 +16,38 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
-/**
- * The tools that ship with the gateway. Each is declared in {@code tools/*.json} and has an
- * executor.
- */
+/** The tools that exist without being deployed: {@code echo} and those of the extensions. */
 final class BuiltinToolRegistry {
   private static final String ECHO = "echo";
-  private static final List<String> FILES = List.of("core", "github", "jira", "slack");
 
   private final Map<String, ToolExecutor> executors = new HashMap<>();
   private final List<ToolDefinition> definitions = new ArrayList<>();
 
   BuiltinToolRegistry(ToolSettings settings, OutboundHttpTransport transport) {
     executors.put(ECHO, call -> ToolOutcomes.succeeded(call.arguments()));
-    executors.put("policy.scan", new CodeScanExecutor());
-    executors.putAll(GitHubTools.executors(settings.github(), transport));
-    executors.putAll(JiraTools.executors(settings.jira(), transport));
-    executors.putAll(SlackTools.executors(settings.slack(), transport));
-    FILES.forEach(file -> definitions.addAll(readDefinitions(file)));
-    var declared = definitions.stream().map(ToolDefinition::name).toList();
-    if (declared.size() != executors.size() || !executors.keySet().containsAll(declared)) {
-      throw new IllegalStateException(
-          "The declared built-in tools "
-              + declared
-              + " do not match the executors "
-              + executors.keySet()
-              + ".");
+    definitions.addAll(readDefinitions(BuiltinToolRegistry.class));
+    settings.toolSets().forEach(it -> add(it.definitions(), it.executors(transport)));
+  }
+
+  private void add(List<ToolDefinition> tools, Map<String, ToolExecutor> added) {
+    List<String> names = tools.stream().map(ToolDefinition::name).toList();
+    if (names.size() != added.size() || !added.keySet().equals(Set.copyOf(names))) {
+      throw new IllegalArgumentException(
+          "The declared tools %s do not match the executors %s.".formatted(names, added.keySet()));
     }
+    for (String name : names) {
+      if (executors.containsKey(name)
+          || InternalTools.find(name).isPresent()
+          || name.startsWith(InternalTools.CREW)) {
+        throw new IllegalArgumentException(
+            "The tool name '%s' is already in use. Rename the tool, or remove the extension that adds it."
+                .formatted(name));
+      }
+    }
+    definitions.addAll(tools);
+    executors.putAll(added);
   }
 
   List<ToolDefinition> definitions() {
@@ -62,10 +63,10 @@ final class BuiltinToolRegistry {
     return Optional.ofNullable(executors.get(name));
   }
 
-  static List<ToolDefinition> readDefinitions(String file) {
-    try (var in = BuiltinToolRegistry.class.getResourceAsStream("tools/" + file + ".json")) {
+  static List<ToolDefinition> readDefinitions(Class<?> owner) {
+    try (var in = owner.getResourceAsStream("tools.json")) {
       if (in == null) {
-        throw new IllegalStateException("The resource tools/" + file + ".json is missing.");
+        throw new IllegalStateException("The resource tools.json of " + owner + " is missing.");
       }
       var tools = new ArrayList<ToolDefinition>();
       for (JsonNode declared : Json.MAPPER.readTree(in)) {

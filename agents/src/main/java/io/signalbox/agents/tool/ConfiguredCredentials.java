@@ -1,6 +1,5 @@
 package io.signalbox.agents.tool;
 
-import io.signalbox.agents.tool.http.AuthorizationHeaders;
 import io.signalbox.agents.tool.secrets.SecretMasker;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.text.credential.PlainCredentials;
@@ -15,12 +14,8 @@ final class ConfiguredCredentials {
 
   ConfiguredCredentials(ToolSettings settings) {
     settings.credentials().forEach((name, it) -> add(label(name), it.value().value()));
-    add("github.token", settings.github().token().value());
-    add("slack.token", settings.slack().token().value());
-    var jira = settings.jira();
-    if (jira.token().isPresent()) {
-      add("jira.token", jira.token().value());
-      add("jira.token", AuthorizationHeaders.basic(jira.email(), jira.token().value()));
+    for (ToolSet tools : settings.toolSets()) {
+      tools.credentials().forEach(it -> add(it.label(), it.secret().value()));
     }
   }
 

@@ -3,19 +3,17 @@ package io.signalbox.agents.tool;
 import com.typesafe.config.Config;
 import io.signalbox.agents.tool.auth.OAuthTokenSettings;
 import io.signalbox.agents.tool.egress.EgressSettings;
-import io.signalbox.agents.tool.github.GitHubSettings;
 import io.signalbox.agents.tool.http.OutboundHttpSettings;
 import io.signalbox.agents.tool.http.ToolCredential;
-import io.signalbox.agents.tool.jira.JiraSettings;
 import io.signalbox.agents.tool.mcp.McpSettings;
 import io.signalbox.agents.tool.openapi.OpenApiSettings;
 import io.signalbox.agents.tool.process.ProcessSettings;
 import io.signalbox.agents.tool.resilience.ToolResilienceSettings;
 import io.signalbox.agents.tool.secrets.SecretsSettings;
-import io.signalbox.agents.tool.slack.SlackSettings;
 import io.signalbox.agents.tool.sql.DatasourceSettings;
 import io.signalbox.agents.tool.sql.GatewayDatabase;
 import io.signalbox.protocol.connection.TenantConnectionSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,6 +23,7 @@ import java.util.TreeSet;
 /**
  * The settings of the tool executors, read at startup.
  *
+ * @param toolSets the built-in tools of the extensions
  * @param gateway the gateway's own database, for datasources whose url is {@code gateway}
  */
 public record ToolSettings(
@@ -32,9 +31,7 @@ public record ToolSettings(
     OutboundHttpSettings http,
     EgressSettings egress,
     Map<String, ToolCredential> credentials,
-    GitHubSettings github,
-    JiraSettings jira,
-    SlackSettings slack,
+    List<ToolSet> toolSets,
     Map<String, DatasourceSettings> datasources,
     SecretsSettings secrets,
     OAuthTokenSettings tokens,
@@ -45,6 +42,7 @@ public record ToolSettings(
     ToolResilienceSettings circuitBreaker) {
   public ToolSettings {
     credentials = Map.copyOf(credentials);
+    toolSets = List.copyOf(toolSets);
     datasources = Map.copyOf(datasources);
     if (maxInFlight < 1) {
       throw new IllegalArgumentException("max-in-flight must be at least 1");
@@ -64,9 +62,7 @@ public record ToolSettings(
         http,
         new EgressSettings(egress.hosts(), egress.networks(), egress.loopback(), trusted),
         credentials,
-        github,
-        jira,
-        slack,
+        toolSets,
         datasources,
         secrets,
         tokens,
@@ -84,9 +80,7 @@ public record ToolSettings(
         http,
         egress,
         credentials,
-        github,
-        jira,
-        slack,
+        toolSets,
         datasources,
         secrets.withStored(source),
         tokens,
@@ -105,7 +99,8 @@ public record ToolSettings(
   }
 
   /** Reads the tool settings from the root configuration. */
-  public static ToolSettings from(Config config, Optional<GatewayDatabase> gateway) {
+  public static ToolSettings from(
+      Config config, Optional<GatewayDatabase> gateway, List<ToolSet> toolSets) {
     var section = config.getConfig("signalbox.agents.tools");
     var datasources = new TreeMap<String, DatasourceSettings>();
     var datasourceConfig = section.getConfig("datasources");
@@ -119,22 +114,16 @@ public record ToolSettings(
       credentials.put(
           name, ToolCredential.from(name, credentialConfig.getConfig("\"" + name + "\"")));
     }
-    var github = GitHubSettings.from(section.getConfig("github"));
-    var jira = JiraSettings.from(section.getConfig("jira"));
-    var slack = SlackSettings.from(section.getConfig("slack"));
     var trusted = new TreeSet<String>();
-    trusted.add(EgressSettings.hostAndPort(github.baseUrl()));
-    jira.baseUrl().map(EgressSettings::hostAndPort).ifPresent(trusted::add);
-    trusted.add(EgressSettings.hostAndPort(slack.baseUrl()));
+    toolSets.forEach(
+        it -> it.trustedOrigin().map(EgressSettings::hostAndPort).ifPresent(trusted::add));
     credentials.values().forEach(it -> trusted.add(EgressSettings.hostAndPort(it.origin())));
     return new ToolSettings(
         section.getInt("max-in-flight"),
         OutboundHttpSettings.from(section.getConfig("http")),
         EgressSettings.from(section.getConfig("egress"), listensOnLoopback(config), trusted),
         credentials,
-        github,
-        jira,
-        slack,
+        toolSets,
         datasources,
         SecretsSettings.from(section.getConfig("secrets"), System.getenv()),
         OAuthTokenSettings.from(section.getConfig("tokens")),

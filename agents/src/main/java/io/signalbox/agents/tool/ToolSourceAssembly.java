@@ -22,25 +22,13 @@ public final class ToolSourceAssembly {
   }
 
   private static Map<String, String> missingCredentials(ToolSettings settings) {
-    Map<String, String> variablesByFamily = new HashMap<>();
-    if (!settings.github().token().isPresent()) {
-      variablesByFamily.put("github", "GITHUB_TOKEN");
-    }
-    if (!settings.slack().token().isPresent()) {
-      variablesByFamily.put("slack", "SLACK_BOT_TOKEN");
-    }
-    if (!settings.jira().token().isPresent() || settings.jira().baseUrl().isEmpty()) {
-      variablesByFamily.put("jira", "JIRA_BASE_URL, JIRA_EMAIL and JIRA_API_TOKEN");
-    }
     Map<String, String> missing = new HashMap<>();
-    variablesByFamily.forEach(
-        (family, variables) ->
-            BuiltinToolRegistry.readDefinitions(family)
-                .forEach(
-                    tool ->
-                        missing.put(
-                            tool.name(),
-                            "Set " + variables + " in the gateway's environment and restart it.")));
+    for (ToolSet tools : settings.toolSets()) {
+      tools
+          .missingVariables()
+          .map(it -> "Set " + it + " in the gateway's environment and restart it.")
+          .ifPresent(remedy -> tools.definitions().forEach(it -> missing.put(it.name(), remedy)));
+    }
     return missing;
   }
 }

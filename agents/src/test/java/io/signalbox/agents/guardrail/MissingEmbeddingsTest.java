@@ -4,14 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.agents.builtin.LocalEmbedder;
 import io.signalbox.agents.guardrail.injection.DetectorUnavailableException;
 import io.signalbox.agents.guardrail.injection.InjectionClassifier;
 import io.signalbox.agents.guardrail.injection.InjectionDetector;
 import io.signalbox.agents.guardrail.injection.MiniLmEmbedder;
-import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.support.platform.Installation;
 import io.signalbox.protocol.support.platform.Platform;
 import java.util.ArrayList;
@@ -27,14 +24,6 @@ class MissingEmbeddingsTest {
   private final MiniLmEmbedder embedder = new MiniLmEmbedder(1, BASIC);
   private final InjectionDetector injection =
       new InjectionDetector(embedder, InjectionClassifier.loadBundled());
-
-  @Test
-  void memoryIsRefusedWithBothRemedies() {
-    assertThatExceptionOfType(RefusalException.class)
-        .isThrownBy(() -> new LocalEmbedder(BASIC).of(List.of("a note")))
-        .withMessageContainingAll(REMEDY, "signalbox.agents.embeddings.model")
-        .matches(it -> it.refusal().code().equals(ErrorCode.PART_NOT_INSTALLED.asField()));
-  }
 
   @Test
   void aStoredInjectionCheckFailsAndDoesNotFallBackToRules() throws Exception {

@@ -84,44 +84,6 @@ class CallDispatcherTest {
     }
   }
 
-  @Test
-  void everyBuiltinDeclaresWhatItTakesAndRisks() {
-    var builtins = CallDispatcher.builtins(ToolExecutionHarness.settings("", Optional.empty()));
-    assertThat(builtins.stream().map(ToolDefinition::name))
-        .containsExactlyInAnyOrder(
-            "echo",
-            "policy.scan",
-            "github.get-pull-request",
-            "github.list-files",
-            "github.get-diff",
-            "github.create-comment",
-            "github.set-status",
-            "jira.create-issue",
-            "jira.add-comment",
-            "jira.transition-issue",
-            "slack.post-message",
-            "slack.update-message");
-    assertThat(builtins)
-        .allSatisfy(
-            tool -> {
-              assertThat(tool.kind()).isEqualTo("builtin");
-              assertThat(tool.parameters().path("type").asText()).isEqualTo("object");
-              assertThat(tool.timeout()).isPositive();
-              assertThat(tool.name().equals("echo") || tool.result().isPresent()).isTrue();
-            });
-  }
-
-  @Test
-  void argumentsThatDoNotFitAreAllNamedAndNothingIsSent() {
-    try (var bench = ToolExecutionHarness.with("")) {
-      var failed =
-          failure(bench.call("github.set-status", "{\"owner\": \"o\", \"state\": \"fine\"}"));
-      assertThat(failed.kind()).isEqualTo("validation");
-      assertThat(failed.status()).isEqualTo(422);
-      assertThat(failed.detail()).contains("/state", "repo", "sha", "context");
-    }
-  }
-
   private static ToolDefinition find(ToolSettings settings, String name) {
     List<ToolDefinition> all = CallDispatcher.builtins(settings);
     return all.stream().filter(it -> it.name().equals(name)).findFirst().orElseThrow();

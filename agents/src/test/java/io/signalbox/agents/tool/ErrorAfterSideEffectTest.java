@@ -4,18 +4,13 @@ import static io.signalbox.agents.tool.ToolExecutionHarness.json;
 import static io.signalbox.agents.tool.ToolExecutionHarness.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.agents.tool.StubHttpService.Received;
 import io.signalbox.agents.tool.StubHttpService.Reply;
 import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,11 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests services that apply a call and then return an error or no response. */
 class ErrorAfterSideEffectTest {
-  private static final String COMMENT =
-      "{\"owner\": \"o\", \"repo\": \"r\", \"number\": 1, \"body\": \"b\"}";
-  private static final String ISSUE =
-      "{\"project\": \"COMP\", \"type\": \"Task\", \"summary\": \"Look\"}";
-  private static final String MOVE = "{\"issue\": \"COMP-1\", \"to\": \"Next\"}";
 
   private final ToolExecutionHarness bench = ToolExecutionHarness.with("");
 
@@ -78,18 +68,6 @@ class ErrorAfterSideEffectTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {500, 502, 503, 522})
-  void theConnectorsWritesAreUnknownWhateverTheServiceAnswers(int status) {
-    try (var server = StubHttpService.of(_ -> Reply.json(status, "{\"message\": \"Oops\"}"));
-        var bench = services(server)) {
-      assertThat(bench.call("github.create-comment", COMMENT)).isInstanceOf(Outcome.Unknown.class);
-      assertThat(bench.call("jira.create-issue", ISSUE)).isInstanceOf(Outcome.Unknown.class);
-      assertThat(bench.call("slack.post-message", "{\"channel\": \"C1\", \"text\": \"t\"}"))
-          .isInstanceOf(Outcome.Unknown.class);
-    }
-  }
-
-  @ParameterizedTest
   @CsvSource({"WRITE, IDEMPOTENT", "WRITE, ASK", "DESTRUCTIVE, PROBE"})
   void aResultThatDoesNotFitIsNoReasonToSayThatNothingWasDone(
       ToolRisk risk, OnUnknownOutcome policy) {
@@ -133,84 +111,8 @@ class ErrorAfterSideEffectTest {
     }
   }
 
-  @Test
-  void anIssueThatWasMovedIsNotMovedOnByATransitionOfTheSameName() {
-    var status = new AtomicReference<>("To do");
-    try (var server = StubHttpService.of(request -> board(request, status));
-        var bench = services(server);
-        var other = services(server)) {
-      var order =
-          ToolExecutionHarness.order(
-              Perform.Mode.SEND, bench.builtin("jira.transition-issue"), MOVE);
-      assertThat(bench.toolbox().execute(order)).isInstanceOf(Outcome.Unknown.class);
-      assertThat(status.get()).isEqualTo("Doing");
-      // another node does not know where it was to go
-      assertThat(other.toolbox().execute(order.withUnknownEarlierOutcome(true)))
-          .isInstanceOf(Outcome.Unknown.class);
-      var moved = result(bench.toolbox().execute(order.withUnknownEarlierOutcome(true)));
-      assertThat(moved.path("status").asText()).isEqualTo("Doing");
-      assertThat(status.get()).isEqualTo("Doing");
-    }
-  }
-
-  /** A board on which each "Next" leads one status further, and whose gateway loses the answer. */
-  private static Reply board(Received request, AtomicReference<String> status) {
-    var next = status.get().equals("To do") ? "Doing" : "Done";
-    if (request.method().equals("POST")) {
-      status.set(next);
-      return Reply.json(504, "{}");
-    }
-    return request.path().endsWith("/transitions")
-        ? Reply.json(
-            200,
-            "{\"transitions\": [{\"id\": \"1\", \"name\": \"Next\", \"to\": {\"name\": \"%s\"}}]}"
-                .formatted(next))
-        : Reply.json(200, "{\"fields\": {\"status\": {\"name\": \"%s\"}}}".formatted(status.get()));
-  }
-
-  @Test
-  void anIssueThatTheSearchDoesNotShowIsMissingOnlyAfterAWhile() {
-    try (var server = StubHttpService.of(_ -> Reply.json(200, "{\"issues\": []}"));
-        var bench = services(server)) {
-      var order =
-          ToolExecutionHarness.order(Perform.Mode.PROBE, bench.builtin("jira.create-issue"), ISSUE);
-      for (var age : List.of(Duration.ofMinutes(2), Duration.ofMinutes(4))) {
-        var sentUntil = Optional.of(Instant.now().minus(age));
-        assertThat(bench.toolbox().execute(order.sentUntil(sentUntil)))
-            .isInstanceOf(age.toMinutes() < 3 ? Outcome.Unknown.class : Outcome.Absent.class);
-      }
-    }
-  }
-
-  @Test
-  void aProjectWithoutLabelsGetsItsIssueAllTheSame() {
-    try (var server =
-            StubHttpService.of(
-                request ->
-                    request.json().at("/fields/labels").isMissingNode()
-                        ? Reply.json(201, "{\"id\": \"1\", \"key\": \"COMP-1\"}")
-                        : Reply.json(
-                            400,
-                            """
-                            {"errorMessages": [], "errors": {"labels":
-                              "Field 'labels' cannot be set. It is not on the appropriate screen."}}\
-                            """));
-        var bench = services(server)) {
-      assertThat(result(bench.call("jira.create-issue", ISSUE)).path("key").asText())
-          .isEqualTo("COMP-1");
-      var labelled = ISSUE.replace("}", ", \"labels\": [\"mine\"]}");
-      assertThat(bench.call("jira.create-issue", labelled)).isInstanceOf(Outcome.Failed.class);
-    }
-  }
-
   private static String call(String method, String url) {
     return "{\"method\": \"%s\", \"endpoint\": \"%s\"}".formatted(method, url);
-  }
-
-  private static ToolExecutionHarness services(StubHttpService server) {
-    return ToolExecutionHarness.with(
-        "github.base-url = \"%1$s\", jira.base-url = \"%1$s\", slack.base-url = \"%1$s\""
-            .formatted(server.url()));
   }
 
   private static ToolDefinition tool(ToolRisk risk, OnUnknownOutcome policy, String config) {

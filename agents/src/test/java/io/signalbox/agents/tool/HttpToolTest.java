@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.agents.tool.MisbehavingServer.Manner;
 import io.signalbox.agents.tool.StubHttpService.Reply;
-import io.signalbox.agents.tool.http.AuthorizationHeaders;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -166,22 +165,6 @@ class HttpToolTest {
           .asString()
           .contains("__secret.credentials.shop__")
           .doesNotContain("s3cr3t");
-    }
-  }
-
-  @Test
-  void theTokensOfBuiltInToolsAreMaskedUnlessTheyAreShort() {
-    var jiraHeader = AuthorizationHeaders.basic("a@b", "jira-token");
-    var body = "[\"github-token\", \"jira-token\", \"%s\", \"short\"]".formatted(jiraHeader);
-    try (var server = StubHttpService.of(_ -> Reply.json(200, body));
-        var bench =
-            ToolExecutionHarness.with(
-                "github.token = github-token, jira { email = \"a@b\", token = jira-token }, slack.token = short")) {
-      var tool = reading("{\"url\": \"%s/{id}\"}".formatted(server.url()));
-      assertThat(result(bench.call(tool, "{\"id\": \"a\"}")))
-          .map(it -> it.asText())
-          .containsExactly(
-              "__secret.github.token__", "__secret.jira.token__", "__secret.jira.token__", "short");
     }
   }
 

@@ -99,17 +99,4 @@ class LostCallsTest {
       assertThat(server.received()).isEmpty();
     }
   }
-
-  @Test
-  void aProbeThatCannotLookSettlesNothing() {
-    var gone = StubHttpService.of(_ -> Reply.json(200, "{}"));
-    gone.close();
-    try (var bench = ToolExecutionHarness.with("github.base-url = \"" + gone.url() + "\"")) {
-      var looked =
-          bench.probe(
-              "github.create-comment",
-              "{\"owner\": \"o\", \"repo\": \"r\", \"number\": 1, \"body\": \"b\"}");
-      assertThat(looked).isInstanceOf(Outcome.Unknown.class);
-    }
-  }
 }

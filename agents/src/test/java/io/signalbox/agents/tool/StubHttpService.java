@@ -18,15 +18,15 @@ import java.util.concurrent.Executors;
 import org.apache.pekko.util.ByteString;
 
 /** An HTTP server on loopback that records the requests it receives. */
-final class StubHttpService implements AutoCloseable {
+public final class StubHttpService implements AutoCloseable {
   private final List<Received> received = new CopyOnWriteArrayList<>();
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final HttpServer server;
 
   /** One request as it came in. */
-  record Received(
+  public record Received(
       String method, String path, String query, Map<String, String> headers, String body) {
-    JsonNode json() {
+    public JsonNode json() {
       try {
         return Json.MAPPER.readTree(body);
       } catch (JsonProcessingException e) {
@@ -34,25 +34,25 @@ final class StubHttpService implements AutoCloseable {
       }
     }
 
-    String header(String name) {
+    public String header(String name) {
       return headers.getOrDefault(name, "");
     }
   }
 
   /** One response. */
-  record Reply(int status, Map<String, String> headers, ByteString body) {
-    static Reply json(int status, String body) {
+  public record Reply(int status, Map<String, String> headers, ByteString body) {
+    public static Reply json(int status, String body) {
       return of(status, "application/json; charset=utf-8", body);
     }
 
-    static Reply of(int status, String type, String body) {
+    public static Reply of(int status, String type, String body) {
       return new Reply(
           status,
           Map.of("Content-Type", type),
           ByteString.fromString(body, StandardCharsets.UTF_8));
     }
 
-    Reply with(String name, String value) {
+    public Reply with(String name, String value) {
       var more = new java.util.TreeMap<>(headers);
       more.put(name, value);
       return new Reply(status, more, body);
@@ -61,7 +61,7 @@ final class StubHttpService implements AutoCloseable {
 
   /** How the stand-in behaves. */
   @FunctionalInterface
-  interface Script {
+  public interface Script {
     Reply answer(Received request);
   }
 
@@ -72,7 +72,7 @@ final class StubHttpService implements AutoCloseable {
     server.start();
   }
 
-  static StubHttpService of(Script script) {
+  public static StubHttpService of(Script script) {
     try {
       var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
       return new StubHttpService(HttpServer.create(loopback, 0), script);
@@ -81,11 +81,11 @@ final class StubHttpService implements AutoCloseable {
     }
   }
 
-  String url() {
+  public String url() {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  List<Received> received() {
+  public List<Received> received() {
     return received;
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.agents.tool.sql.GatewayDatabase;
 import io.signalbox.protocol.Json;
@@ -20,11 +21,15 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Creates the tool executors with a test's settings and builds calls for them. */
-final class ToolExecutionHarness implements AutoCloseable {
-  static final RunId RUN = new RunId("default", "r1");
-  static final String KEY = "r1-7";
+public final class ToolExecutionHarness implements AutoCloseable {
+  public static final RunId RUN = new RunId("default", "r1");
+  public static final String KEY = "r1-7";
+
+  private static final Config DEFAULTS =
+      ConfigFactory.defaultReference().withOnlyPath("signalbox.agents.tools");
 
   private final ToolExecutorRegistry toolbox;
 
@@ -32,67 +37,81 @@ final class ToolExecutionHarness implements AutoCloseable {
     this.toolbox = toolbox;
   }
 
-  static ToolExecutionHarness with(String overrides) {
+  public static ToolExecutionHarness with(String overrides) {
     return with(overrides, Optional.empty());
   }
 
-  static ToolExecutionHarness with(String overrides, Optional<GatewayDatabase> gateway) {
+  public static ToolExecutionHarness with(String overrides, Optional<GatewayDatabase> gateway) {
     return new ToolExecutionHarness(
         ToolExecutorRegistry.open(settings(overrides, gateway), InstantSource.system()));
   }
 
-  static ToolSettings settings(String overrides, Optional<GatewayDatabase> gateway) {
-    var toolConfig = "signalbox.agents.tools { " + overrides + " }";
-    var config =
-        ConfigFactory.parseString(toolConfig)
-            .withFallback(ConfigFactory.parseResources("tools.conf"))
-            .resolve();
-    return ToolSettings.from(config, gateway);
+  public static ToolExecutionHarness withTools(
+      String overrides, Function<Config, List<ToolSet>> tools) {
+    Config config = config(overrides);
+    return new ToolExecutionHarness(
+        ToolExecutorRegistry.open(
+            ToolSettings.from(config, Optional.empty(), tools.apply(config)),
+            InstantSource.system()));
   }
 
-  ToolExecutorRegistry toolbox() {
+  public static ToolSettings settings(String overrides, Optional<GatewayDatabase> gateway) {
+    return ToolSettings.from(config(overrides), gateway, List.of());
+  }
+
+  public static Config config(String overrides) {
+    return ConfigFactory.parseString("signalbox.agents.tools { " + overrides + " }")
+        .withFallback(DEFAULTS)
+        .resolve();
+  }
+
+  public List<ToolDefinition> builtins() {
+    return toolbox.builtins();
+  }
+
+  public ToolExecutorRegistry toolbox() {
     return toolbox;
   }
 
-  Outcome http(String arguments) {
+  public Outcome http(String arguments) {
     return toolbox.execute(httpOrder(arguments));
   }
 
-  Outcome call(String tool, String arguments) {
+  public Outcome call(String tool, String arguments) {
     return toolbox.execute(order(Perform.Mode.SEND, builtin(tool), arguments));
   }
 
-  Outcome probe(String tool, String arguments) {
+  public Outcome probe(String tool, String arguments) {
     return toolbox.execute(order(Perform.Mode.PROBE, builtin(tool), arguments));
   }
 
-  Outcome probe(ToolDefinition tool, String arguments) {
+  public Outcome probe(ToolDefinition tool, String arguments) {
     return toolbox.execute(order(Perform.Mode.PROBE, tool, arguments));
   }
 
-  Outcome call(ToolDefinition tool, String arguments) {
+  public Outcome call(ToolDefinition tool, String arguments) {
     return toolbox.execute(order(Perform.Mode.SEND, tool, arguments));
   }
 
-  ToolDefinition builtin(String name) {
+  public ToolDefinition builtin(String name) {
     return toolbox.builtins().stream()
         .filter(it -> it.name().equals(name))
         .findFirst()
         .orElseThrow();
   }
 
-  static Perform httpOrder(String arguments) {
+  public static Perform httpOrder(String arguments) {
     return new Perform(
         RUN, KEY, 1, Perform.Mode.SEND, CallKind.HTTP, json(arguments), Optional.empty(), soon());
   }
 
-  static Perform order(Perform.Mode mode, ToolDefinition tool, String arguments) {
+  public static Perform order(Perform.Mode mode, ToolDefinition tool, String arguments) {
     return new Perform(
         RUN, KEY, 1, mode, CallKind.TOOL, json(arguments), Optional.of(tool), soon());
   }
 
   /** A tool that an operator has defined. */
-  static ToolDefinition tool(
+  public static ToolDefinition tool(
       String kind, ToolRisk risk, OnUnknownOutcome policy, String parameters, String config) {
     return new ToolDefinition(
         "test.tool",
@@ -107,7 +126,7 @@ final class ToolExecutionHarness implements AutoCloseable {
         json(config));
   }
 
-  static JsonNode json(String text) {
+  public static JsonNode json(String text) {
     try {
       return Json.MAPPER.readTree(text);
     } catch (JsonProcessingException e) {
@@ -115,13 +134,13 @@ final class ToolExecutionHarness implements AutoCloseable {
     }
   }
 
-  static JsonNode result(Outcome outcome) {
+  public static JsonNode result(Outcome outcome) {
     assertThat(outcome).isInstanceOf(Outcome.Succeeded.class);
     // as it reads once journalled
     return json(((Outcome.Succeeded) outcome).result().toString());
   }
 
-  static Outcome.Failed failure(Outcome outcome) {
+  public static Outcome.Failed failure(Outcome outcome) {
     assertThat(outcome).isInstanceOf(Outcome.Failed.class);
     return (Outcome.Failed) outcome;
   }

@@ -13,7 +13,6 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +60,7 @@ public final class ConnectorMain {
     List<String> warnings = new ArrayList<>();
     Config config = options.load(System.getenv(), warnings::add);
     ConnectorSettings settings = ConnectorSettings.from(config.getConfig("signalbox.connector"));
-    ToolSettings executorSettings = ToolSettings.from(config, Optional.empty()).forRemoteControl();
+    ToolSettings executorSettings = ConnectorOptions.toolSettings(config).forRemoteControl();
     LoggingSetup.toConsole(LogSettings.from(config.getConfig("signalbox.log")));
     warnings.forEach(LoggerFactory.getLogger(ConnectorMain.class)::warn);
     AtomicBoolean first = new AtomicBoolean(true);

@@ -6,6 +6,7 @@ import io.signalbox.agents.tool.ToolSettings;
 import io.signalbox.boot.config.ConfigLoader;
 import io.signalbox.boot.config.InvalidConfigurationException;
 import io.signalbox.boot.config.LogSettings;
+import io.signalbox.extension.ExtensionRegistry;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -78,6 +79,11 @@ record ConnectorOptions(Optional<Path> config, Config settings) {
     return new ConnectorOptions(config, ConfigFactory.parseMap(overrides, "the command line"));
   }
 
+  /** A connector executes no built-in tools, but masks their credentials. */
+  static ToolSettings toolSettings(Config config) {
+    return ToolSettings.from(config, Optional.empty(), ExtensionRegistry.installed().tools(config));
+  }
+
   /** Merges these options with all other configuration sources and reports all errors at once. */
   Config load(Map<String, String> environment, Consumer<String> warnings)
       throws InvalidConfigurationException {
@@ -89,7 +95,7 @@ record ConnectorOptions(Optional<Path> config, Config settings) {
         environment,
         fullConfig -> {
           var _ = LogSettings.from(fullConfig.getConfig("signalbox.log"));
-          var _ = ToolSettings.from(fullConfig, Optional.empty());
+          var _ = toolSettings(fullConfig);
           // This comes last because a missing setting ends the search for further errors.
           Config connectorConfig = fullConfig.getConfig("signalbox.connector");
           var _ = ConnectorToolAllowlist.of(connectorConfig.getStringList("tools"));

@@ -74,14 +74,31 @@ final class ConfigurationPage {
     }
   }
 
-  private record Section(String title, String module, String root) {}
+  private record Section(String title, String module, List<String> roots) {
+    Section(String title, String module, String... roots) {
+      this(title, module, List.of(roots));
+    }
+  }
 
   private static final List<Section> SECTIONS =
       List.of(
           new Section("Process, database and cluster", "cluster-config", "signalbox"),
           new Section("HTTP API", "http-api", "signalbox.http"),
           new Section("Runs, events and storage", "runtime", "signalbox.runtime"),
-          new Section("Agents, models and tools", "agents", "signalbox.agents"));
+          new Section("Agents, models and tools", "agents", "signalbox.agents"),
+          new Section(
+              "Memory and knowledge",
+              "extensions/knowledge",
+              "signalbox.runtime.memories",
+              "signalbox.agents.embeddings",
+              "signalbox.agents.reranker",
+              "signalbox.agents.hub"),
+          new Section(
+              "GitHub, Jira and Slack tools",
+              "extensions/vendor-tools",
+              "signalbox.agents.tools.github",
+              "signalbox.agents.tools.jira",
+              "signalbox.agents.tools.slack"));
 
   private ConfigurationPage() {}
 
@@ -133,7 +150,8 @@ final class ConfigurationPage {
     Config parsed =
         ConfigFactory.parseFile(
             Path.of("..", section.module(), "src/main/resources/reference.conf").toFile());
-    return entries(section.root(), parsed, parsed.resolve(ConfigResolveOptions.noSystem()));
+    Config resolved = parsed.resolve(ConfigResolveOptions.noSystem());
+    return section.roots().stream().flatMap(it -> entries(it, parsed, resolved).stream()).toList();
   }
 
   /** Returns the entry at the path, followed by its children in the order of the files. */

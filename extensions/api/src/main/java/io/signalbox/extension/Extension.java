@@ -1,9 +1,11 @@
 package io.signalbox.extension;
 
 import com.typesafe.config.Config;
+import io.signalbox.agents.tool.ToolSet;
 import io.signalbox.http.RouteContext;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.protocol.memory.MemoryServices;
 import io.signalbox.runtime.erasure.ErasureHook;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +27,11 @@ public interface Extension {
    */
   default void validate(Config config) {}
 
+  /** Returns the extension's tools. It is also called to check settings, so it starts nothing. */
+  default List<ToolSet> tools(Config config) {
+    return List.of();
+  }
+
   /** Returns the kinds of resource that the catalog stores for the extension. */
   default List<ResourceKind<?>> resourceKinds() {
     return List.of();
@@ -40,6 +47,11 @@ public interface Extension {
 
   /** Creates the hook that an extension needs if it stores content outside the journals. */
   default Optional<ErasureHook> erasureHook(ExtensionContext node) {
+    return Optional.empty();
+  }
+
+  /** Starts the store behind the memory tools of agents. Only one extension may provide it. */
+  default Optional<MemoryServices> memory(ExtensionContext node, MemoryContext calls) {
     return Optional.empty();
   }
 }

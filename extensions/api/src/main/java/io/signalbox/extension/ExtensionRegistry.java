@@ -1,10 +1,12 @@
 package io.signalbox.extension;
 
 import com.typesafe.config.Config;
+import io.signalbox.agents.tool.ToolSet;
 import io.signalbox.http.RouteContext;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.rest.ResourceKindRegistry;
 import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.protocol.memory.MemoryServices;
 import io.signalbox.runtime.erasure.ErasureHook;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The extensions of a node, ordered by their unique names. */
@@ -46,6 +49,11 @@ public record ExtensionRegistry(List<Extension> all) {
     all.forEach(it -> it.validate(config));
   }
 
+  /** Returns the tools of all extensions. */
+  public List<ToolSet> tools(Config config) {
+    return all.stream().flatMap(it -> it.tools(config).stream()).toList();
+  }
+
   /** Returns the given kinds and those of all extensions. */
   public ResourceKindRegistry addKindsTo(ResourceKindRegistry builtIn) {
     ResourceKindRegistry registry = builtIn;
@@ -67,5 +75,16 @@ public record ExtensionRegistry(List<Extension> all) {
     Map<String, ErasureHook> hooks = new HashMap<>();
     all.forEach(it -> it.erasureHook(node).ifPresent(hook -> hooks.put(it.name(), hook)));
     return hooks;
+  }
+
+  /** Starts the memory of the extension that provides one. */
+  public MemoryServices memory(ExtensionContext node, MemoryContext calls) {
+    Map<String, MemoryServices> provided = new TreeMap<>();
+    all.forEach(it -> it.memory(node, calls).ifPresent(memory -> provided.put(it.name(), memory)));
+    if (provided.size() > 1) {
+      throw new IllegalArgumentException(
+          "The extensions %s each provide memory. Keep only one.".formatted(provided.keySet()));
+    }
+    return provided.values().stream().findFirst().orElse(MemoryServices.ABSENT);
   }
 }

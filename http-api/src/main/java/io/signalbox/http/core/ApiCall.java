@@ -131,6 +131,11 @@ public record ApiCall(
     return type.equals("none/none") ? "" : type;
   }
 
+  /** Returns the media type with its parameters, such as the character set. */
+  public String contentType() {
+    return request.entity().getContentType().toString();
+  }
+
   /** Parses the JSON body. */
   public JsonNode json() {
     return RequestBodyReader.parse(jsonBytes());

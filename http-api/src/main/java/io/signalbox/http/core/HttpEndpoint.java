@@ -45,6 +45,14 @@ public record HttpEndpoint(
     CompletionStage<? extends ApiResponse> handle(ApiCall call);
   }
 
+  /** A handler with a variant that runs its checks and stores nothing. */
+  private record HandlerWithTrial(Handler real, Handler trial) implements Handler {
+    @Override
+    public CompletionStage<? extends ApiResponse> handle(ApiCall call) {
+      return real.handle(call);
+    }
+  }
+
   /** Creates a handler that may block and therefore runs on a virtual thread. */
   public static Handler blocking(Function<ApiCall, ApiResponse> function) {
     return call -> Blocking.runOnVirtualThread(() -> function.apply(call));
@@ -69,6 +77,18 @@ public record HttpEndpoint(
   /** Returns the same endpoint with another handler. */
   public HttpEndpoint withHandler(Handler other) {
     return new HttpEndpoint(method, pattern, access, other, named, isUrgent);
+  }
+
+  /** Adds the handler with which resource files are checked. It must store nothing. */
+  public HttpEndpoint withTrial(Handler trial) {
+    return withHandler(new HandlerWithTrial(handler, trial));
+  }
+
+  /** Returns the variant of this endpoint that changes nothing, if it has one. */
+  public Optional<HttpEndpoint> forTrial() {
+    return handler instanceof HandlerWithTrial it
+        ? Optional.of(withHandler(it.trial()))
+        : Optional.of(this).filter(_ -> method.equals("GET"));
   }
 
   public HttpEndpoint unauthenticated() {

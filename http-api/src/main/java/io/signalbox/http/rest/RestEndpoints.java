@@ -14,9 +14,7 @@ import io.signalbox.http.rest.access.ReadingRoutes;
 import io.signalbox.http.rest.access.RevocationRoutes;
 import io.signalbox.http.rest.agent.AgentRoutes;
 import io.signalbox.http.rest.agent.AgentSessionRoutes;
-import io.signalbox.http.rest.agent.KnowledgeRoutes;
 import io.signalbox.http.rest.agent.McpServerRoutes;
-import io.signalbox.http.rest.agent.MemoryRoutes;
 import io.signalbox.http.rest.agent.OpenApiServiceRoutes;
 import io.signalbox.http.rest.agent.ToolRoutes;
 import io.signalbox.http.rest.apply.ResourceFileRoutes;
@@ -66,7 +64,6 @@ import io.signalbox.http.rest.workflow.ScheduleRoutes;
 import io.signalbox.http.rest.workflow.WorkflowRoutes;
 import io.signalbox.http.runs.AgentSessionClient;
 import io.signalbox.http.runs.ApprovalDecisionService;
-import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.runs.ModelContentInliner;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunStarter;
@@ -126,17 +123,16 @@ public record RestEndpoints(
             .map(new OwnershipFilter(modules)::wrap)
             .map(modelContent::wrap)
             .toList();
-    // Knowledge bases are not stored in the catalog, so a trial needs another route for them.
-    HttpEndpoint knowledgeTrial =
-        new KnowledgeRoutes(sharedServices.knowledge(), new DefinitionGuard(modules))
-            .trialEndpoint();
+    // The routes of extensions do not use the catalog client whose changes are rolled back.
+    List<HttpEndpoint> extensionTrials =
+        extensions.stream().flatMap(it -> it.forTrial().stream()).toList();
     ResourceFileRoutes files =
         new ResourceFileRoutes(
             references,
             resourceKinds.kinds(),
             features,
             trial ->
-                Stream.concat(Stream.of(knowledgeTrial), build.apply(trial).stream())
+                Stream.concat(build.apply(trial).stream(), extensionTrials.stream())
                     .map(new OwnershipFilter(trial)::wrap)
                     .toList());
     return Stream.concat(features.stream(), files.endpoints().stream()).toList();
@@ -223,10 +219,6 @@ public record RestEndpoints(
             new OwnerRoutes(modules).endpoints(),
             new ConversationRoutes(modules, sharedServices.conversations(), follower).endpoints(),
             new CrewStreamRoutes(modules, sharedServices.conversations(), sessions, follower)
-                .endpoints(),
-            new MemoryRoutes(modules, sharedServices.memories(), sharedServices.journals(), clock)
-                .endpoints(),
-            new KnowledgeRoutes(sharedServices.knowledge(), new DefinitionGuard(modules))
                 .endpoints(),
             new ApiKeyRoutes(modules, resourceKinds.permissionKinds()).endpoints(),
             new PeopleRoutes(modules, sharedServices.people()).endpoints(),

@@ -4,7 +4,7 @@ import io.signalbox.protocol.a2a.A2aPushConfigStore;
 import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.incident.IncidentSearch;
-import io.signalbox.protocol.memory.KnowledgeService;
+import io.signalbox.protocol.memory.KnowledgeDirectory;
 import io.signalbox.protocol.memory.MemoryService;
 import io.signalbox.protocol.policy.PolicyLinter;
 import io.signalbox.protocol.recording.RecordingReader;
@@ -18,7 +18,7 @@ public record SharedAgentServices(
     ConversationStore conversations,
     SessionJournalReader journals,
     MemoryService memories,
-    KnowledgeService knowledge,
+    KnowledgeDirectory knowledge,
     A2aPushConfigStore pushes,
     ThreadStore threads,
     CallLog callLog,

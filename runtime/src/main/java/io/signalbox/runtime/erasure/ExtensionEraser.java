@@ -3,6 +3,7 @@ package io.signalbox.runtime.erasure;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.audit.ErasureRequest;
+import io.signalbox.protocol.memory.MemoryServices;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -18,8 +19,10 @@ import org.slf4j.LoggerFactory;
  * Methods block.
  *
  * @param hooks this node's hooks, by the name of their extension
+ * @param hasMemory whether an extension provides memory, which the core erases without a hook
  */
-public record ExtensionEraser(Database database, Map<String, ErasureHook> hooks) {
+public record ExtensionEraser(
+    Database database, Map<String, ErasureHook> hooks, boolean hasMemory) {
   private static final Logger LOG = LoggerFactory.getLogger(ExtensionEraser.class);
 
   private static final String LEASE =
@@ -89,6 +92,9 @@ public record ExtensionEraser(Database database, Map<String, ErasureHook> hooks)
 
   /** Adds each extension's part to the list {@code erased} or {@code refused} of the result. */
   void erase(ErasureRequest request, ObjectNode result) {
+    if (!hasMemory && hasStoredMemories(request.tenant())) {
+      refuseAbsent(MemoryServices.EXTENSION, result);
+    }
     for (String name :
         database.callOrRefuse(
             it ->
@@ -114,6 +120,15 @@ public record ExtensionEraser(Database database, Map<String, ErasureHook> hooks)
             "The extension %s failed to erase its content. Repeat the request.".formatted(name));
       }
     }
+  }
+
+  private boolean hasStoredMemories(String tenant) {
+    return !database
+        .callOrRefuse(
+            it ->
+                Sql.query(
+                    it, "select 1 from memory_scope where tenant = ? limit 1", _ -> true, tenant))
+        .isEmpty();
   }
 
   private static void refuseAbsent(String name, ObjectNode result) {

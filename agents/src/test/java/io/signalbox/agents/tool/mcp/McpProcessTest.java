@@ -57,7 +57,7 @@ class McpProcessTest {
                 "signalbox.agents.tools.mcp { stdio.enabled = true, " + overrides + " }")
             .withFallback(ConfigFactory.parseResources("tools.conf"))
             .resolve();
-    ToolSettings toolSettings = ToolSettings.from(config, Optional.empty());
+    ToolSettings toolSettings = ToolSettings.from(config, Optional.empty(), List.of());
     return McpConnectionPool.open(
         toolSettings.mcp(),
         toolSettings.secrets(),

@@ -13,7 +13,7 @@ import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.DefinitionOwners;
-import io.signalbox.protocol.memory.KnowledgeService;
+import io.signalbox.protocol.memory.KnowledgeDirectory;
 import io.signalbox.protocol.policy.PolicyLinter;
 import io.signalbox.protocol.reference.ExternalResources;
 import io.signalbox.protocol.reference.ReferenceExtractor;
@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  */
 public record ReferenceChecker(
     ModuleClients modules,
-    KnowledgeService knowledge,
+    KnowledgeDirectory knowledge,
     ExternalResources external,
     ReferenceVisibility visibility,
     PolicyLinter linter,
@@ -166,8 +166,7 @@ public record ReferenceChecker(
     Stream<String> own =
         switch (kind) {
           case ResourceId.ROLE -> Role.BUILT_IN_NAMES.stream();
-          case ResourceId.KNOWLEDGE ->
-              knowledge.list(call.tenant()).stream().map(KnowledgeService.Overview::name);
+          case ResourceId.KNOWLEDGE -> knowledge.names(call.tenant()).stream();
           default -> Stream.empty();
         };
     return Stream.concat(own, external.names(call.tenant(), kind).stream());

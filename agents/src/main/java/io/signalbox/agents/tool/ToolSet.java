@@ -1,0 +1,42 @@
+package io.signalbox.agents.tool;
+
+import io.signalbox.agents.tool.http.OutboundHttpTransport;
+import io.signalbox.agents.tool.support.ConfiguredSecret;
+import io.signalbox.agents.tool.support.ToolExecutor;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Built-in tools that share a service. Every tenant has them, and their calls pass the same
+ * permissions, policies, budgets and guardrails as all others.
+ */
+public interface ToolSet {
+  /** A value that is replaced by its label in the results of all tools. */
+  record MaskedCredential(String label, ConfiguredSecret secret) {}
+
+  /** Returns the definitions, by default from {@code tools.json} in the package of this class. */
+  default List<ToolDefinition> definitions() {
+    return BuiltinToolRegistry.readDefinitions(getClass());
+  }
+
+  /** Creates one executor for each tool, by name. The transport applies the egress rules. */
+  Map<String, ToolExecutor> executors(OutboundHttpTransport transport);
+
+  /** Returns the configured address of the service, which is exempt from the egress rules. */
+  default Optional<URI> trustedOrigin() {
+    return Optional.empty();
+  }
+
+  /** Returns the credentials in every form in which the executors send them. */
+  default List<MaskedCredential> credentials() {
+    return List.of();
+  }
+
+  /** Names the environment variables that an operator must set before the tools can work. */
+  default Optional<String> missingVariables() {
+    return Optional.empty();
+  }
+}

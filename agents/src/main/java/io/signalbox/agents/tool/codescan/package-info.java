@@ -1,5 +1,0 @@
-/** A deterministic scan of a diff for secrets, missing licence headers and risky calls. */
-@NullMarked
-package io.signalbox.agents.tool.codescan;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The built-in GitHub tools (REST API, version 2022-11-28). */
-@NullMarked
-package io.signalbox.agents.tool.github;
-
-import org.jspecify.annotations.NullMarked;

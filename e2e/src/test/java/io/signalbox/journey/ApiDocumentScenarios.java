@@ -1,0 +1,76 @@
+package io.signalbox.journey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.rest.access.PermissionActions;
+import io.signalbox.protocol.access.PermissionKinds;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/** Compares the routes of the core and the shipped extensions with the OpenAPI document. */
+interface ApiDocumentScenarios {
+  LiveGateway gateway();
+
+  @Test
+  default void everyRouteIsDocumentedAndNothingElse() throws Exception {
+    assertThat(documented(_ -> true)).containsExactlyInAnyOrderElementsOf(served(_ -> true));
+  }
+
+  @Test
+  default void onlyOpenRoutesAreDocumentedWithoutAKey() throws Exception {
+    // An empty requirement among others means that a setting decides.
+    assertThat(
+            documented(
+                security ->
+                    security.isArray()
+                        && (security.isEmpty()
+                            || security.valueStream().anyMatch(JsonNode::isEmpty))))
+        .containsExactlyInAnyOrderElementsOf(served(it -> it.access() == HttpEndpoint.Access.OPEN));
+  }
+
+  @Test
+  default void aRoleCanGrantThePermissionOfEveryRoute() {
+    List<HttpEndpoint> routes =
+        gateway().routes().stream().filter(HttpEndpoint::hasPermission).toList();
+    assertThat(routes)
+        .map(it -> it.permission(Map.of()))
+        .as("permissions whose kind must be in PermissionKinds")
+        .allMatch(PermissionKinds.BUILT_IN::contains);
+    assertThat(
+            routes.stream()
+                .filter(it -> it.access() != HttpEndpoint.Access.OWN)
+                .flatMap(it -> PermissionActions.describe(it.permission(Map.of())).stream()))
+        .as("permissions whose action is missing from PermissionActions")
+        .isEmpty();
+  }
+
+  private List<String> served(Predicate<HttpEndpoint> filter) {
+    return gateway().routes().stream()
+        .filter(filter)
+        .map(it -> it.method() + " " + it.pattern())
+        .toList();
+  }
+
+  private List<String> documented(Predicate<JsonNode> security) throws Exception {
+    return gateway()
+        .client()
+        .get("/openapi.json")
+        .expect(200)
+        .json()
+        .path("paths")
+        .propertyStream()
+        .flatMap(
+            path ->
+                path.getValue()
+                    .propertyStream()
+                    .filter(it -> !it.getKey().equals("parameters"))
+                    .filter(it -> security.test(it.getValue().path("security")))
+                    .map(it -> it.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey()))
+        .toList();
+  }
+}

@@ -1,0 +1,117 @@
+package io.signalbox.knowledge;
+
+import com.typesafe.config.Config;
+import io.signalbox.agents.model.call.MemoryCallGuard;
+import io.signalbox.agents.model.provider.RemoteEmbedder;
+import io.signalbox.agents.model.provider.descriptor.ProviderSettings;
+import io.signalbox.agents.tool.egress.EgressSettings;
+import io.signalbox.extension.Extension;
+import io.signalbox.extension.ExtensionContext;
+import io.signalbox.extension.MemoryContext;
+import io.signalbox.http.RouteContext;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.runs.DefinitionGuard;
+import io.signalbox.knowledge.document.DocumentDownloader;
+import io.signalbox.knowledge.document.KnowledgeRepository;
+import io.signalbox.knowledge.document.KnowledgeSynchronizer;
+import io.signalbox.knowledge.encoder.EncoderLoader;
+import io.signalbox.knowledge.encoder.EncoderSettings;
+import io.signalbox.knowledge.encoder.LocalEmbedder;
+import io.signalbox.knowledge.http.KnowledgeRoutes;
+import io.signalbox.knowledge.http.MemoryRoutes;
+import io.signalbox.knowledge.memory.MemorySettings;
+import io.signalbox.knowledge.memory.PostgresMemoryStore;
+import io.signalbox.knowledge.service.KnowledgeService;
+import io.signalbox.protocol.NodeRole;
+import io.signalbox.protocol.agent.SharedAgentServices;
+import io.signalbox.protocol.memory.MemoryServices;
+import io.signalbox.protocol.memory.TextEmbeddingModel;
+import io.signalbox.protocol.support.platform.Installation;
+import io.signalbox.runtime.SharedServicesModule;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.thread.EmbeddingCallLogger;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.pekko.cluster.typed.Cluster;
+
+/** Provides the store of memories and knowledge bases, and their routes. */
+public record KnowledgeExtension() implements Extension {
+  private static final String EMBEDDINGS = "signalbox.agents.embeddings";
+
+  @Override
+  public String name() {
+    return MemoryServices.EXTENSION;
+  }
+
+  @Override
+  public void validate(Config config) {
+    var _ = memorySettings(config);
+    var _ = encoderSettings(config);
+    if (usesRemoteModel(config)) {
+      var _ = ProviderSettings.from(config.getConfig(EMBEDDINGS), "OPENAI_API_KEY");
+    }
+  }
+
+  @Override
+  public Optional<MemoryServices> memory(ExtensionContext node, MemoryContext calls) {
+    PostgresMemoryStore memories = openStore(node, calls);
+    KnowledgeRepository knowledge =
+        new KnowledgeRepository(node.database(), memories, memorySettings(node.config()));
+    SharedServicesModule.scheduleMaintenance(node.system(), "memories", memories::runMaintenance);
+    if (Cluster.get(node.system()).selfMember().hasRole(NodeRole.RUNTIME.text())) {
+      var synchronizer =
+          new KnowledgeSynchronizer(
+              node.database(),
+              knowledge,
+              new DocumentDownloader(node.agents().tools(), calls.guard())::download,
+              tenant -> calls.guard().get().accounting().isFrozen(tenant));
+      SharedServicesModule.scheduleMaintenance(
+          node.system(), "knowledge", synchronizer::synchronize);
+    }
+    return Optional.of(new MemoryServices(memories, knowledge));
+  }
+
+  @Override
+  public List<HttpEndpoint> routes(ExtensionContext node, RouteContext api) {
+    SharedAgentServices services = api.services();
+    // A node has only one provider of memory, so this is the repository from above.
+    KnowledgeService knowledge = (KnowledgeService) services.knowledge();
+    return Stream.of(
+            new MemoryRoutes(api.modules(), services.memories(), services.journals(), api.clock())
+                .endpoints(),
+            new KnowledgeRoutes(knowledge, new DefinitionGuard(api.modules())).endpoints())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private static PostgresMemoryStore openStore(ExtensionContext node, MemoryContext calls) {
+    Config config = node.config();
+    EgressSettings egress = node.agents().tools().egress();
+    EncoderLoader encoders =
+        new EncoderLoader(encoderSettings(config), egress, Installation.current());
+    TextEmbeddingModel model =
+        usesRemoteModel(config)
+            ? new RemoteEmbedder(config.getConfig(EMBEDDINGS), egress)
+            : encoders.embedder().orElseGet(() -> new LocalEmbedder(Installation.current()));
+    return new PostgresMemoryStore(
+        node.database(),
+        ContentKeyStore.of(node.system().classicSystem()),
+        MemoryCallGuard.guarding(model, calls.guard()),
+        encoders.reranker(),
+        new EmbeddingCallLogger(calls.threads(), calls.pricing(), model.model()),
+        memorySettings(config));
+  }
+
+  private static boolean usesRemoteModel(Config config) {
+    return !config.getString(EMBEDDINGS + ".model").isEmpty();
+  }
+
+  private static MemorySettings memorySettings(Config config) {
+    return MemorySettings.from(config.getConfig("signalbox.runtime.memories"));
+  }
+
+  private static EncoderSettings encoderSettings(Config config) {
+    return EncoderSettings.from(config.getConfig("signalbox.agents"));
+  }
+}

@@ -1,0 +1,296 @@
+package io.signalbox.knowledge.document;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.hash.Hashing;
+import io.signalbox.knowledge.memory.MemorySettings;
+import io.signalbox.knowledge.memory.PostgresMemoryStore;
+import io.signalbox.knowledge.service.KnowledgeService;
+import io.signalbox.knowledge.service.KnowledgeService.Document;
+import io.signalbox.knowledge.service.KnowledgeService.Sources;
+import io.signalbox.knowledge.text.ExtractedDocument;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.memory.MemoryNote;
+import io.signalbox.protocol.memory.MemoryScope;
+import io.signalbox.protocol.support.platform.Installation;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.nio.file.Path;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Stores knowledge collections. A document's old passages are replaced by its new ones in one
+ * transaction.
+ */
+public final class KnowledgeRepository implements KnowledgeService {
+  static final int MAX_DOCUMENTS = 10_000;
+  private static final String UPSERT_DOCUMENT =
+      """
+      insert into library_document as d values (?, ?, ?, ?, ?, ?, now(), nullif(?, ''), ?, cast(nullif(?, '') as jsonb))
+      on conflict (tenant, library, name) do update set source = excluded.source, digest = excluded.digest, read_at = now(),
+        trouble = excluded.trouble, passages = case when excluded.trouble is null then excluded.passages else d.passages end,
+        reader = excluded.reader, report = case when excluded.trouble is null then excluded.report else d.report end
+      """;
+  private final Database database;
+  private final PostgresMemoryStore memories;
+  private final MemorySettings settings;
+  private final DocumentExtractor extractor;
+
+  /** Identifies one collection of one tenant. */
+  record Id(String tenant, String name) {
+    MemoryScope scope() {
+      return new MemoryScope(tenant, MemoryScope.KNOWLEDGE + name);
+    }
+  }
+
+  public KnowledgeRepository(
+      Database database, PostgresMemoryStore memories, MemorySettings settings) {
+    this.database = database;
+    this.memories = memories;
+    this.settings = settings;
+    this.extractor = new DocumentExtractor(settings, Installation.current());
+  }
+
+  @Override
+  public void validate(String tenant, Sources sources) {
+    sources.folders().forEach(it -> findAllowedRoot(tenant, it));
+  }
+
+  @Override
+  public KnowledgeCollection put(String tenant, String name, Sources sources) {
+    validate(tenant, sources);
+    var createScope = memories.prepareReplace(new Id(tenant, name).scope(), "", List.of());
+    database.callOrRefuse(
+        connection -> {
+          Sql.update(
+              connection,
+              "insert into library values (?, ?, cast(? as jsonb), now()) on conflict (tenant,"
+                  + " name) do update set sources = excluded.sources, due = now(), looked_at ="
+                  + " null",
+              tenant,
+              name,
+              Json.tree(sources).toString());
+          return createScope.execute(connection);
+        });
+    return get(tenant, name);
+  }
+
+  /** Returns the allowed root folder that contains the given folder. */
+  Path findAllowedRoot(String tenant, String folder) {
+    return settings.folders().getOrDefault(tenant, List.of()).stream()
+        .filter(Path.of(folder).toAbsolutePath().normalize()::startsWith)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                RefusalException.invalid(
+                    "The folder "
+                        + folder
+                        + " is in none of the folders allowed by"
+                        + " signalbox.runtime.memories.folders."
+                        + tenant
+                        + "."));
+  }
+
+  @Override
+  public KnowledgeCollection get(String tenant, String name) {
+    return database
+        .callOrRefuse(
+            connection ->
+                Sql.query(
+                    connection,
+                    "select sources, looked_at, coalesce(skipped, '[]') from library where tenant = ? and name = ?",
+                    row ->
+                        new KnowledgeCollection(
+                            name,
+                            Sql.parseJson(row.getString(1), Sources.class),
+                            Sql.optionalInstant(row, "looked_at"),
+                            Sql.query(
+                                connection,
+                                "select name, passages, read_at, trouble, report, reader, digest from library_document"
+                                    + " where tenant = ? and library = ? order by name limit ?",
+                                KnowledgeRepository::readDocument,
+                                tenant,
+                                name,
+                                MAX_DOCUMENTS),
+                            List.of(Sql.parseJson(row.getString(3), SkippedPart[].class))),
+                    tenant,
+                    name))
+        .stream()
+        .findFirst()
+        .orElseThrow(KnowledgeRepository::collectionNotFound);
+  }
+
+  private static Document readDocument(ResultSet row) throws SQLException {
+    Optional<String> trouble = Optional.ofNullable(row.getString("trouble"));
+    Optional<ReadReport> report =
+        Optional.ofNullable(row.getString("report")).map(it -> Sql.parseJson(it, ReadReport.class));
+    boolean current =
+        report.isPresent()
+            && (trouble.isPresent()
+                || readMark(row.getString("digest")).equals(row.getString("reader")));
+    return new Document(
+        row.getString("name"),
+        row.getInt("passages"),
+        Sql.optionalInstant(row, "read_at").orElseThrow(),
+        trouble,
+        report.orElse(ReadReport.NONE),
+        !current && row.getInt("passages") > 0);
+  }
+
+  /** Names the reader's version and a content that it has read. */
+  private static String readMark(String digest) {
+    return DocumentExtractor.VERSION + ":" + digest;
+  }
+
+  /** Names a content that was refused. With other limits, it is worth another attempt. */
+  private String refusalMark(String digest) {
+    return readMark(digest) + ":" + settings.readerHeap() + ":" + settings.readerTimeout();
+  }
+
+  /** Returns whether a document's stored mark says that this reader has had this content. */
+  boolean isCurrent(String mark, String digest) {
+    return mark.equals(readMark(digest)) || mark.equals(refusalMark(digest));
+  }
+
+  @Override
+  public List<Overview> list(String tenant) {
+    return database.callOrRefuse(
+        connection ->
+            Sql.query(
+                connection,
+                """
+                select l.name, count(d.name), coalesce(sum(d.passages), 0), count(d.trouble), l.looked_at
+                from library l left join library_document d on d.tenant = l.tenant and d.library = l.name
+                where l.tenant = ? group by l.name, l.looked_at order by l.name collate "C"
+                """,
+                row ->
+                    new Overview(
+                        row.getString(1),
+                        row.getInt(2),
+                        row.getLong(3),
+                        row.getInt(4),
+                        Sql.optionalInstant(row, "looked_at")),
+                tenant));
+  }
+
+  private static RefusalException collectionNotFound() {
+    return RefusalException.notFound("The knowledge collection does not exist.");
+  }
+
+  @Override
+  public void delete(String tenant, String name) {
+    database.callOrRefuse(
+        connection -> {
+          if (Sql.update(
+                  connection, "delete from library where tenant = ? and name = ?", tenant, name)
+              == 0) {
+            throw collectionNotFound();
+          }
+          return memories.forgetAll(connection, new Id(tenant, name).scope());
+        });
+  }
+
+  @Override
+  public Document upload(String tenant, String name, String document, DocumentContent content) {
+    if (database
+        .callOrRefuse(
+            connection ->
+                Sql.query(
+                    connection,
+                    "select 1 from library where tenant = ? and name = ?",
+                    _ -> 1,
+                    tenant,
+                    name))
+        .isEmpty()) {
+      throw collectionNotFound();
+    }
+    return index(new Id(tenant, name), "", document, content);
+  }
+
+  @Override
+  public void remove(String tenant, String name, String document) {
+    var removePassages = memories.prepareReplace(new Id(tenant, name).scope(), document, List.of());
+    database.callOrRefuse(
+        connection -> {
+          if (Sql.update(
+                  connection,
+                  "delete from library_document where tenant = ? and library = ? and name = ?",
+                  tenant,
+                  name,
+                  document)
+              == 0) {
+            throw RefusalException.notFound(
+                "There is no such document in this knowledge collection.");
+          }
+          return removePassages.execute(connection);
+        });
+  }
+
+  Document index(Id collection, String source, String document, DocumentContent content) {
+    ExtractedDocument extracted =
+        extractor.extract(document, content.contentType(), content.bytes().toArrayUnsafe());
+    String digest = digest(content);
+    List<MemoryNote> notes =
+        extracted.passages().stream()
+            .map(
+                it -> {
+                  ObjectNode origin =
+                      Json.object().put("document", document).put("page", it.page());
+                  return new MemoryNote(
+                      it.text(),
+                      document.substring(document.lastIndexOf('/') + 1),
+                      MemoryNote.UNTRUSTED,
+                      Instant.now(),
+                      Optional.of(
+                          document + "#" + (it.heading().isEmpty() ? it.page() : it.heading())),
+                      Optional.empty(),
+                      MemoryNote.DEFAULT_IMPORTANCE,
+                      it.heading().isEmpty() ? origin : origin.put("heading", it.heading()));
+                })
+            .toList();
+    var replace = memories.prepareReplace(collection.scope(), document, notes);
+    database.callOrRefuse(
+        connection -> {
+          Sql.update(
+              connection,
+              UPSERT_DOCUMENT,
+              collection.tenant(),
+              collection.name(),
+              document,
+              source,
+              digest,
+              notes.size(),
+              "",
+              readMark(digest),
+              Json.tree(extracted.report()).toString());
+          return replace.execute(connection);
+        });
+    return new Document(
+        document, notes.size(), Instant.now(), Optional.empty(), extracted.report(), false);
+  }
+
+  void recordFailure(Id collection, String source, String document, String digest, String reason) {
+    database.callOrRefuse(
+        connection ->
+            Sql.update(
+                connection,
+                UPSERT_DOCUMENT,
+                collection.tenant(),
+                collection.name(),
+                document,
+                source,
+                digest,
+                0,
+                reason,
+                refusalMark(digest),
+                ""));
+  }
+
+  static String digest(DocumentContent content) {
+    return Hashing.sha256().hashBytes(content.bytes().toArrayUnsafe()).toString();
+  }
+}

@@ -1,0 +1,207 @@
+package io.signalbox.knowledge.document;
+
+import io.signalbox.knowledge.service.KnowledgeService;
+import io.signalbox.knowledge.service.KnowledgeService.DocumentContent;
+import io.signalbox.knowledge.service.KnowledgeService.SkippedPart;
+import io.signalbox.knowledge.service.KnowledgeService.Sources;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import io.signalbox.text.credential.PlainCredentials;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Reindexes changed documents from folders and URLs. One instance runs on every node, and a lease
+ * lets only one of them synchronize a collection at a time. The collections of a frozen tenant wait
+ * for the thaw.
+ */
+public record KnowledgeSynchronizer(
+    Database database,
+    KnowledgeRepository collections,
+    BiFunction<String, URI, DocumentContent> fetcher,
+    Predicate<String> isFrozen) {
+  /** If a node stops while synchronizing, another takes over when this lease expires. */
+  private static final String LEASE = "now() + interval '5 minutes'";
+
+  private static final String CLAIM_DUE =
+      "update library set due = "
+          + LEASE
+          + " where (tenant, name) = (select tenant, name from library where due <= now() order by"
+          + " due limit 1 for update skip locked) returning tenant, name, sources";
+  private static final String UNCHANGED = " where tenant = ? and name = ? and due > now()";
+  private static final Duration FREEZE_RECHECK = Duration.ofSeconds(5);
+
+  private record DueCollection(KnowledgeRepository.Id id, Sources sources) {}
+
+  private record IndexedDocument(String source, String mark) {}
+
+  /** Synchronizes up to 100 collections that are due. */
+  public void synchronize() {
+    for (int i = 0; i < 100; i++) {
+      List<DueCollection> due =
+          database.callOrRefuse(
+              connection ->
+                  Sql.queryReadable(
+                      connection,
+                      "library",
+                      CLAIM_DUE,
+                      row ->
+                          new DueCollection(
+                              new KnowledgeRepository.Id(row.getString(1), row.getString(2)),
+                              Sql.parseJson(row.getString(3), Sources.class))));
+      if (due.isEmpty()) {
+        return;
+      }
+      KnowledgeRepository.Id id = due.getFirst().id();
+      if (isFrozen.test(id.tenant()) || !synchronize(id, due.getFirst().sources())) {
+        database.callOrRefuse(
+            connection ->
+                Sql.update(
+                    connection,
+                    "update library set due = now() + ? * interval '1 second'" + UNCHANGED,
+                    FREEZE_RECHECK.toSeconds(),
+                    id.tenant(),
+                    id.name()));
+      }
+    }
+  }
+
+  /** Returns false if a freeze has interrupted the work. */
+  private boolean synchronize(KnowledgeRepository.Id id, Sources sources) {
+    Map<String, IndexedDocument> unseen = new HashMap<>();
+    database
+        .callOrRefuse(
+            connection ->
+                Sql.query(
+                    connection,
+                    "select name, source, case when split_part(reader, ':', 2) = digest then reader else '' end from library_document where tenant = ? and library"
+                        + " = ? and source <> ''",
+                    row ->
+                        Map.entry(
+                            row.getString(1),
+                            new IndexedDocument(row.getString(2), row.getString(3))),
+                    id.tenant(),
+                    id.name()))
+        .forEach(it -> unseen.put(it.getKey(), it.getValue()));
+    for (String url : sources.urls()) {
+      if (!indexIfChanged(
+          id,
+          url,
+          PlainCredentials.maskText(url),
+          unseen,
+          () -> fetcher.apply(id.tenant(), URI.create(url)))) {
+        return false;
+      }
+    }
+    List<SkippedPart> skipped = new ArrayList<>();
+    for (String folder : sources.folders()) {
+      try {
+        FolderListing listing = listFiles(id, folder);
+        skipped.addAll(listing.skipped());
+        unseen.keySet().removeIf(listing::isUnreachable);
+        for (Path file : listing.documents()) {
+          if (!indexIfChanged(id, folder, file.toString(), unseen, () -> readFile(file))) {
+            return false;
+          }
+        }
+      } catch (IOException | UncheckedIOException | RefusalException e) {
+        // A temporarily unavailable folder keeps its documents.
+        unseen.values().removeIf(it -> it.source().equals(folder));
+        collections.recordFailure(
+            id, folder, folder, "", "The folder cannot be read: " + e.getMessage());
+      }
+    }
+
+    unseen.keySet().forEach(it -> collections.remove(id.tenant(), id.name(), it));
+    database.callOrRefuse(
+        connection ->
+            Sql.update(
+                connection,
+                "update library set skipped = cast(? as jsonb), looked_at = now(), due = now() + ? * interval '1 second'"
+                    + UNCHANGED,
+                Json.tree(FolderListing.limit(skipped)).toString(),
+                sources.every().toSeconds(),
+                id.tenant(),
+                id.name()));
+    return true;
+  }
+
+  /** Returns false if a freeze has refused the work. */
+  private boolean indexIfChanged(
+      KnowledgeRepository.Id id,
+      String source,
+      String name,
+      Map<String, IndexedDocument> unseen,
+      Supplier<DocumentContent> document) {
+    IndexedDocument indexed = unseen.remove(name);
+    String digest = "";
+    try {
+      DocumentContent content = document.get();
+      digest = KnowledgeRepository.digest(content);
+      if (indexed == null || !collections.isCurrent(indexed.mark(), digest)) {
+        database.callOrRefuse(
+            connection ->
+                Sql.update(
+                    connection,
+                    "update library set due = " + LEASE + UNCHANGED,
+                    id.tenant(),
+                    id.name()));
+        var _ = collections.index(id, source, name, content);
+      }
+    } catch (RefusalException e) {
+      if (e.refusal().code().equals(ErrorCode.FROZEN.asField())) {
+        return false;
+      }
+      // An invalid file is not indexed again until it, the reader or the reader's limits change.
+      collections.recordFailure(
+          id,
+          source,
+          name,
+          e.refusal() instanceof Refusal.Invalid ? digest : "",
+          e.refusal().detail());
+    }
+    return true;
+  }
+
+  private FolderListing listFiles(KnowledgeRepository.Id id, String folder) throws IOException {
+    Path root = Path.of(folder).toRealPath();
+    if (!root.startsWith(collections.findAllowedRoot(id.tenant(), folder).toRealPath())) {
+      throw new IOException("it is a link to a location that is not allowed");
+    }
+    return FolderListing.of(root);
+  }
+
+  private static DocumentContent readFile(Path file) {
+    try (InputStream stream = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
+      byte[] content = stream.readNBytes(KnowledgeService.MAX_DOCUMENT_BYTES + 1);
+      if (content.length > KnowledgeService.MAX_DOCUMENT_BYTES) {
+        throw RefusalException.invalid(
+                "The document is larger than "
+                    + (KnowledgeService.MAX_DOCUMENT_BYTES >> 20)
+                    + " MiB.")
+            .withCode(ErrorCode.LIMIT_EXCEEDED);
+      }
+      return new DocumentContent(ByteString.fromArrayUnsafe(content), "");
+    } catch (IOException _) {
+      throw RefusalException.invalid("The file cannot be opened.");
+    }
+  }
+}

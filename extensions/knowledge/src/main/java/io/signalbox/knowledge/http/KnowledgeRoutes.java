@@ -1,0 +1,173 @@
+package io.signalbox.knowledge.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.rest.support.DefinitionCredentials;
+import io.signalbox.http.runs.DefinitionGuard;
+import io.signalbox.knowledge.service.KnowledgeService;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.text.credential.PlainCredentials;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The routes for knowledge bases, which are collections of documents. They are searched through the
+ * memory routes.
+ */
+public record KnowledgeRoutes(KnowledgeService knowledge, DefinitionGuard guard) {
+  private static final String KNOWLEDGE_PATH = "/v1/knowledge/{name}";
+  private static final String WRITE_PERMISSION = "memory:knowledge:{name}:write";
+  private static final String KIND = "knowledge";
+  private static final int MAX_SOURCES = 100;
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.get("/v1/knowledge", HttpEndpoint.blocking(this::list)).anyAuthenticated(),
+        HttpEndpoint.get(
+                KNOWLEDGE_PATH,
+                HttpEndpoint.blocking(
+                    call -> masked(knowledge.get(call.tenant(), knowledgeName(call)))))
+            .requiresPermission("memory:knowledge:{name}:read"),
+        HttpEndpoint.put(KNOWLEDGE_PATH, HttpEndpoint.blocking(this::put))
+            .withTrial(HttpEndpoint.blocking(this::tryPut))
+            .requiresPermission(WRITE_PERMISSION),
+        HttpEndpoint.delete(
+                KNOWLEDGE_PATH,
+                HttpEndpoint.blocking(
+                    call -> {
+                      knowledge.delete(call.tenant(), knowledgeName(call));
+                      return ApiResponse.noContent();
+                    }))
+            .requiresPermission(WRITE_PERMISSION),
+        HttpEndpoint.put(
+                KNOWLEDGE_PATH + "/documents/{document}",
+                HttpEndpoint.blocking(
+                    call ->
+                        ApiResponse.ok(
+                            knowledge.upload(
+                                call.tenant(),
+                                knowledgeName(call),
+                                documentName(call),
+                                new KnowledgeService.DocumentContent(
+                                    call.body(), call.contentType())))))
+            .requiresPermission(WRITE_PERMISSION),
+        HttpEndpoint.delete(
+                KNOWLEDGE_PATH + "/documents/{document}",
+                HttpEndpoint.blocking(
+                    call -> {
+                      knowledge.remove(call.tenant(), knowledgeName(call), documentName(call));
+                      return ApiResponse.noContent();
+                    }))
+            .requiresPermission(WRITE_PERMISSION));
+  }
+
+  /** Lists the knowledge bases that the caller may read. A cursor is the last name of a page. */
+  private ApiResponse list(ApiCall call) {
+    int limit = QueryParameters.limit(call);
+    String after = QueryParameters.cursor(call).orElse("");
+    Permissions rights = call.caller().rights();
+    Optional<List<String>> visible = guard.namesWith(AccessLevel.METADATA, call, KIND);
+    List<KnowledgeService.Overview> found =
+        knowledge.list(call.tenant()).stream()
+            .filter(it -> it.name().compareTo(after) > 0)
+            .filter(it -> visible.map(names -> names.contains(it.name())).orElse(true))
+            .filter(it -> rights.allowsInAllNamespaces("memory:knowledge:" + it.name() + ":read"))
+            .toList();
+    return QueryParameters.pageResponse(
+        found.stream().limit(limit).map(Json::tree).toList(),
+        found.size() > limit ? Optional.of(found.get(limit - 1).name()) : Optional.empty());
+  }
+
+  private static String knowledgeName(ApiCall call) {
+    return ResourceNames.requireValid("knowledge", call.path("name"));
+  }
+
+  private static String documentName(ApiCall call) {
+    String name = call.path("document");
+    if (!name.matches("[^/\\p{Cntrl}]{1,255}")) {
+      throw ProblemException.invalid("A document name must be a file name, such as handbook.pdf.");
+    }
+    return name;
+  }
+
+  private static ApiResponse masked(KnowledgeService.KnowledgeCollection collection) {
+    return ApiResponse.ok(DefinitionCredentials.mask(KIND, (ObjectNode) Json.tree(collection)));
+  }
+
+  private JsonNode readSources(ApiCall call) {
+    if (!(call.jsonOrEmpty() instanceof ObjectNode sent)) {
+      return call.jsonOrEmpty();
+    }
+    ObjectNode stored =
+        sent.toString().contains(PlainCredentials.MASK)
+            ? (ObjectNode) Json.tree(knowledge.get(call.tenant(), knowledgeName(call)).sources())
+            : Json.object();
+    return DefinitionCredentials.accept(KIND, sent, stored);
+  }
+
+  private ApiResponse put(ApiCall call) {
+    String name = knowledgeName(call);
+    KnowledgeService.Sources sources = parseSources(call);
+    knowledge.validate(call.tenant(), sources);
+    guard.claim(call, new ResourceId(KIND, name));
+    return masked(knowledge.put(call.tenant(), name, sources));
+  }
+
+  private ApiResponse tryPut(ApiCall call) {
+    KnowledgeService.Sources sources = parseSources(call);
+    knowledge.validate(call.tenant(), sources);
+    return masked(
+        new KnowledgeService.KnowledgeCollection(
+            knowledgeName(call), sources, Optional.empty(), List.of(), List.of()));
+  }
+
+  private KnowledgeService.Sources parseSources(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(readSources(call));
+    fields.ignore("name");
+    var sources =
+        new KnowledgeService.Sources(
+            fields.texts("folders"),
+            fields.texts("urls"),
+            fields.duration("every").orElse(Duration.ofMinutes(10)));
+    if (sources.folders().size() > MAX_SOURCES
+        || sources.folders().stream().anyMatch(it -> it.length() > 500)) {
+      fields.addError(
+          "folders",
+          "must have at most " + MAX_SOURCES + " folders of at most 500 characters each");
+    }
+    if (sources.urls().size() > MAX_SOURCES
+        || !sources.urls().stream().allMatch(KnowledgeRoutes::isHttpUrl)) {
+      fields.addError(
+          "urls", "must have at most " + MAX_SOURCES + " http or https URLs without credentials");
+    }
+    if (sources.every().toSeconds() < 1 || sources.every().toDays() > 366) {
+      fields.addError("every", "must be from a second to a year");
+    }
+    fields.validate();
+    return sources;
+  }
+
+  private static boolean isHttpUrl(String text) {
+    try {
+      URI it = new URI(text);
+      return text.matches("https?://[!-~]{1,2000}")
+          && it.getHost() != null
+          && it.getUserInfo() == null;
+    } catch (URISyntaxException _) {
+      return false;
+    }
+  }
+}

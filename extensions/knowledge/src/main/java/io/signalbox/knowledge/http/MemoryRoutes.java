@@ -1,0 +1,207 @@
+package io.signalbox.knowledge.http;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.agent.SessionJournalReader;
+import io.signalbox.protocol.catalog.DefinitionOwners;
+import io.signalbox.protocol.memory.MemoryNote;
+import io.signalbox.protocol.memory.MemoryScope;
+import io.signalbox.protocol.memory.MemoryService;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The routes for searching, adding, correcting and deleting memories. */
+public record MemoryRoutes(
+    ModuleClients modules,
+    MemoryService memories,
+    SessionJournalReader journals,
+    InstantSource clock) {
+  private static final String SCOPE_PATH = "/v1/memory/{scope}";
+  private static final String WRITE_PERMISSION = "memory:{scope}:write";
+  private static final int MAX_BATCH_SIZE = 500;
+  private static final Pattern SHORT_LINE = Pattern.compile(".{1,200}");
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.get("/v1/memory", HttpEndpoint.blocking(this::listScopes)).anyAuthenticated(),
+        HttpEndpoint.get(SCOPE_PATH, HttpEndpoint.blocking(this::search))
+            .requiresPermission("memory:{scope}:read"),
+        HttpEndpoint.post(SCOPE_PATH, HttpEndpoint.blocking(this::add))
+            .requiresPermission(WRITE_PERMISSION),
+        HttpEndpoint.delete(
+                SCOPE_PATH, HttpEndpoint.blocking(call -> forget(call, Optional.empty())))
+            .requiresPermission(WRITE_PERMISSION),
+        HttpEndpoint.delete(
+                SCOPE_PATH + "/{id}",
+                HttpEndpoint.blocking(
+                    call ->
+                        forget(
+                            call,
+                            Optional.of(
+                                call.path("id").matches("\\d{1,18}")
+                                    ? Long.parseLong(call.path("id"))
+                                    : 0L))))
+            .requiresPermission(WRITE_PERMISSION));
+  }
+
+  private MemoryAccess access(ApiCall call) {
+    return new MemoryAccess(call.query("onBehalfOf").map(call::forEndUser).orElse(call), journals);
+  }
+
+  /**
+   * Reads until the page is full, because the cursor is a scope name and must be one that the
+   * caller may see.
+   */
+  private ApiResponse listScopes(ApiCall call) {
+    int limit = QueryParameters.limit(call);
+    MemoryAccess access = access(call);
+    Predicate<MemoryScope> isReadable = readableKnowledge(call);
+    List<MemoryScope> scopes =
+        Stream.iterate(
+                memories.scopes(call.tenant(), QueryParameters.cursor(call).orElse(""), 5_000),
+                page -> !page.isEmpty(),
+                page -> memories.scopes(call.tenant(), page.getLast(), 5_000))
+            .flatMap(List::stream)
+            .map(it -> new MemoryScope(call.tenant(), it))
+            .filter(it -> isReadable.test(it) && access.findListedName(it).isPresent())
+            .limit(limit)
+            .toList();
+    return QueryParameters.pageResponse(
+        scopes.stream()
+            .flatMap(it -> access.findListedName(it).stream())
+            .map(it -> Json.object().put("scope", it))
+            .toList(),
+        scopes.size() == limit ? Optional.of(scopes.getLast().name()) : Optional.empty());
+  }
+
+  /** The scope of a knowledge base follows the owner of its definition. */
+  private Predicate<MemoryScope> readableKnowledge(ApiCall call) {
+    if (call.visibility().overseesAll()) {
+      return _ -> true;
+    }
+    DefinitionOwners owners = Blocking.await(modules.owners(call));
+    return it ->
+        !it.isKnowledge()
+            || owners.accessOf(
+                    call.visibility(),
+                    new ResourceId(
+                        ResourceId.KNOWLEDGE, it.name().substring(MemoryScope.KNOWLEDGE.length())))
+                != AccessLevel.NONE;
+  }
+
+  private ApiResponse search(ApiCall call) {
+    MemoryScope scope = access(call).require(AccessLevel.READ);
+    int limit = QueryParameters.limit(call);
+    String recency = call.query("recency").orElse("0");
+    if (!recency.matches("0(\\.\\d{1,9})?|1(\\.0)?")) {
+      throw ProblemException.invalid("The query parameter recency must be a number from 0 to 1.");
+    }
+    Optional<String> query = call.query("query");
+    List<MemoryService.Memory> found =
+        query
+            .map(
+                it ->
+                    memories.search(
+                        List.of(scope),
+                        new MemoryService.Query(it, limit, Double.parseDouble(recency))))
+            .orElseGet(
+                () ->
+                    memories.list(
+                        scope,
+                        QueryParameters.number(call, "cursor", Long.MAX_VALUE, 0, Long.MAX_VALUE),
+                        limit));
+    return QueryParameters.pageResponse(
+        found.stream().map(Json::tree).toList(),
+        query.isEmpty() && found.size() == limit
+            ? Optional.of(Long.toString(found.getLast().id()))
+            : Optional.empty());
+  }
+
+  /** The response omits the memory's text, because responses are stored for idempotent replay. */
+  private ApiResponse add(ApiCall call) {
+    MemoryScope scope = access(call).require(AccessLevel.FULL);
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    boolean isBatch = fields.any("items").isPresent();
+    List<JsonFieldReader> items = isBatch ? fields.objects("items") : List.of(fields);
+    if (items.isEmpty() || items.size() > MAX_BATCH_SIZE) {
+      throw ProblemException.invalid(
+          "The field items must have 1 to " + MAX_BATCH_SIZE + " memories.");
+    }
+    String key = call.seed().orElseGet(() -> UUID.randomUUID().toString());
+    List<MemoryService.NewMemory> notes =
+        IntStream.range(0, items.size())
+            .mapToObj(i -> parseMemory(call, key + "/" + i, items.get(i)))
+            .toList();
+    fields.validate();
+    List<Long> ids = memories.add(scope, notes);
+    return new ApiResponse.JsonResponse(
+        201, Json.tree(isBatch ? Map.of("ids", ids) : Map.of("id", ids.getFirst())));
+  }
+
+  private MemoryService.NewMemory parseMemory(ApiCall call, String key, JsonFieldReader it) {
+    String text = it.requiredText("text");
+    if (text.length() > MemoryNote.MAX_TEXT_LENGTH) {
+      it.addError(
+          "text",
+          "must have at most "
+              + MemoryNote.MAX_TEXT_LENGTH
+              + " characters; store longer texts in a knowledge base");
+    }
+    Instant at = it.time("at").orElseGet(clock::instant);
+    if (at.toString().matches("[+-].*")) {
+      it.addError("at", "must have a year of four digits");
+    }
+    MemoryNote note =
+        new MemoryNote(
+            text,
+            shortText(it, "by").orElse(call.caller().id()),
+            it.choice("trust", List.of(MemoryNote.UNTRUSTED, MemoryNote.TRUSTED)),
+            at,
+            shortText(it, "episode"),
+            shortText(it, "about"),
+            it.number("importance", 0, 1)
+                .map(BigDecimal::doubleValue)
+                .orElse(MemoryNote.DEFAULT_IMPORTANCE),
+            Json.object().put("addedBy", call.caller().id()));
+    Optional<Duration> retention = it.duration("keep");
+    retention
+        .filter(time -> time.toSeconds() < 1 || time.toDays() > 36_500)
+        .ifPresent(_ -> it.addError("keep", "must be from a second to a hundred years"));
+    return new MemoryService.NewMemory(
+        key,
+        note,
+        it.any("supersedes").map(_ -> (long) it.integer("supersedes", 0, 1, Integer.MAX_VALUE)),
+        retention);
+  }
+
+  private static Optional<String> shortText(JsonFieldReader it, String name) {
+    return it.matching(name, SHORT_LINE, "must be one line of at most 200 characters");
+  }
+
+  private ApiResponse forget(ApiCall call, Optional<Long> id) {
+    int count = memories.forget(access(call).require(AccessLevel.CONTROL), id);
+    if (count == 0 && id.isPresent()) {
+      throw ProblemException.notFound("The memory does not exist.");
+    }
+    return ApiResponse.ok(Map.of("forgotten", count));
+  }
+}

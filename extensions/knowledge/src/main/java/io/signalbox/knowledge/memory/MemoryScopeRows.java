@@ -1,0 +1,308 @@
+package io.signalbox.knowledge.memory;
+
+import com.google.common.hash.Hashing;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.protocol.memory.MemoryNote;
+import io.signalbox.protocol.memory.MemoryScope;
+import io.signalbox.protocol.memory.MemoryService;
+import io.signalbox.protocol.memory.MemoryService.Memory;
+import io.signalbox.protocol.memory.MemoryService.NewMemory;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Sql;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * The rows of one memory scope within one transaction. To modify them, obtain the instance from
+ * {@link #lock}.
+ */
+record MemoryScopeRows(
+    Connection connection,
+    String name,
+    long id,
+    long changes,
+    long bytes,
+    Optional<ContentCipher> cipher) {
+  private static final String FIND =
+      "select s.id, s.changes, s.bytes, k.master, k.wrapped from memory_scope s left join"
+          + " content_key k on k.persistence_id = 'memory|' || s.id where s.tenant = ? and s.name ="
+          + " ?";
+  static final String LIVE_IN_SCOPE =
+      "scope = ? and note is not null and (expires is null or expires > now())";
+  private static final String FORGET =
+      """
+      with recursive meant as (select id from memory where scope = ? and note is not null and MEANT
+        union select m.id from memory m join meant on m.superseded_by = meant.id where m.scope = ?)
+      update memory m set note = null, vector = null, model = null, topic = null, run = null, document = null,
+        superseded_by = null, expires = null, changed = ?
+      from memory was where m.scope = ? and m.id in (select id from meant) and (was.scope, was.id) = (m.scope, m.id)
+      returning octet_length(was.note) + octet_length(was.vector)
+      """;
+
+  static Optional<MemoryScopeRows> find(
+      Connection connection, ContentKeyStore keys, MemoryScope scope) throws SQLException {
+    return Sql.query(
+            connection,
+            FIND,
+            row ->
+                new MemoryScopeRows(
+                    connection,
+                    scope.name(),
+                    row.getLong(1),
+                    row.getLong(2),
+                    row.getLong(3),
+                    keys.unwrap(row.getString(4), Optional.ofNullable(row.getBytes(5)))),
+            scope.tenant(),
+            scope.name())
+        .stream()
+        .findFirst();
+  }
+
+  /** Locks the scope, creating it if it does not exist. */
+  static MemoryScopeRows lock(Connection connection, ContentKeyStore keys, MemoryScope scope)
+      throws SQLException {
+    // The change counter distinguishes a new scope from one that was created without a key.
+    Sql.update(
+        connection,
+        "insert into memory_scope as s (tenant, name) values (?, ?) on conflict (tenant, name) do"
+            + " update set changes = s.changes + 1",
+        scope.tenant(),
+        scope.name());
+    MemoryScopeRows rows = find(connection, keys, scope).orElseThrow();
+    if (rows.changes > 0 || !keys.isEnabled()) {
+      return rows;
+    }
+    keys.store(connection, "memory|" + rows.id, ContentCipher.generate());
+    return find(connection, keys, scope).orElseThrow();
+  }
+
+  List<Long> add(List<NewMemory> notes, List<byte[]> vectors, String model, long maxBytes)
+      throws SQLException {
+    List<Long> ids = new ArrayList<>();
+    long next = changes;
+    long addedBytes = 0;
+    for (NewMemory it : notes) {
+      List<Long> existing =
+          Sql.query(
+              connection,
+              "select id from memory where scope = ? and key = ?",
+              row -> row.getLong(1),
+              id,
+              it.key());
+      if (!existing.isEmpty()) {
+        ids.addAll(existing);
+        continue;
+      }
+      next++;
+      byte[] note = encrypt(Json.tree(it.note()).toString().getBytes(StandardCharsets.UTF_8));
+      byte[] vector = encrypt(vectors.get(ids.size()));
+      addedBytes += note.length + vector.length;
+      String topic =
+          it.supersedes().isPresent()
+              ? supersede(it.supersedes().get(), next, it.note())
+              : it.note().about().map(this::topicHash).orElse("");
+      Sql.update(
+          connection,
+          "insert into memory (scope, id, changed, key, note, vector, model, topic, run, document,"
+              + " expires) values (?, ?, ?, ?, ?, ?, ?, nullif(?, ''), nullif(?, ''), nullif(?,"
+              + " ''), now() + nullif(?, 0) * interval '1 millisecond')",
+          id,
+          next,
+          next,
+          it.key(),
+          note,
+          vector,
+          model,
+          topic,
+          it.note().source().path("run").asText(),
+          it.note().source().path("document").asText(),
+          it.retention().map(Duration::toMillis).orElse(0L));
+      ids.add(next);
+    }
+    if (Sql.query(
+                    connection,
+                    "update memory_scope set changes = ?, bytes = bytes + ? where id = ? returning"
+                        + " bytes",
+                    row -> row.getLong(1),
+                    next,
+                    addedBytes,
+                    id)
+                .getFirst()
+            > maxBytes
+        && addedBytes > 0) {
+      throw RefusalException.conflict(
+              "The memory scope "
+                  + name
+                  + " is full. Delete memories or raise signalbox.runtime.memories.scope-size.")
+          .withCode(ErrorCode.LIMIT_EXCEEDED);
+    }
+    return ids;
+  }
+
+  /** Marks a memory as corrected by another, and returns the topic that both now share. */
+  private String supersede(long oldId, long supersededBy, MemoryNote note) throws SQLException {
+    Memory previous =
+        read("id = ?", oldId).stream()
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    RefusalException.notFound(
+                        "There is no memory " + oldId + " in the scope " + name + "."));
+    if (previous.supersededBy().isPresent()) {
+      throw RefusalException.conflict(
+          "Memory %d is superseded by %d already.".formatted(oldId, previous.supersededBy().get()));
+    }
+    return new MemoryCorrection(this, supersededBy, note)
+        .apply(previous, note.about().map(this::topicHash).orElse("#" + oldId));
+  }
+
+  private String topicHash(String about) {
+    String plain = about.strip().toLowerCase(Locale.ROOT);
+    return HexFormat.of()
+        .formatHex(
+            cipher
+                .map(it -> it.hmac(plain))
+                .orElseGet(
+                    () -> Hashing.sha256().hashString(plain, StandardCharsets.UTF_8).asBytes()));
+  }
+
+  /**
+   * Deletes the memories that match the condition, which has one parameter, and all that they
+   * superseded.
+   */
+  int forget(String condition, Object value) throws SQLException {
+    List<Long> sizes =
+        Sql.query(
+            connection,
+            FORGET.replace("MEANT", condition),
+            row -> row.getLong(1),
+            id,
+            value,
+            id,
+            changes,
+            id);
+    Sql.update(
+        connection,
+        "update memory_scope set bytes = greatest(0, bytes - ?) where id = ?",
+        sizes.stream().mapToLong(Long::longValue).sum(),
+        id);
+    return sizes.size();
+  }
+
+  int forgetAll() throws SQLException {
+    int count =
+        Sql.update(connection, "delete from memory where scope = ? and note is not null", id);
+    Sql.update(connection, "delete from memory_scope where id = ?", id);
+    Sql.update(connection, "delete from content_key where persistence_id = ?", "memory|" + id);
+    return count;
+  }
+
+  List<Memory> read(String condition, Object value) throws SQLException {
+    return Sql.query(
+        connection,
+        "select id, note, superseded_by, expires, topic from memory where "
+            + LIVE_IN_SCOPE
+            + " and "
+            + condition,
+        row -> {
+          Optional<Long> supersededBy = Optional.ofNullable(row.getObject(3, Long.class));
+          return new Memory(
+              name,
+              row.getLong(1),
+              decodeNote(row.getBytes(2)),
+              supersededBy,
+              Sql.optionalInstant(row, "expires"),
+              supersededBy.isPresent() || row.getString(5) == null
+                  ? List.of()
+                  : findContradictions(row.getString(5), decodeNote(row.getBytes(2))),
+              Optional.empty(),
+              Optional.empty(),
+              false);
+        },
+        id,
+        value);
+  }
+
+  private List<MemoryService.Contradiction> findContradictions(String topic, MemoryNote reference)
+      throws SQLException {
+    return Sql.query(
+            connection,
+            "select id, note from memory where "
+                + LIVE_IN_SCOPE
+                + " and topic = ? and superseded_by is null order by id desc limit 6",
+            row -> {
+              MemoryNote it = decodeNote(row.getBytes(2));
+              return new MemoryService.Contradiction(row.getLong(1), it.text(), it.trust());
+            },
+            id,
+            topic)
+        .stream()
+        .filter(it -> !it.text().equals(reference.text()))
+        .toList();
+  }
+
+  /** Applies to the index the changes that followed the given change count. */
+  void updateIndex(MemorySearchIndex index, long appliedChanges, String model) throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "select id, note, vector, model, superseded_by from memory where scope = ? and changed"
+                + " > ? order by id")) {
+      Sql.bind(statement, id, appliedChanges);
+      statement.setFetchSize(500);
+      try (ResultSet row = statement.executeQuery()) {
+        while (row.next()) {
+          if (row.getString(4) == null || row.getObject(5) != null) {
+            index.remove(row.getLong(1));
+          } else {
+            index.put(
+                row.getLong(1),
+                decodeNote(row.getBytes(2)),
+                model.equals(row.getString(4)) ? decrypt(row.getBytes(3)) : new byte[0]);
+          }
+        }
+      }
+    }
+  }
+
+  /** Replaces a vector. The scope's size follows, because models differ in their dimensions. */
+  void updateVector(long memory, byte[] vector, String model) throws SQLException {
+    Sql.update(
+        connection,
+        """
+        with grown as (update memory m set vector = ?, model = ?, changed = ? from memory was
+          where m.scope = ? and m.id = ? and m.note is not null and (was.scope, was.id) = (m.scope, m.id)
+          returning m.scope, octet_length(m.vector) - octet_length(was.vector) as bytes)
+        update memory_scope s set bytes = greatest(0, s.bytes + grown.bytes) from grown
+        where s.id = grown.scope and grown.bytes <> 0
+        """,
+        encrypt(vector),
+        model,
+        changes,
+        id,
+        memory);
+  }
+
+  MemoryNote decodeNote(byte[] encrypted) {
+    return Sql.parseJson(new String(decrypt(encrypted), StandardCharsets.UTF_8), MemoryNote.class);
+  }
+
+  private byte[] decrypt(byte[] encrypted) {
+    return cipher.map(it -> it.decrypt(encrypted)).orElse(encrypted);
+  }
+
+  private byte[] encrypt(byte[] plain) {
+    return cipher.map(it -> it.encrypt(plain)).orElse(plain);
+  }
+}

@@ -1,0 +1,341 @@
+package io.signalbox.knowledge.memory;
+
+import com.google.common.base.Joiner;
+import com.google.common.cache.CacheBuilder;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.memory.MemoryNote;
+import io.signalbox.protocol.memory.MemoryScope;
+import io.signalbox.protocol.memory.MemoryService;
+import io.signalbox.protocol.memory.MemoryService.Memory;
+import io.signalbox.protocol.memory.MemoryService.NewMemory;
+import io.signalbox.protocol.memory.MemoryService.Query;
+import io.signalbox.protocol.memory.TextEmbeddingModel;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.InstantSource;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+
+/**
+ * Stores memories in PostgreSQL and searches them with per-node indexes. Every search first applies
+ * the changes made by any node and then reads its hits from the table, so no result comes from an
+ * index alone.
+ */
+public final class PostgresMemoryStore implements MemoryService {
+  private static final int INDEX_OVERHEAD_BYTES = 8_192;
+  private static final int MIN_POOL_PER_ROLE = 20;
+  private final Database database;
+  private final ContentKeyStore keys;
+  private final TextEmbeddingModel embeddingModel;
+  private final MemoryEmbedder embedder;
+  private final MemorySettings settings;
+  private final Map<MemoryScope, CachedIndex> indexes;
+  private final Optional<CandidateReranker> reranker;
+  private final ReembeddingSchedule reembedding = new ReembeddingSchedule(InstantSource.system());
+
+  /** The candidates from one scope, and whether some of its memories have no current vector. */
+  private record ScopeResult(List<SearchCandidate> candidates, boolean lacksVectors) {}
+
+  /** The cached index of a scope. A scope that was deleted and recreated has a different id. */
+  private static final class CachedIndex {
+    MemorySearchIndex index = new MemorySearchIndex();
+    volatile long id;
+    volatile long server;
+    volatile long appliedChanges = -1;
+    volatile long bytes;
+  }
+
+  public PostgresMemoryStore(
+      Database database,
+      ContentKeyStore keys,
+      TextEmbeddingModel embeddingModel,
+      Optional<TextReranker> reranker,
+      BiConsumer<MemoryScope, TextEmbeddingModel.RemoteCall> embeddingCalls,
+      MemorySettings settings) {
+    this.embedder = new MemoryEmbedder(embeddingModel, embeddingCalls);
+    this.database = database;
+    this.keys = keys;
+    this.embeddingModel = embeddingModel;
+    this.reranker = reranker.map(CandidateReranker::new);
+    this.settings = settings;
+    this.indexes =
+        CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight((settings.cache() + INDEX_OVERHEAD_BYTES) >> 10)
+            .<MemoryScope, CachedIndex>weigher(
+                (_, it) -> (int) ((it.bytes + INDEX_OVERHEAD_BYTES) >> 10))
+            .build()
+            .asMap();
+  }
+
+  @Override
+  public List<Long> add(MemoryScope scope, List<NewMemory> notes) {
+    rejectKnowledgeScope(scope);
+    List<NewMemory> withRetention =
+        notes.stream()
+            .map(
+                it ->
+                    new NewMemory(
+                        it.key(), it.note(), it.supersedes(), it.retention().or(settings::keep)))
+            .toList();
+    List<byte[]> vectors =
+        embedder.embed(
+            scope, notes.stream().map(NewMemory::note).map(MemoryTextAnalyzer::searchableText));
+    return database.callOrRefuse(
+        connection ->
+            MemoryScopeRows.lock(connection, keys, scope)
+                .add(withRetention, vectors, embeddingModel.model(), settings.scopeSize()));
+  }
+
+  private static void rejectKnowledgeScope(MemoryScope scope) {
+    if (scope.isKnowledge()) {
+      throw RefusalException.invalid(
+          "A knowledge scope can only be changed through its documents. Use /v1/knowledge.");
+    }
+  }
+
+  /**
+   * Embeds the passages now, and returns the database work that replaces the document's passages
+   * with them.
+   */
+  public Database.Work<?> prepareReplace(
+      MemoryScope scope, String document, List<MemoryNote> passages) {
+    List<byte[]> vectors =
+        embedder.embed(scope, passages.stream().map(MemoryTextAnalyzer::searchableText));
+    return connection -> {
+      MemoryScopeRows rows = MemoryScopeRows.lock(connection, keys, scope);
+      rows.forget("document = ?", document);
+      return rows.add(
+          passages.stream().map(it -> new NewMemory(UUID.randomUUID().toString(), it)).toList(),
+          vectors,
+          embeddingModel.model(),
+          settings.scopeSize());
+    };
+  }
+
+  @Override
+  public List<Memory> search(List<MemoryScope> scopes, Query query) {
+    if (query.text().isBlank()) {
+      throw RefusalException.invalid("The query is empty.");
+    }
+    if (scopes.isEmpty()) {
+      return List.of();
+    }
+    byte[] vector = embedder.embedQuery(scopes.getFirst(), query);
+    int poolSize = Math.max(query.limit(), reranker.map(CandidateReranker::poolSize).orElse(0));
+    Query pool =
+        new Query(
+            query.text(),
+            query.answersFirst() ? Math.max(poolSize, MIN_POOL_PER_ROLE) : poolSize,
+            query.recency(),
+            query.replay(),
+            query.answersFirst());
+    boolean withNeighbours =
+        reranker.isPresent()
+            || query.answersFirst()
+            || scopes.stream().anyMatch(MemoryScope::isKnowledge);
+    List<ScopeResult> found =
+        scopes.stream().distinct().map(it -> search(it, pool, vector, withNeighbours)).toList();
+    SearchRanking ranking =
+        SearchRanking.of(
+            query, found.stream().flatMap(it -> it.candidates().stream()).toList(), reranker);
+    return new PassageExpander(
+            settings.hitLength(),
+            (name, first, last) ->
+                read(
+                    scopes.stream().filter(it -> it.name().equals(name)).findFirst().orElseThrow(),
+                    "id >= ? and id <= " + last,
+                    first))
+        .expand(ranking.hits(found.stream().anyMatch(ScopeResult::lacksVectors)), query.limit());
+  }
+
+  private ScopeResult search(
+      MemoryScope scope, Query query, byte[] vector, boolean withNeighbours) {
+    CachedIndex cached = indexes.computeIfAbsent(scope, _ -> new CachedIndex());
+    // Lock before taking a connection, so that a waiting thread does not hold one.
+    synchronized (cached) {
+      return database.callOrRefuse(
+          connection -> {
+            Optional<MemoryScopeRows> rows = updateIndex(connection, scope, cached);
+            if (rows.isEmpty()) {
+              return new ScopeResult(List.of(), false);
+            }
+            if (cached.index.lacksVectors()) {
+              reembedding.request(scope);
+            }
+            return new ScopeResult(
+                SearchCandidate.find(rows.get(), cached.index, query, vector, withNeighbours),
+                cached.index.lacksVectors());
+          });
+    }
+  }
+
+  private Optional<MemoryScopeRows> updateIndex(
+      Connection connection, MemoryScope scope, CachedIndex cached) throws SQLException {
+    Optional<MemoryScopeRows> found = MemoryScopeRows.find(connection, keys, scope);
+    if (found.isEmpty()) {
+      indexes.remove(scope);
+      return found;
+    }
+    MemoryScopeRows rows = found.get();
+    long server = database.serverChanges().count();
+    if (rows.id() != cached.id || server != cached.server || cached.index.needsRebuild()) {
+      cached.server = server;
+      cached.index = new MemorySearchIndex();
+      cached.id = rows.id();
+      cached.appliedChanges = -1;
+    }
+    if (rows.changes() != cached.appliedChanges) {
+      cached.bytes = rows.bytes();
+      // Reinsert to update the weight, so that other indexes are evicted before this one grows.
+      indexes.put(scope, cached);
+      rows.updateIndex(cached.index, cached.appliedChanges, embeddingModel.model());
+      cached.appliedChanges = rows.changes();
+    }
+    return found;
+  }
+
+  private void refresh(MemoryScope scope) {
+    CachedIndex cached = indexes.get(scope);
+    if (cached != null) {
+      synchronized (cached) {
+        database.callOrRefuse(connection -> updateIndex(connection, scope, cached));
+      }
+    }
+  }
+
+  @Override
+  public List<Memory> list(MemoryScope scope, long before, int limit) {
+    return read(scope, "id < ? order by id desc limit " + limit, before);
+  }
+
+  @Override
+  public List<Memory> find(MemoryScope scope, Set<Long> ids) {
+    return read(scope, "id = any (?::bigint[])", "{" + Joiner.on(',').join(ids) + "}");
+  }
+
+  private List<Memory> read(MemoryScope scope, String condition, Object value) {
+    return database.callOrRefuse(
+        connection -> {
+          Optional<MemoryScopeRows> rows = MemoryScopeRows.find(connection, keys, scope);
+          return rows.isEmpty() ? List.of() : rows.get().read(condition, value);
+        });
+  }
+
+  @Override
+  public int forget(MemoryScope scope, Optional<Long> id) {
+    rejectKnowledgeScope(scope);
+    int count =
+        database.callOrRefuse(
+            connection ->
+                id.isEmpty()
+                    ? forgetAll(connection, scope)
+                    : MemoryScopeRows.find(connection, keys, scope).isEmpty()
+                        ? 0
+                        : MemoryScopeRows.lock(connection, keys, scope).forget("id = ?", id.get()));
+    refresh(scope);
+    return count;
+  }
+
+  /** Deletes the scope and its key. Returns the number of memories deleted. */
+  public int forgetAll(Connection connection, MemoryScope scope) throws SQLException {
+    return MemoryScopeRows.lock(connection, keys, scope).forgetAll();
+  }
+
+  @Override
+  public List<String> scopes(String tenant, String after, int limit) {
+    return database.callOrRefuse(
+        connection ->
+            Sql.query(
+                connection,
+                "select name from memory_scope where tenant = ? and name > ? and (bytes > 0 or name"
+                    + " like 'knowledge:%') order by name limit ?",
+                row -> row.getString(1),
+                tenant,
+                after,
+                limit));
+  }
+
+  /**
+   * Deletes expired memories, drops from the indexes those that other nodes deleted, and re-embeds
+   * a batch that a different model embedded.
+   */
+  public void runMaintenance() {
+    for (MemoryScope scope : findScopes("expires <= ?", OffsetDateTime.now(ZoneOffset.UTC))) {
+      database.callOrRefuse(
+          connection ->
+              MemoryScopeRows.lock(connection, keys, scope)
+                  .forget("expires <= ?", OffsetDateTime.now(ZoneOffset.UTC)));
+    }
+    Map<MemoryScope, CachedIndex> snapshot = Map.copyOf(indexes);
+    if (!snapshot.isEmpty()) {
+      Set<String> currentVersions =
+          Set.copyOf(
+              database.callOrRefuse(
+                  connection ->
+                      Sql.query(
+                          connection,
+                          "select id || '/' || changes from memory_scope where id = any (?)",
+                          row -> row.getString(1),
+                          connection.createArrayOf(
+                              "bigint", snapshot.values().stream().map(it -> it.id).toArray()))));
+      snapshot.forEach(
+          (scope, it) -> {
+            if (!currentVersions.contains(it.id + "/" + it.appliedChanges)) {
+              refresh(scope);
+            }
+          });
+    }
+    reembedding
+        .next(() -> findScopes("model <> ?", embeddingModel.model()))
+        .forEach(this::reembedOrPostpone);
+  }
+
+  private List<MemoryScope> findScopes(String condition, Object value) {
+    return database.callOrRefuse(
+        connection ->
+            Sql.query(
+                connection,
+                "select tenant, name from memory_scope where id in (select scope from memory where "
+                    + condition
+                    + " limit 1000)",
+                row -> new MemoryScope(row.getString(1), row.getString(2)),
+                value));
+  }
+
+  private void reembedOrPostpone(MemoryScope scope) {
+    try {
+      reembedBatch(scope);
+    } catch (RefusalException e) {
+      reembedding.postpone(scope);
+      throw e;
+    }
+  }
+
+  private void reembedBatch(MemoryScope scope) {
+    List<Memory> batch = read(scope, "model <> ? limit 256", embeddingModel.model());
+    if (batch.isEmpty()) {
+      return;
+    }
+    List<byte[]> vectors =
+        embedder.embed(
+            scope, batch.stream().map(Memory::note).map(MemoryTextAnalyzer::searchableText));
+    database.callOrRefuse(
+        connection -> {
+          MemoryScopeRows rows = MemoryScopeRows.lock(connection, keys, scope);
+          for (int i = 0; i < batch.size(); i++) {
+            rows.updateVector(batch.get(i).id(), vectors.get(i), embeddingModel.model());
+          }
+          return rows;
+        });
+  }
+}

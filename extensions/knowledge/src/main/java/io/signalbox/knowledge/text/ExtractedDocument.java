@@ -1,0 +1,27 @@
+package io.signalbox.knowledge.text;
+
+import io.signalbox.knowledge.service.KnowledgeService.ReadReport;
+import java.util.List;
+import java.util.Optional;
+
+/** The passages of a document, and the report of how it was read. */
+public record ExtractedDocument(List<PassageSplitter.Passage> passages, ReadReport report) {
+  public ExtractedDocument {
+    passages = List.copyOf(passages);
+  }
+
+  /** Splits the blocks of a document. {@code decoded} is present for text formats. */
+  public static ExtractedDocument of(
+      String format,
+      Optional<DocumentDecoder.DecodedText> decoded,
+      List<DocumentBlock> blocks,
+      SkippedParts skipped) {
+    return new ExtractedDocument(
+        PassageSplitter.split(blocks),
+        new ReadReport(
+            Optional.of(format),
+            decoded.map(it -> it.charset().name()),
+            decoded.filter(DocumentDecoder.DecodedText::detected).isPresent(),
+            skipped.list()));
+  }
+}

@@ -1,5 +1,0 @@
-/** Indexes documents from folders, uploads and URLs as passages that the memory search can find. */
-@NullMarked
-package io.signalbox.runtime.knowledge;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Decodes and reads text formats, and splits documents into passages. It needs no optional part.
- */
-@NullMarked
-package io.signalbox.runtime.knowledge.text;
-
-import org.jspecify.annotations.NullMarked;

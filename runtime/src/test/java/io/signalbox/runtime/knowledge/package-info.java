@@ -1,4 +1,0 @@
-@NullMarked
-package io.signalbox.runtime.knowledge;
-
-import org.jspecify.annotations.NullMarked;
