@@ -3,7 +3,6 @@ package io.signalbox.agents;
 import io.signalbox.agents.builtin.SharedServiceExecutor;
 import io.signalbox.agents.guardrail.JudgeCallLogger;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
-import io.signalbox.agents.guardrail.export.DetectorPseudonymizer;
 import io.signalbox.agents.model.call.AgentCallLogger;
 import io.signalbox.agents.model.call.ConfiguredModelDirectory;
 import io.signalbox.agents.model.call.MemoryCallGuard;
@@ -54,7 +53,6 @@ import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.QuotaPrefetcher;
-import io.signalbox.protocol.suite.Pseudonymizer;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.tool.InternalTools;
@@ -128,12 +126,6 @@ public final class AgentsModule {
       builtins = List.copyOf(builtins);
       processes = Set.copyOf(processes);
     }
-  }
-
-  /** Creates the service that removes secrets and personal data from exports. */
-  public static Pseudonymizer pseudonymizer(AgentsSettings settings) {
-    return new DetectorPseudonymizer(
-        new SecretStore(settings.tools().secrets(), InstantSource.system()));
   }
 
   /** Starts the actor that sends notifications to people from this node. */

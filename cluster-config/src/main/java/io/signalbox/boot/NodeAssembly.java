@@ -233,7 +233,7 @@ final class NodeAssembly implements AutoCloseable {
         runtime.audit(),
         blobs,
         sharedServices,
-        SharedServicesModule.suites(system, database, AgentsModule.pseudonymizer(node.agents())),
+        routes -> extensions.suiteCases(node, routes),
         SharedServicesModule.signOn(database, sharedServices.people(), settings.runtime().tokens()),
         agents.tools(),
         ToolSourceAssembly.create(settings.agents().tools()),

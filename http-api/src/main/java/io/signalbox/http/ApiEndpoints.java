@@ -4,7 +4,6 @@ import io.signalbox.http.a2a.A2aEndpoint;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ClientConnections;
 import io.signalbox.http.core.HttpEndpoint;
-import io.signalbox.http.evaluation.SuiteEndpoints;
 import io.signalbox.http.jobs.JobRoutes;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.llm.ModelEndpoints;
@@ -19,12 +18,10 @@ import io.signalbox.http.rest.governance.BudgetRoutes;
 import io.signalbox.http.rest.support.QuotaQueryClient;
 import io.signalbox.http.rest.support.RequestTimeouts;
 import io.signalbox.http.runs.ApprovalDecisionService;
-import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.http.runs.SessionLocator;
 import io.signalbox.http.scim.ScimRoutes;
-import io.signalbox.http.suite.SuiteAccess;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import java.time.InstantSource;
@@ -71,15 +68,22 @@ final class ApiEndpoints {
             ClientConnections.of(system),
             dependencies.sharedServices(),
             LiveExchanges.of(system));
-    List<HttpEndpoint> extensions =
-        dependencies
-            .extensionRoutes()
-            .apply(
-                new RouteContext(
-                    jobs,
-                    dependencies.models(),
-                    new RequestAuthenticator(modules.access())::hasAccess,
-                    clock));
+    ModelRequestService models =
+        new ModelRequestService(
+            system,
+            jobs,
+            streamLimiter,
+            dependencies.models(),
+            dependencies.sharedServices().threads(),
+            clock);
+    RouteContext context =
+        new RouteContext(
+            jobs,
+            models,
+            mcp.jobTools(jobs),
+            new RequestAuthenticator(modules.access())::hasAccess,
+            clock);
+    List<HttpEndpoint> extensions = dependencies.extensionRoutes().apply(context);
     RestEndpoints rest =
         new RestEndpoints(
             system,
@@ -104,62 +108,36 @@ final class ApiEndpoints {
         new ModelRunAuthorizer(
             dependencies.models(), dependencies.sharedServices().threads(), dependencies.blobs());
 
-    ModelRequestService models =
-        new ModelRequestService(
-            system,
-            jobs,
-            streamLimiter,
-            dependencies.models(),
-            dependencies.sharedServices().threads(),
-            clock);
-
     ConsoleSessionCookie cookie = new ConsoleSessionCookie(settings.publicUrl());
     PersonalKeyRoutes personalKeys =
         new PersonalKeyRoutes(modules, RequestAuthenticator::credentialOf);
-    List<HttpEndpoint> core =
-        Stream.of(
-                rest.endpoints(modules, starter, modelRuns, decisions, streamLimiter),
-                new BudgetRoutes(
-                        modules,
-                        new QuotaQueryClient(system, settings.askTimeout()),
-                        dependencies.models(),
-                        clock)
-                    .endpoints(),
-                mcp.endpoints(modules, starter, jobs, decisions, streamLimiter),
-                new JobRoutes(
-                        jobs,
-                        new SuiteAccess(
-                                dependencies.suites().suites(), new DefinitionGuard(modules))
-                            ::loadForReplay)
-                    .endpoints(),
-                new ModelEndpoints(modules, models).endpoints(),
-                new A2aEndpoint(
-                        modules,
-                        starter,
-                        decisions,
-                        dependencies.sharedServices().pushes(),
-                        streamLimiter,
-                        new McpOriginPolicy(settings.host(), settings.mcp()),
-                        LiveExchanges.of(system))
-                    .endpoints(),
-                personalKeys.endpoints(),
-                new TerminalLoginRoutes(
-                        dependencies.signOn().logins(), personalKeys, cookie::publicUrl, clock)
-                    .endpoints(),
-                new ScimRoutes(dependencies.signOn().scim(), cookie::publicUrl).endpoints(),
-                new ConsoleSessionRoutes(modules.access(), cookie).endpoints())
-            .flatMap(List::stream)
-            .toList();
-    SuiteEndpoints suites =
-        new SuiteEndpoints(
-            system,
-            dependencies.suites(),
-            jobs,
-            models,
-            mcp.jobTools(jobs),
-            dependencies.sharedServices().callLog(),
-            new RequestAuthenticator(modules.access())::hasAccess,
-            clock);
-    return Stream.concat(core.stream(), rest.withFilters(modules, suites.endpoints())).toList();
+    return Stream.of(
+            rest.endpoints(modules, starter, modelRuns, decisions, streamLimiter),
+            new BudgetRoutes(
+                    modules,
+                    new QuotaQueryClient(system, settings.askTimeout()),
+                    dependencies.models(),
+                    clock)
+                .endpoints(),
+            mcp.endpoints(modules, starter, jobs, decisions, streamLimiter),
+            new JobRoutes(jobs, dependencies.suiteCases().apply(context)).endpoints(),
+            new ModelEndpoints(modules, models).endpoints(),
+            new A2aEndpoint(
+                    modules,
+                    starter,
+                    decisions,
+                    dependencies.sharedServices().pushes(),
+                    streamLimiter,
+                    new McpOriginPolicy(settings.host(), settings.mcp()),
+                    LiveExchanges.of(system))
+                .endpoints(),
+            personalKeys.endpoints(),
+            new TerminalLoginRoutes(
+                    dependencies.signOn().logins(), personalKeys, cookie::publicUrl, clock)
+                .endpoints(),
+            new ScimRoutes(dependencies.signOn().scim(), cookie::publicUrl).endpoints(),
+            new ConsoleSessionRoutes(modules.access(), cookie).endpoints())
+        .flatMap(List::stream)
+        .toList();
   }
 }

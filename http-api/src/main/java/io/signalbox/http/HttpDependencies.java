@@ -2,6 +2,7 @@ package io.signalbox.http;
 
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ModuleClient;
+import io.signalbox.http.jobs.SuiteCaseSource;
 import io.signalbox.http.rest.ResourceKindRegistry;
 import io.signalbox.http.runs.BlobInliner;
 import io.signalbox.http.runs.ModuleClients;
@@ -20,7 +21,6 @@ import io.signalbox.protocol.notify.ApprovalLinkCommand;
 import io.signalbox.protocol.openapi.ToolSources;
 import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.reference.ExternalResources;
-import io.signalbox.protocol.suite.SuiteServices;
 import io.signalbox.protocol.support.concurrent.CpuScheduler;
 import io.signalbox.protocol.tool.ToolHealth;
 import io.signalbox.protocol.view.ViewQuery;
@@ -59,7 +59,7 @@ public record HttpDependencies(
     AuditArchive audit,
     BlobStore blobs,
     SharedAgentServices sharedServices,
-    SuiteServices suites,
+    Function<RouteContext, SuiteCaseSource> suiteCases,
     SignOnServices signOn,
     ToolHealth.Source toolHealth,
     ToolSources toolSources,

@@ -2,9 +2,10 @@ package io.signalbox.http;
 
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.jobs.JobService;
+import io.signalbox.http.llm.ModelRequestService;
+import io.signalbox.http.mcp.JobToolService;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.agent.SharedAgentServices;
-import io.signalbox.protocol.quota.ModelDirectory;
 import java.time.InstantSource;
 import java.util.function.Predicate;
 
@@ -14,7 +15,11 @@ import java.util.function.Predicate;
  * @param hasAccess says whether the credential of an earlier request still has its permissions
  */
 public record RouteContext(
-    JobService jobs, ModelDirectory models, Predicate<ApiCall> hasAccess, InstantSource clock) {
+    JobService jobs,
+    ModelRequestService models,
+    JobToolService tools,
+    Predicate<ApiCall> hasAccess,
+    InstantSource clock) {
   /** Returns the clients of the catalog, the runs and the views. */
   public ModuleClients modules() {
     return jobs.modules();

@@ -49,7 +49,7 @@ class AnonymousAdmissionTest {
             dependencies.audit(),
             dependencies.blobs(),
             dependencies.sharedServices(),
-            dependencies.suites(),
+            dependencies.suiteCases(),
             dependencies.signOn(),
             dependencies.toolHealth(),
             dependencies.toolSources(),

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.signalbox.http.jobs.SuiteCaseSource;
 import io.signalbox.http.rest.ResourceKindRegistry;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
@@ -99,7 +100,7 @@ final class TestHttpServer {
         new FakeArchive(),
         new InMemoryBlobStore(),
         UnavailableAgentServices.ONE,
-        UnavailableAgentServices.SUITES,
+        _ -> SuiteCaseSource.NONE,
         UnavailableAgentServices.SIGN_ON,
         (_, _) -> Optional.empty(),
         new ToolSources(new UnavailableOpenApiImporter(), Map.of()),

@@ -15,11 +15,6 @@ import io.signalbox.protocol.memory.MemoryService;
 import io.signalbox.protocol.policy.PolicyLinter;
 import io.signalbox.protocol.recording.RecordingReader;
 import io.signalbox.protocol.recording.ReplayStore;
-import io.signalbox.protocol.suite.DraftStore;
-import io.signalbox.protocol.suite.EvaluationStore;
-import io.signalbox.protocol.suite.Pseudonymizer;
-import io.signalbox.protocol.suite.SuiteServices;
-import io.signalbox.protocol.suite.SuiteStore;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.HeldReplyStore;
 import io.signalbox.protocol.thread.ThreadActivity;
@@ -44,13 +39,6 @@ public final class UnavailableAgentServices {
           away(ReplayStore.class),
           away(RecordingReader.class),
           away(PersonDirectory.class));
-
-  public static final SuiteServices SUITES =
-      new SuiteServices(
-          away(SuiteStore.class),
-          away(EvaluationStore.class),
-          away(DraftStore.class),
-          away(Pseudonymizer.class));
 
   public static final SignOnServices SIGN_ON =
       new SignOnServices(away(ScimStore.class), away(TerminalLoginStore.class));

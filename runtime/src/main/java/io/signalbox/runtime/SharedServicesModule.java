@@ -9,8 +9,6 @@ import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.memory.MemoryServices;
-import io.signalbox.protocol.suite.Pseudonymizer;
-import io.signalbox.protocol.suite.SuiteServices;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ThreadStore;
 import io.signalbox.runtime.access.JdbcPersonDirectory;
@@ -28,9 +26,6 @@ import io.signalbox.runtime.policy.condition.CallViewLinter;
 import io.signalbox.runtime.recording.JournalRecordingReader;
 import io.signalbox.runtime.recording.PostgresReplayStore;
 import io.signalbox.runtime.storage.Database;
-import io.signalbox.runtime.suite.PostgresDraftStore;
-import io.signalbox.runtime.suite.PostgresEvaluationStore;
-import io.signalbox.runtime.suite.PostgresSuiteStore;
 import io.signalbox.runtime.thread.PostgresCallLog;
 import io.signalbox.runtime.thread.PostgresThreadStore;
 import io.signalbox.runtime.view.JdbcSessionJournals;
@@ -107,17 +102,6 @@ public final class SharedServicesModule {
     return new SignOnServices(
         new JdbcScimStore(database, people, tokens.issuers()),
         new JdbcTerminalLoginStore(database));
-  }
-
-  /** Creates the stores of suites, evaluations and drafts. */
-  public static SuiteServices suites(
-      ActorSystem<?> system, Database database, Pseudonymizer pseudonymizer) {
-    ContentKeyStore keys = ContentKeyStore.of(system.classicSystem());
-    return new SuiteServices(
-        new PostgresSuiteStore(database, keys),
-        new PostgresEvaluationStore(database, keys),
-        new PostgresDraftStore(database),
-        pseudonymizer);
   }
 
   /** Runs the work every two seconds on a virtual thread, unless its last run is still busy. */

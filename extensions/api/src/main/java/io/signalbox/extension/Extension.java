@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.signalbox.agents.tool.ToolSet;
 import io.signalbox.http.RouteContext;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.jobs.SuiteCaseSource;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.memory.MemoryServices;
 import io.signalbox.runtime.erasure.ErasureHook;
@@ -43,6 +44,14 @@ public interface Extension {
    */
   default List<HttpEndpoint> routes(ExtensionContext node, RouteContext api) {
     return List.of();
+  }
+
+  /**
+   * Creates the source of the suite cases that jobs can replay. The first extension that has one is
+   * used.
+   */
+  default Optional<SuiteCaseSource> suiteCases(ExtensionContext node, RouteContext api) {
+    return Optional.empty();
   }
 
   /** Creates the hook that an extension needs if it stores content outside the journals. */

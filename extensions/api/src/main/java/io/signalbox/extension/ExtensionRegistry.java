@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.signalbox.agents.tool.ToolSet;
 import io.signalbox.http.RouteContext;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.jobs.SuiteCaseSource;
 import io.signalbox.http.rest.ResourceKindRegistry;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.memory.MemoryServices;
@@ -68,6 +69,14 @@ public record ExtensionRegistry(List<Extension> all) {
   /** Creates the routes of all extensions. */
   public List<HttpEndpoint> routes(ExtensionContext node, RouteContext api) {
     return all.stream().flatMap(it -> it.routes(node, api).stream()).toList();
+  }
+
+  /** Creates the source of the suite cases that jobs can replay. */
+  public SuiteCaseSource suiteCases(ExtensionContext node, RouteContext api) {
+    return all.stream()
+        .flatMap(it -> it.suiteCases(node, api).stream())
+        .findFirst()
+        .orElse(SuiteCaseSource.NONE);
   }
 
   /** Creates the erasure hooks, by the name of their extension. */

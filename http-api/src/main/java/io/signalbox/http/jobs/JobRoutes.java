@@ -24,7 +24,6 @@ import io.signalbox.protocol.transcript.TranscriptAnalyzer.JobFacts;
 import io.signalbox.replay.ReplayWarning;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -34,8 +33,7 @@ import java.util.stream.Stream;
  *
  * @param suiteCases finds the case that {@code {"suite", "case"}} names
  */
-public record JobRoutes(
-    JobService jobs, BiFunction<ApiCall, JsonNode, JobRoutes.SavedCase> suiteCases) {
+public record JobRoutes(JobService jobs, SuiteCaseSource suiteCases) {
   private static final int MAX_TASK_LENGTH = 8_000;
   private static final int MAX_HISTORIES = 100;
   private static final ReplayWarning EMPTY_SESSIONS =
@@ -46,9 +44,6 @@ public record JobRoutes(
   private static final List<String> REPLAY_OPTIONS = List.of("model", "standIns", "liveReads");
   private static final String SOURCE_FORMS =
       "must be a job's name, or an object with run, thread, recording, or suite and case";
-
-  /** The recording of a suite's case, with the case's input as its task, and its stand-ins. */
-  public record SavedCase(Recording recording, List<ReplayOptions.StandIn> standIns) {}
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
@@ -171,10 +166,11 @@ public record JobRoutes(
     }
     fields.validate();
     jobs.replays().requireSupport();
-    SavedCase found =
+    SuiteCaseSource.SavedCase found =
         source.get().has("suite")
-            ? suiteCases.apply(call, source.get())
-            : new SavedCase(load(call, source.get()), List.of());
+            ? suiteCases.load(
+                call, source.get().path("suite").asText(), source.get().path("case").asText())
+            : new SuiteCaseSource.SavedCase(load(call, source.get()), List.of());
     // The first stand-in that fits answers, so those of the request take precedence.
     ReplayOptions all =
         new ReplayOptions(

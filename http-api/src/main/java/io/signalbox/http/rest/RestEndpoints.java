@@ -138,13 +138,6 @@ public record RestEndpoints(
     return Stream.concat(features.stream(), files.endpoints().stream()).toList();
   }
 
-  /** Applies owners to these routes, and adds warnings about unknown references. */
-  public Stream<HttpEndpoint> withFilters(ModuleClients modules, List<HttpEndpoint> others) {
-    return others.stream()
-        .map(new ReferenceFilter(referenceChecker(modules))::wrap)
-        .map(new OwnershipFilter(modules)::wrap);
-  }
-
   private ReferenceChecker referenceChecker(ModuleClients modules) {
     return new ReferenceChecker(
         modules,

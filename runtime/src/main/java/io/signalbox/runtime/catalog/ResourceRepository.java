@@ -11,15 +11,15 @@ import io.signalbox.protocol.catalog.CatalogReply.Saved;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.definition.WorkflowDefinition;
-import io.signalbox.protocol.suite.DefinitionDraft;
-import io.signalbox.protocol.suite.DraftStore;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.definition.DefinitionDigests;
 import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.definition.TimeSchedule;
+import io.signalbox.runtime.publication.DefinitionKey;
+import io.signalbox.runtime.publication.PublicationGate;
 import io.signalbox.runtime.schedule.ScheduleTable;
 import io.signalbox.runtime.storage.Sql;
-import io.signalbox.runtime.suite.PublicationGate;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -144,7 +144,7 @@ final class ResourceRepository {
       Connection connection, String tenant, String namespace, String name, JsonNode workflow)
       throws SQLException {
     return namespace.equals(InternalTools.CREWS)
-        ? new PublicationGate(connection, new DraftStore.Key(tenant, DefinitionDraft.CREW, name))
+        ? new PublicationGate(connection, new DefinitionKey(tenant, ResourceId.CREW, name))
             .check(workflow)
         : Optional.empty();
   }
@@ -170,7 +170,7 @@ final class ResourceRepository {
             deleted.name());
     return previous.isEmpty()
         ? new PublicationGate(
-                connection, new DraftStore.Key(tenant, DefinitionDraft.CREW, deleted.name()))
+                connection, new DefinitionKey(tenant, ResourceId.CREW, deleted.name()))
             .checkDeletion()
         : checkRequiredSuite(
             connection, tenant, deleted.namespace(), deleted.name(), previous.get().body());
@@ -180,9 +180,8 @@ final class ResourceRepository {
       throws SQLException {
     lock(connection, tenant, kind, "", name);
     Optional<CatalogReply> guarded =
-        kind.equals(DefinitionDraft.AGENT)
-            ? new PublicationGate(connection, new DraftStore.Key(tenant, kind, name))
-                .checkDeletion()
+        kind.equals(ResourceId.AGENT)
+            ? new PublicationGate(connection, new DefinitionKey(tenant, kind, name)).checkDeletion()
             : Optional.empty();
     if (guarded.isPresent()) {
       return guarded.get();

@@ -10,11 +10,11 @@ import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
-import io.signalbox.protocol.suite.DefinitionDraft;
-import io.signalbox.protocol.suite.DraftStore;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.DefinitionDigests;
-import io.signalbox.runtime.suite.PublicationGate;
+import io.signalbox.runtime.publication.DefinitionKey;
+import io.signalbox.runtime.publication.PublicationGate;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
@@ -77,7 +77,7 @@ final class SafeguardCheck {
     ResourceRepository.lock(connection, it.tenant(), "agent", "", agent.name());
     Optional<CatalogReply> untested =
         new PublicationGate(
-                connection, new DraftStore.Key(it.tenant(), DefinitionDraft.AGENT, agent.name()))
+                connection, new DefinitionKey(it.tenant(), ResourceId.AGENT, agent.name()))
             .check(it.body());
     if (untested.isPresent()
         && ResourceRepository.findLatest(connection, it.tenant(), "agent", "", agent.name())

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.runtime.audit.LegalHoldTable;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
-import io.signalbox.runtime.suite.SuiteCaseEraser;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,0 +1,232 @@
+package io.signalbox.evaluation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.evaluation.store.DefinitionDraft;
+import io.signalbox.evaluation.store.DraftStore;
+import io.signalbox.evaluation.suite.SuiteRoutes;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.rest.agent.JsonDifference;
+import io.signalbox.http.rest.support.DefinitionCredentials;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.runtime.publication.CandidateDefinition;
+import io.signalbox.runtime.publication.DefinitionKey;
+import io.signalbox.runtime.publication.PublicationGate;
+import io.signalbox.runtime.publication.SuiteRequirement;
+import io.signalbox.text.credential.PlainCredentials;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The routes for the drafts of one kind, for publishing them, and for the suite that they must
+ * pass.
+ *
+ * @param kind {@code agent} or {@code crew}
+ */
+record DraftRoutes(
+    String kind, DraftService drafts, Runnable requireUpgradedCluster, InstantSource clock) {
+
+  List<HttpEndpoint> endpoints() {
+    String permission = kind.equals(ResourceId.AGENT) ? "agent" : "workflow";
+    return List.of(
+        HttpEndpoint.get("/v1/drafts/" + kind + "s", HttpEndpoint.blocking(this::list))
+            .requiresPermission(permission + ":read"),
+        HttpEndpoint.get(
+                root() + "/draft",
+                HttpEndpoint.blocking(call -> describe(call, drafts.require(key(call)))))
+            .requiresPermission(permission + ":read"),
+        HttpEndpoint.put(root() + "/draft", HttpEndpoint.blocking(this::put))
+            .requiresPermission(permission + ":write"),
+        HttpEndpoint.delete(root() + "/draft", HttpEndpoint.blocking(this::discard))
+            .requiresPermission(permission + ":write"),
+        HttpEndpoint.post(root() + "/publish", HttpEndpoint.blocking(this::publish))
+            .requiresPermission(permission + ":write"),
+        HttpEndpoint.get(root() + "/required-suite", HttpEndpoint.blocking(this::getRequirement))
+            .requiresPermission(permission + ":read"),
+        HttpEndpoint.put(root() + "/required-suite", HttpEndpoint.blocking(this::putRequirement))
+            .requiresPermission("suite:write")
+            .admin(),
+        HttpEndpoint.delete(
+                root() + "/required-suite", HttpEndpoint.blocking(this::deleteRequirement))
+            .requiresPermission("suite:write")
+            .admin());
+  }
+
+  private String root() {
+    return "/v1/" + kind + "s/{name}";
+  }
+
+  private DefinitionKey key(ApiCall call) {
+    String name = call.path("name");
+    return new DefinitionKey(
+        call.tenant(),
+        kind,
+        call.endpoint().method().equals("PUT")
+            ? ResourceNames.requireValid(kind, name)
+            : ResourceNames.validOrNotFound(kind, name));
+  }
+
+  private ApiResponse list(ApiCall call) {
+    int limit = QueryParameters.limit(call);
+    return SuiteRoutes.page(
+        drafts
+            .store()
+            .list(
+                call.tenant(),
+                kind,
+                drafts.guard().namesWith(AccessLevel.FULL, call, kind),
+                QueryParameters.cursor(call).orElse(""),
+                limit + 1),
+        limit,
+        DraftStore.ListedDraft::name,
+        Json::tree);
+  }
+
+  private ApiResponse put(ApiCall call) {
+    DefinitionKey key = key(call);
+    CatalogResource staged = drafts.stage(call, key, call.json(), false);
+    DefinitionDraft draft =
+        new DefinitionDraft(
+            key.name(),
+            DraftService.definitionOf(key, staged),
+            CandidateDefinition.digestOf(staged.body()),
+            call.caller().id(),
+            drafts.findLive(key).map(CatalogResource::version),
+            clock.instant().truncatedTo(ChronoUnit.MILLIS));
+    drafts.guard().claim(call, new ResourceId(kind, key.name()));
+    drafts.store().put(key, draft);
+    return describe(call, draft);
+  }
+
+  private ApiResponse describe(ApiCall call, DefinitionDraft draft) {
+    DefinitionKey key = key(call);
+    Optional<CatalogResource> live = drafts.findLive(key);
+    JsonNode shown = mask(call, draft.definition());
+    ObjectNode json = ((ObjectNode) Json.tree(draft)).set("definition", shown);
+    json.set(
+        "changes",
+        Json.tree(
+            JsonDifference.between(
+                live.map(it -> mask(call, DraftService.definitionOf(key, it)))
+                    .orElseGet(Json::object),
+                shown)));
+    drafts.store().findRequirement(key).ifPresent(it -> json.set("requiredSuite", Json.tree(it)));
+    CandidateDefinition candidate =
+        new CandidateDefinition(key, draft.definition(), draft.digest());
+    PublicationGate.Readiness readiness = drafts.store().findReadiness(candidate);
+    json.putArray("requirements")
+        .addAll(readiness.requirements().stream().map(DraftRoutes::toJson).toList());
+    Optional<String> obstacle = findLostChange(draft, live).or(readiness::obstacle);
+    obstacle.ifPresent(it -> json.put("detail", it));
+    return ApiResponse.ok(json.put("publishable", obstacle.isEmpty()));
+  }
+
+  private static ObjectNode toJson(PublicationGate.RequirementStatus status) {
+    ObjectNode json =
+        Json.object().put("kind", status.subject().kind()).put("name", status.subject().name());
+    json.setAll((ObjectNode) Json.tree(status.required()));
+    status.evaluation().ifPresent(it -> json.put("evaluation", it));
+    status.shortfall().ifPresent(it -> json.put("detail", it));
+    return json.put("met", status.shortfall().isEmpty());
+  }
+
+  private JsonNode mask(ApiCall call, JsonNode definition) {
+    if (kind.equals(ResourceId.AGENT) && definition instanceof ObjectNode agent) {
+      return DefinitionCredentials.mask(kind, agent);
+    }
+    return call.caller().rights().allowsIn(InternalTools.CREWS, "workflow:write")
+        ? definition
+        : PlainCredentials.maskSettings(definition);
+  }
+
+  private Optional<String> findLostChange(DefinitionDraft draft, Optional<CatalogResource> live) {
+    return live.filter(
+            it ->
+                !draft.baseVersion().equals(Optional.of(it.version()))
+                    && !CandidateDefinition.digestOf(it.body()).equals(draft.digest()))
+        .map(
+            it ->
+                "Version %s of the %s became live after the draft was saved, and publishing would undo it. Review the changes and save the draft again."
+                    .formatted(it.version(), kind));
+  }
+
+  private ApiResponse discard(ApiCall call) {
+    drafts.store().delete(key(call), drafts.require(key(call)).digest());
+    return ApiResponse.noContent();
+  }
+
+  /** The catalog checks the required suite, as it does for every other change. */
+  private ApiResponse publish(ApiCall call) {
+    DefinitionKey key = key(call);
+    JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
+    Optional<String> expected = fields.text("digest");
+    fields.validate();
+    DefinitionDraft draft = drafts.require(key);
+    expected
+        .filter(it -> !it.equals(draft.digest()))
+        .map(
+            _ ->
+                "The draft has changed, and its digest is now %s. Review it again."
+                    .formatted(draft.digest()))
+        .or(() -> findLostChange(draft, drafts.findLive(key)))
+        .ifPresent(
+            it -> {
+              throw ProblemException.conflict(it);
+            });
+    return drafts.publish(call, key, draft);
+  }
+
+  private ApiResponse getRequirement(ApiCall call) {
+    return ApiResponse.ok(
+        drafts.store().findRequirement(key(call)).orElseThrow(this::noRequirement));
+  }
+
+  private ApiResponse putRequirement(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    fields.ignore("warnings");
+    SuiteRequirement requirement =
+        new SuiteRequirement(
+            fields.requiredText("suite"),
+            EvaluationRequest.readPassRate(fields),
+            fields.integer("minRepeats", 1, 1, EvaluationRequest.MAX_REPEATS));
+    fields.validate();
+    // A node of an earlier version would accept any change.
+    requireUpgradedCluster.run();
+    drafts.store().putRequirement(key(call), requirement);
+    ObjectNode json = (ObjectNode) Json.tree(requirement);
+    // A requirement may precede its definition, so a misspelled name cannot be refused.
+    if (drafts.findLive(key(call)).isEmpty() && drafts.store().find(key(call)).isEmpty()) {
+      json.putArray("warnings")
+          .addObject()
+          .put("pointer", "")
+          .put(
+              "message",
+              "There is no %s '%s' and no such draft, so this requirement guards nothing yet. Check the name."
+                  .formatted(kind, key(call).name()));
+    }
+    return ApiResponse.ok(json);
+  }
+
+  private ApiResponse deleteRequirement(ApiCall call) {
+    if (!drafts.store().deleteRequirement(key(call))) {
+      throw noRequirement();
+    }
+    return ApiResponse.noContent();
+  }
+
+  private ProblemException noRequirement() {
+    return ProblemException.notFound("This " + kind + " requires no suite.");
+  }
+}

@@ -1,0 +1,179 @@
+package io.signalbox.evaluation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.evaluation.store.DefinitionDraft;
+import io.signalbox.evaluation.store.DraftStore;
+import io.signalbox.evaluation.store.Evaluation;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.crew.CrewRoutes;
+import io.signalbox.http.rest.agent.AgentRoutes;
+import io.signalbox.http.rest.support.NamedResourceHandler;
+import io.signalbox.http.runs.DefinitionGuard;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.runtime.publication.CandidateDefinition;
+import io.signalbox.runtime.publication.DefinitionKey;
+import io.signalbox.runtime.publication.DefinitionMembers;
+import java.util.Optional;
+
+/**
+ * Checks drafts as changes by the caller, and finds the definition that an evaluation runs. Methods
+ * block.
+ */
+record DraftService(ModuleClients modules, DraftStore store) {
+  /**
+   * Checks a definition as a PUT by the caller, and returns the form in which it would be stored.
+   */
+  CatalogResource stage(ApiCall call, DefinitionKey key, JsonNode definition, boolean isRunnable) {
+    ModuleClients staging =
+        modules.withCatalog(
+            modules
+                .catalog()
+                .wrapping(
+                    it ->
+                        it instanceof CatalogCommand.PutAgent
+                                || it instanceof CatalogCommand.PutCrew
+                            ? new CatalogCommand.Stage(it, isRunnable)
+                            : it));
+    return save(staging, call, key, definition).resource();
+  }
+
+  /** Makes a draft live as a change by the caller, and answers as a PUT of its definition does. */
+  ApiResponse publish(ApiCall call, DefinitionKey key, DefinitionDraft draft) {
+    CatalogReply.Saved saved = save(modules, call, key, draft.definition());
+    store.delete(key, draft.digest());
+    return isAgent(key)
+        ? new NamedResourceHandler(modules, key.kind()).storedResponse(saved)
+        : new CrewRoutes(modules).storedResponse(call, saved);
+  }
+
+  private static CatalogReply.Saved save(
+      ModuleClients modules, ApiCall call, DefinitionKey key, JsonNode definition) {
+    return isAgent(key)
+        ? Blocking.await(AgentRoutes.save(modules, call, key.name(), definition))
+        : CrewRoutes.save(modules, call, key.name(), definition);
+  }
+
+  DefinitionGuard guard() {
+    return new DefinitionGuard(modules);
+  }
+
+  static boolean isAgent(DefinitionKey key) {
+    return key.kind().equals(ResourceId.AGENT);
+  }
+
+  /** Returns the definition as its author wrote it. */
+  static JsonNode definitionOf(DefinitionKey key, CatalogResource stored) {
+    return isAgent(key)
+        ? stored.body()
+        : stored.body().at(CatalogCommand.PutCrew.DEFINITION_POINTER);
+  }
+
+  DefinitionDraft require(DefinitionKey key) {
+    return store
+        .find(key)
+        .orElseThrow(
+            () ->
+                ProblemException.notFound(
+                    "The %1$s '%2$s' has no draft. Save one with PUT /v1/%1$ss/%2$s/draft."
+                        .formatted(key.kind(), key.name())));
+  }
+
+  Optional<CatalogResource> findLive(DefinitionKey key) {
+    try {
+      return Optional.of(
+          Blocking.await(
+                  modules
+                      .catalog()
+                      .ask(
+                          CatalogReply.Found.class,
+                          to ->
+                              isAgent(key)
+                                  ? new CatalogCommand.Get(key.tenant(), "agent", key.name(), to)
+                                  : new CatalogCommand.GetWorkflow(
+                                      key.tenant(),
+                                      InternalTools.CREWS,
+                                      key.name(),
+                                      Optional.empty(),
+                                      to)))
+              .resource());
+    } catch (ProblemException problem) {
+      if (problem.status() != 404) {
+        throw problem;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns the definitions that the caller evaluates. A draft is checked with the caller as its
+   * author, so an evaluation lends nobody the permissions of another.
+   */
+  TrialDefinitions resolve(ApiCall call, Evaluation.Subject subject) {
+    DefinitionKey key =
+        new DefinitionKey(call.tenant(), subject.kind().text(), subject.name().orElseThrow());
+    CatalogResource definition = resolve(call, key, subject.version().equals(Optional.of("draft")));
+    Optional<DefinitionKey> memberKey =
+        subject
+            .member()
+            .map(it -> it.split("/", 2))
+            .map(it -> new DefinitionKey(call.tenant(), it[0], it[1]));
+    Optional<CatalogResource> member = memberKey.map(it -> resolve(call, it, true));
+    DefinitionMembers members =
+        store.findMembers(
+            CandidateDefinition.of(key, definition.body()),
+            member.map(it -> CandidateDefinition.of(memberKey.orElseThrow(), it.body())));
+    if (memberKey.isPresent() && !members.contains(memberKey.get())) {
+      throw ProblemException.invalid(
+          "The %s '%s' does not use %s, so that draft would not run."
+              .formatted(key.kind(), key.name(), memberKey.get().text()));
+    }
+    return new TrialDefinitions(definition, member, members.digest());
+  }
+
+  private CatalogResource resolve(ApiCall call, DefinitionKey key, boolean isDraft) {
+    require(call, key, isAgent(key) ? "agent:" + key.name() + ":message" : "run:start");
+    // The calls of a trial show the instructions of its subject.
+    guard().require(call, new ResourceId(key.kind(), key.name()), AccessLevel.FULL);
+    if (isDraft) {
+      require(call, key, isAgent(key) ? "agent:write" : "workflow:write");
+      DefinitionDraft draft =
+          store
+              .find(key)
+              .orElseThrow(
+                  () ->
+                      ProblemException.notFound(
+                          "The %s '%s' has no draft. Save one first, or evaluate the live version."
+                              .formatted(key.kind(), key.name())));
+      CatalogResource staged = stage(call, key, draft.definition(), true);
+      String digest = CandidateDefinition.digestOf(staged.body());
+      if (!digest.equals(draft.digest())) {
+        store.replaceDigest(key, draft.digest(), digest);
+      }
+      return staged;
+    }
+    return findLive(key)
+        .orElseThrow(
+            () ->
+                ProblemException.notFound(
+                    "There is no %s '%s'.".formatted(key.kind(), key.name())));
+  }
+
+  private static void require(ApiCall call, DefinitionKey key, String permission) {
+    Permissions rights = call.caller().rights();
+    if (!(isAgent(key)
+        ? rights.allowsInAllNamespaces(permission)
+        : rights.allowsIn(InternalTools.CREWS, permission))) {
+      throw ProblemException.notPermitted(permission);
+    }
+  }
+}

@@ -1,0 +1,97 @@
+package io.signalbox.evaluation;
+
+import io.signalbox.agents.tool.secrets.SecretStore;
+import io.signalbox.evaluation.pseudonym.DetectorPseudonymizer;
+import io.signalbox.evaluation.store.DraftStore;
+import io.signalbox.evaluation.store.EvaluationStore;
+import io.signalbox.evaluation.store.SuiteStore;
+import io.signalbox.evaluation.suite.CaseSaver;
+import io.signalbox.evaluation.suite.CaseSourceSearch;
+import io.signalbox.evaluation.suite.CheckExpressions;
+import io.signalbox.evaluation.suite.SuiteAccess;
+import io.signalbox.evaluation.suite.SuiteFileRoutes;
+import io.signalbox.evaluation.suite.SuiteRoutes;
+import io.signalbox.extension.Extension;
+import io.signalbox.extension.ExtensionContext;
+import io.signalbox.http.RouteContext;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.jobs.JobService;
+import io.signalbox.http.jobs.SuiteCaseSource;
+import io.signalbox.http.runs.DefinitionGuard;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Adds suites, evaluations, model comparisons and drafts. It needs no erasure hook, because the
+ * core itself erases cases and enforces required suites.
+ */
+public final class EvaluationExtension implements Extension {
+  @Override
+  public String name() {
+    return "evaluation";
+  }
+
+  @Override
+  public Optional<SuiteCaseSource> suiteCases(ExtensionContext node, RouteContext api) {
+    return Optional.of(suiteAccess(node, api)::loadForReplay);
+  }
+
+  @Override
+  public List<HttpEndpoint> routes(ExtensionContext node, RouteContext api) {
+    ModuleClients modules = api.modules();
+    JobService jobs = api.jobs();
+    InstantSource clock = api.clock();
+    CallLog callLog = api.services().callLog();
+    SuiteAccess access = suiteAccess(node, api);
+    EvaluationStore evaluations = new EvaluationStore(node.database(), access.store().keys());
+    SecretStore secrets = new SecretStore(node.agents().tools().secrets(), clock);
+    CheckExpressions expressions = new CheckExpressions(modules, clock);
+
+    TrialRunner trials =
+        new TrialRunner(
+            access,
+            evaluations,
+            jobs,
+            new SubjectExecutor(
+                jobs, new TrialJobClient(jobs, api.models(), api.tools()), access.store(), clock),
+            new TrialGrader(
+                expressions,
+                new ModelJudge(jobs.starter(), modules.runs(), api.models(), access.store())));
+    EvaluationLookup lookup = new EvaluationLookup(evaluations, trials);
+    EvaluationDriver driver = new EvaluationDriver(node.system(), evaluations, api.hasAccess());
+    DraftService drafts = new DraftService(modules, new DraftStore(node.database()));
+    Runnable requireUpgradedCluster = jobs.replays()::requireSupport;
+    return Stream.of(
+            new SuiteRoutes(
+                    access,
+                    new CaseSaver(
+                        access,
+                        new CaseSourceSearch(modules, callLog, jobs.services().replays()),
+                        jobs.replays().recordings()),
+                    expressions)
+                .endpoints(),
+            new SuiteFileRoutes(access, new DetectorPseudonymizer(secrets), expressions)
+                .endpoints(),
+            new EvaluationRoutes(lookup, trials, drafts, driver, requireUpgradedCluster)
+                .endpoints(),
+            new TrialRoutes(lookup, trials).endpoints(),
+            new ModelComparisonRoutes(lookup, trials, driver, callLog).endpoints(),
+            new ModelComparisonListRoutes(evaluations, callLog).endpoints(),
+            new DraftRoutes(ResourceId.AGENT, drafts, requireUpgradedCluster, clock).endpoints(),
+            new DraftRoutes(ResourceId.CREW, drafts, requireUpgradedCluster, clock).endpoints())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private static SuiteAccess suiteAccess(ExtensionContext node, RouteContext api) {
+    ContentKeyStore keys = ContentKeyStore.of(node.system().classicSystem());
+    return new SuiteAccess(
+        new SuiteStore(node.database(), keys), new DefinitionGuard(api.modules()));
+  }
+}

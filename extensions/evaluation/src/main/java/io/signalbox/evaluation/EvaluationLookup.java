@@ -1,0 +1,82 @@
+package io.signalbox.evaluation;
+
+import io.signalbox.evaluation.store.Evaluation;
+import io.signalbox.evaluation.store.EvaluationStore;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.quota.EvaluationRuns;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Pattern;
+
+/** Finds, awaits and cancels evaluations and model comparisons. Methods block. */
+record EvaluationLookup(EvaluationStore store, TrialRunner trials) {
+  private static final Duration MAX_WAIT = Duration.ofSeconds(25);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{24}");
+
+  /** Returns a new ID. */
+  static String newId(InstantSource clock) {
+    return EvaluationRuns.evaluationId(
+        clock.instant(), UUID.randomUUID().getLeastSignificantBits());
+  }
+
+  /** Returns the evaluation in the path, or the model comparison if the path is that of one. */
+  Evaluation require(ApiCall call) {
+    boolean isComparison = call.endpoint().pattern().contains("model-comparisons");
+    return Optional.of(call.path("id"))
+        .filter(ID.asMatchPredicate())
+        .flatMap(it -> store.find(call.tenant(), it))
+        .filter(it -> it.suite().isEmpty() == isComparison)
+        .filter(it -> isVisible(call, it))
+        .orElseThrow(() -> notFound(isComparison));
+  }
+
+  static ProblemException notFound(boolean isComparison) {
+    return ProblemException.notFound(
+        "There is no such " + (isComparison ? "model comparison." : "evaluation."));
+  }
+
+  /** An evaluation follows its suite. A comparison follows its thread, which its routes check. */
+  private boolean isVisible(ApiCall call, Evaluation evaluation) {
+    return evaluation
+        .suite()
+        .map(
+            it ->
+                trials.access().guard().accessOf(call, new ResourceId(ResourceId.SUITE, it))
+                    == AccessLevel.FULL)
+        .orElse(true);
+  }
+
+  /** Returns the evaluation once it has stopped, or when the time in {@code wait} is up. */
+  Evaluation await(ApiCall call) {
+    long deadline =
+        System.nanoTime()
+            + QueryParameters.duration(call, "wait", MAX_WAIT).orElse(Duration.ZERO).toNanos();
+    Evaluation evaluation = require(call);
+    while (evaluation.status() == Evaluation.Status.RUNNING && deadline - System.nanoTime() > 0) {
+      Blocking.pause(POLL_INTERVAL);
+      evaluation = require(call);
+    }
+    return evaluation;
+  }
+
+  Evaluation cancel(ApiCall call) {
+    Evaluation evaluation = require(call);
+    if (evaluation.suite().isEmpty() && !evaluation.startedBy().equals(call.caller().id())) {
+      throw ProblemException.conflict(
+          "Only %s, who started this comparison, can cancel it.".formatted(evaluation.startedBy()));
+    }
+    String reason = "It was cancelled by " + call.caller().id() + ".";
+    store
+        .cancel(evaluation.id(), reason)
+        .forEach(it -> trials.cancelRun(call, evaluation, trials.require(evaluation, it), reason));
+    return require(call);
+  }
+}

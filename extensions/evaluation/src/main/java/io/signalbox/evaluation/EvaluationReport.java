@@ -1,0 +1,159 @@
+package io.signalbox.evaluation;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.evaluation.store.Evaluation;
+import io.signalbox.evaluation.store.EvaluationStore;
+import io.signalbox.evaluation.store.Trial;
+import io.signalbox.evaluation.store.TrialCounts;
+import io.signalbox.protocol.Json;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Renders evaluations and trials for the API. All methods are pure. */
+record EvaluationReport(Evaluation evaluation, List<EvaluationStore.Tally> tallies) {
+  static final String INTERRUPTED =
+      "Nothing has worked on it for a while, probably because its node or its client stopped.";
+
+  EvaluationReport {
+    tallies = List.copyOf(tallies);
+  }
+
+  TrialCounts counts() {
+    return count(tallies);
+  }
+
+  long costMicros() {
+    return tallies.stream().mapToLong(EvaluationStore.Tally::costMicros).sum();
+  }
+
+  private static TrialCounts count(List<EvaluationStore.Tally> tallies) {
+    TrialCounts counts = TrialCounts.NONE;
+    for (EvaluationStore.Tally it : tallies) {
+      counts = counts.plus(it.status(), it.trials());
+    }
+    return counts;
+  }
+
+  /** Returns why the evaluation has stopped without passing. */
+  Optional<String> detail() {
+    return switch (evaluation.status()) {
+      case RUNNING -> Optional.empty();
+      case COMPLETED -> findShortfall();
+      case CANCELLED -> evaluation.detail();
+      case INTERRUPTED ->
+          Optional.of(
+              evaluation.detail().orElse(INTERRUPTED)
+                  + " Resume it with POST /v1/evaluations/"
+                  + evaluation.id()
+                  + "/resume.");
+    };
+  }
+
+  private Optional<String> findShortfall() {
+    List<EvaluationStore.Tally> counted = tallies.stream().filter(it -> !it.wereLeftOut()).toList();
+    return counted.isEmpty() && !tallies.isEmpty()
+        ? Optional.of("The client skipped every trial.")
+        : count(counted)
+            .score()
+            .findShortfall(evaluation.settings().minPassRate())
+            .map(it -> it + skipReasons(counted));
+  }
+
+  private String skipReasons(List<EvaluationStore.Tally> counted) {
+    String owner = evaluation.settings().limits().isPerTrial() ? "Each trial" : "The evaluation";
+    String budget =
+        evaluation
+            .settings()
+            .limits()
+            .budgetMicros()
+            .map(it -> " " + owner + "'s budget is $" + TrialWork.dollars(it) + ".")
+            .orElse("");
+    return counted.stream()
+        .flatMap(it -> it.skipReason().stream())
+        .distinct()
+        .limit(3)
+        .map(
+            it ->
+                it.equals(TrialGrader.OVER_BUDGET)
+                    ? " A budget did not cover the highest possible cost of a model call." + budget
+                    : " " + it)
+        .collect(Collectors.joining());
+  }
+
+  ObjectNode toJson(boolean withCases) {
+    Evaluation.Settings settings = evaluation.settings();
+    TrialCounts counts = counts();
+    ObjectNode json =
+        Json.object().put("id", evaluation.id()).put("suite", evaluation.suite().orElse(""));
+    json.set("subject", Json.tree(settings.subject()));
+    json.put("model", settings.model())
+        .put("allCases", settings.hasAllCases())
+        .put("repeats", settings.repeats())
+        .put("parallelism", settings.parallelism())
+        .put("minPassRate", settings.minPassRate());
+    settings.limits().budgetMicros().ifPresent(it -> json.put("budget", it / 1e6));
+    settings.limits().budgetPerTrial().ifPresent(it -> json.put("budgetPerTrial", it));
+    json.put("status", evaluation.status().text());
+    detail().ifPresent(it -> json.put("detail", it));
+    json.put("passed", evaluation.status() == Evaluation.Status.COMPLETED && detail().isEmpty());
+    ObjectNode trials = json.putObject("trials").put("total", counts.total());
+    Stream.of(Trial.Status.values()).forEach(it -> trials.put(it.text(), counts.of(it)));
+    addRate(json, counts);
+    if (withCases) {
+      ArrayNode cases = json.putArray("cases");
+      tallies.stream()
+          .collect(
+              Collectors.groupingBy(
+                  EvaluationStore.Tally::caseName, TreeMap::new, Collectors.toList()))
+          .forEach(
+              (name, own) -> {
+                TrialCounts ofCase = count(own);
+                addRate(
+                    cases
+                        .addObject()
+                        .put("name", name)
+                        .put("trials", ofCase.judged())
+                        .put("passed", ofCase.of(Trial.Status.PASSED)),
+                    ofCase);
+              });
+    }
+    json.put("costMicros", costMicros())
+        .put("startedBy", evaluation.startedBy())
+        .put("startedAt", evaluation.startedAt().toString());
+    evaluation.endedAt().ifPresent(it -> json.put("endedAt", it.toString()));
+    return json;
+  }
+
+  private static void addRate(ObjectNode json, TrialCounts counts) {
+    PassRate.of(counts.of(Trial.Status.PASSED), counts.judged())
+        .ifPresent(it -> json.set("passRate", Json.tree(it)));
+  }
+
+  /** Renders a trial. Its findings may quote the case, so not every caller sees them. */
+  static ObjectNode trialJson(Evaluation evaluation, Trial trial, boolean showsContent) {
+    ObjectNode json =
+        Json.object()
+            .put("number", trial.number())
+            .put("case", trial.caseName())
+            .put("repeat", trial.repeat())
+            .put("status", trial.status().text());
+    trial.result().detail().ifPresent(it -> json.put("detail", it));
+    if (trial.attempt() > 0) {
+      if (TrialRuns.usesJob(evaluation)) {
+        json.put("job", TrialRuns.name(evaluation, trial));
+      }
+      json.put("run", TrialRuns.runId(evaluation, trial));
+    }
+    trial
+        .result()
+        .content()
+        .filter(_ -> showsContent)
+        .ifPresent(it -> json.setAll((ObjectNode) it));
+    trial.duration().ifPresent(it -> json.put("durationMs", it.toMillis()));
+    return json.put("costMicros", trial.result().costMicros());
+  }
+}

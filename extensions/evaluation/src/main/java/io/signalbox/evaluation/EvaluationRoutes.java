@@ -1,0 +1,205 @@
+package io.signalbox.evaluation;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.evaluation.store.Evaluation;
+import io.signalbox.evaluation.store.EvaluationStore;
+import io.signalbox.evaluation.store.Suite;
+import io.signalbox.evaluation.store.SuiteCase;
+import io.signalbox.evaluation.suite.SuiteAccess;
+import io.signalbox.evaluation.suite.SuiteCheck;
+import io.signalbox.evaluation.suite.SuiteRoutes;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.model.ModelRoute;
+import io.signalbox.protocol.recording.ReplayOptions;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** The routes that start, follow, resume and cancel the evaluations of suites. */
+record EvaluationRoutes(
+    EvaluationLookup lookup,
+    TrialRunner trials,
+    DraftService drafts,
+    EvaluationDriver driver,
+    Runnable requireUpgradedCluster) {
+  static final String EVALUATION = "/v1/evaluations/{id}";
+  static final String EVALUATE = "suite:evaluate";
+  static final String READ = "suite:read";
+  static final int MAX_TRIALS = 20_000;
+
+  /** The client runs the trials of an external agent, and each of its requests renews the lease. */
+  static final EvaluationStore.Lease EXTERNAL =
+      new EvaluationStore.Lease("client", Duration.ofHours(1));
+
+  List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.get("/v1/suites/{name}/evaluations", HttpEndpoint.blocking(this::list)),
+        HttpEndpoint.post("/v1/suites/{name}/evaluations", HttpEndpoint.blocking(this::start))
+            .requiresPermission(EVALUATE),
+        HttpEndpoint.get(
+                EVALUATION,
+                HttpEndpoint.blocking(call -> ApiResponse.ok(render(lookup.await(call), true))))
+            .requiresPermission(READ),
+        HttpEndpoint.post(
+                EVALUATION + "/cancel",
+                HttpEndpoint.blocking(call -> ApiResponse.ok(render(lookup.cancel(call), true))))
+            .requiresPermission(EVALUATE)
+            .urgent(),
+        HttpEndpoint.delete(EVALUATION, HttpEndpoint.blocking(this::delete))
+            .requiresPermission("suite:write"),
+        HttpEndpoint.post(EVALUATION + "/resume", HttpEndpoint.blocking(this::resume))
+            .requiresPermission(EVALUATE));
+  }
+
+  private ObjectNode render(Evaluation evaluation, boolean withCases) {
+    return new EvaluationReport(evaluation, lookup.store().tally(evaluation.id()))
+        .toJson(withCases);
+  }
+
+  private ApiResponse list(ApiCall call) {
+    int limit = QueryParameters.limit(call);
+    String suite = trials.access().require(call, call.path("name")).name();
+    return SuiteRoutes.page(
+        lookup.store().list(call.tenant(), suite, QueryParameters.cursor(call), limit + 1),
+        limit,
+        Evaluation::id,
+        it -> render(it, false));
+  }
+
+  private ApiResponse start(ApiCall call) {
+    Suite suite = trials.access().require(call, call.path("name"));
+    EvaluationRequest request = EvaluationRequest.parse(call.json());
+    List<SuiteCase> all = trials.access().allCases(call, suite);
+    List<SuiteCase> cases = select(suite, all, request);
+    cases.forEach(it -> SuiteAccess.requireReadable(call, it));
+    requireUpgradedCluster.run();
+    Optional<TrialDefinitions> definition = authorize(call, suite, request.settings());
+    InstantSource clock = trials.subjects().clock();
+    Evaluation evaluation =
+        new Evaluation(
+            EvaluationLookup.newId(clock),
+            Optional.of(suite.name()),
+            suite.revision(),
+            request.resolved(definition, cases.size() == all.size()),
+            Evaluation.Status.RUNNING,
+            Optional.empty(),
+            call.caller().id(),
+            clock.instant(),
+            Optional.empty());
+    EvaluationStore.Lease lease = isExternal(evaluation) ? EXTERNAL : driver.newLease(call);
+    lookup.store().create(call.tenant(), evaluation, cases, lease);
+    drive(call, evaluation, definition, lease);
+    return ApiResponse.created("/v1/evaluations/" + evaluation.id(), render(evaluation, true));
+  }
+
+  private static List<SuiteCase> select(
+      Suite suite, List<SuiteCase> all, EvaluationRequest request) {
+    Set<String> unknown = new TreeSet<>(request.cases());
+    all.forEach(it -> unknown.remove(it.name()));
+    if (!unknown.isEmpty()) {
+      throw ProblemException.invalid(
+          "The suite '%s' has no case '%s'.".formatted(suite.name(), unknown.iterator().next()));
+    }
+    if (all.isEmpty()) {
+      throw ProblemException.conflict(
+              "The suite '%s' has no cases, so nothing can pass it. Save or import cases first."
+                  .formatted(suite.name()))
+          .withCode(ErrorCode.SUITE_CASE_UNUSABLE);
+    }
+    List<SuiteCase> cases =
+        all.stream()
+            .filter(it -> request.cases().isEmpty() || request.cases().contains(it.name()))
+            .toList();
+    if (cases.size() * request.settings().repeats() > MAX_TRIALS) {
+      throw ProblemException.invalid(
+              "An evaluation can have at most %d trials. Use fewer cases or repeats."
+                  .formatted(MAX_TRIALS))
+          .withCode(ErrorCode.LIMIT_EXCEEDED);
+    }
+    return cases;
+  }
+
+  /**
+   * Checks that the caller may use the models and the subject, and returns the subject's
+   * definition.
+   */
+  private Optional<TrialDefinitions> authorize(
+      ApiCall call, Suite suite, Evaluation.Settings settings) {
+    Stream.concat(
+            Stream.of(settings.model().replaceFirst("^route:", ModelRoute.PREFIX))
+                .filter(it -> !it.equals(ReplayOptions.LIVE) && !it.equals(ReplayOptions.RECORDED)),
+            SuiteCheck.parse(suite.checks()).stream()
+                .flatMap(
+                    it ->
+                        it.rule() instanceof SuiteCheck.Judge judge
+                            ? Stream.of(judge.model())
+                            : Stream.empty()))
+        .forEach(it -> trials.subjects().client().models().requireModel(call, it));
+    if (settings.subject().name().isEmpty()) {
+      TrialJobClient.requirePermission(call);
+    }
+    return settings.subject().name().map(_ -> drafts.resolve(call, settings.subject()));
+  }
+
+  static boolean isExternal(Evaluation evaluation) {
+    return evaluation.settings().subject().kind() == Evaluation.Kind.EXTERNAL;
+  }
+
+  private void drive(
+      ApiCall call,
+      Evaluation evaluation,
+      Optional<TrialDefinitions> definition,
+      EvaluationStore.Lease lease) {
+    if (!isExternal(evaluation)) {
+      ApiCall detached = TrialRuns.detach(call);
+      driver.start(
+          call,
+          evaluation,
+          lease,
+          number -> trials.run(detached, evaluation, definition, number),
+          () -> {});
+    }
+  }
+
+  static void requireOwner(ApiCall call, Evaluation evaluation) {
+    if (!evaluation.startedBy().equals(call.caller().id())) {
+      throw ProblemException.conflict(
+          "Only %s, who started this evaluation, can run its trials."
+              .formatted(evaluation.startedBy()));
+    }
+  }
+
+  private ApiResponse delete(ApiCall call) {
+    lookup.store().delete(call.tenant(), lookup.require(call).id());
+    return ApiResponse.noContent();
+  }
+
+  private ApiResponse resume(ApiCall call) {
+    Evaluation evaluation = lookup.require(call);
+    requireOwner(call, evaluation);
+    if (evaluation.status() == Evaluation.Status.INTERRUPTED) {
+      Suite suite = trials.access().require(call, evaluation.suite().orElseThrow());
+      trials.access().allCases(call, suite).forEach(it -> SuiteAccess.requireReadable(call, it));
+      Optional<TrialDefinitions> definition = authorize(call, suite, evaluation.settings());
+      Evaluation.Subject subject = evaluation.settings().subject();
+      if (definition.filter(it -> !it.describe(subject).equals(subject)).isPresent()) {
+        throw ProblemException.conflict(
+            "The definition or one of its members has changed since the evaluation began. Start a new evaluation.");
+      }
+      EvaluationStore.Lease lease = isExternal(evaluation) ? EXTERNAL : driver.newLease(call);
+      if (lookup.store().resume(evaluation.id(), lease)) {
+        drive(call, evaluation, definition, lease);
+      }
+    }
+    return ApiResponse.ok(render(lookup.require(call), true));
+  }
+}

@@ -1,0 +1,239 @@
+package io.signalbox.evaluation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.evaluation.store.Evaluation;
+import io.signalbox.evaluation.store.SuiteStore;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.jobs.JobService;
+import io.signalbox.http.jobs.ReplayService;
+import io.signalbox.http.runs.RunEntityClient;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.quota.EvaluationRuns;
+import io.signalbox.protocol.recording.RecordedFailure;
+import io.signalbox.protocol.recording.RecordedHistory;
+import io.signalbox.protocol.recording.RecordedStep;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.run.ReplayMode;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.run.StartRun;
+import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Executes the recording, an agent or a crew in the replay of a trial. Methods block. */
+record SubjectExecutor(
+    JobService jobs, TrialJobClient client, SuiteStore suites, InstantSource clock) {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  /**
+   * How a subject ended.
+   *
+   * @param result absent if the result is the last reply of the replay
+   */
+  record Ending(Optional<JsonNode> result, Optional<String> failure) {}
+
+  Ending execute(
+      ApiCall call,
+      Evaluation evaluation,
+      Optional<TrialDefinitions> definition,
+      TrialRunner.Started started) {
+    String name = TrialRuns.name(evaluation, started.trial());
+    Duration timeout = evaluation.settings().limits().trialTimeout();
+    Instant deadline = clock.instant().plus(timeout);
+    if (definition.isEmpty()) {
+      sendRecordedCalls(call, name, started, deadline);
+      return new Ending(started.recording().result(), Optional.empty());
+    }
+    CatalogResource subject = definition.get().subject();
+    JsonNode input = started.content().input();
+    if (evaluation.settings().subject().kind() == Evaluation.Kind.AGENT) {
+      return runAgent(call, name, definition.get(), started, timeout);
+    }
+    RunId run = new RunId(call.tenant(), name);
+    ReplayMode mode =
+        jobs.replays()
+            .prepare(
+                call,
+                List.of(name),
+                started.recording(),
+                started.options(),
+                definition.get().agents())
+            .withCrews(definition.get().crews());
+    StartRun start =
+        new StartRun(
+            new WorkflowRef(subject.namespace(), subject.name(), subject.version()),
+            subject.digest(),
+            input.isTextual() ? Json.object().set("topic", input) : input,
+            Map.of(),
+            call.caller().id(),
+            true,
+            Optional.empty(),
+            Optional.of(call.caller().caller()));
+    Blocking.await(jobs.modules().runs().ask(run, start.inReplay(mode), RunCommand.Start::new));
+    Ending ending = awaitEnd(call, run, started.recording(), deadline, timeout);
+    JsonNode agent = started.recording().input().path("agent");
+    boolean isRefusedSession =
+        ending.failure().isPresent()
+            && input.isArray()
+            && agent.isTextual()
+            && jobs.replays().replayed(call.tenant(), name).steps().isEmpty();
+    return isRefusedSession
+        ? new Ending(
+            Optional.empty(),
+            Optional.of(
+                "This case is a session of the agent %s, and the crew does not take its messages as input. Evaluate that agent, or save a run of the crew."
+                    .formatted(agent.asText())))
+        : ending;
+  }
+
+  /**
+   * A live agent is passed like a draft, so that a change during the evaluation does not affect it.
+   */
+  private Ending runAgent(
+      ApiCall call,
+      String name,
+      TrialDefinitions definitions,
+      TrialRunner.Started started,
+      Duration timeout) {
+    CatalogResource agent = definitions.subject();
+    Optional<String> fault = started.content().findFaultForAgent();
+    if (fault.isPresent()) {
+      throw ProblemException.invalid(fault.get());
+    }
+    JsonNode messages = messagesOf(started.content().input());
+    for (int turn = 2; turn <= messages.size(); turn++) {
+      if (!suites.registerCopy(
+          new RunId(call.tenant(), TrialRuns.turnId(name, turn)), started.trial().caseId())) {
+        throw ProblemException.conflict("The case was erased.")
+            .withCode(ErrorCode.SUITE_CASE_UNUSABLE);
+      }
+    }
+    ObjectNode input = Json.object().put("agent", agent.name()).set("messages", messages);
+    Optional.ofNullable(started.recording().input().get(RecordedHistory.FIELD))
+        .ifPresent(it -> input.set(RecordedHistory.FIELD, it));
+    Recording recording = started.recording().withInput(input);
+    Instant deadline = clock.instant().plus(timeout);
+    jobs.replays()
+        .runAgent(
+            call,
+            name,
+            agent.name(),
+            recording,
+            started.options(),
+            definitions.agents(),
+            definitions.crews(),
+            timeout);
+    List<RunView> turns = new TrialRuns(jobs.modules().runs()).find(call, name);
+    RunView last = turns.getLast();
+    if (turns.size() == messages.size()
+        && ReplayService.endedAsRecorded(messages.get(turns.size() - 1), last.status())) {
+      return new Ending(Optional.empty(), Optional.empty());
+    }
+    return new Ending(
+        Optional.empty(),
+        Optional.of(
+            clock.instant().isBefore(deadline)
+                ? TrialRuns.describeFailure(last)
+                : tooLong(timeout)));
+  }
+
+  private static String tooLong(Duration timeout) {
+    return "The trial did not end within " + timeout + ".";
+  }
+
+  /** The input of a session's case lists messages. Any other input is one message. */
+  private static JsonNode messagesOf(JsonNode input) {
+    return input.isArray()
+        ? input
+        : Json.MAPPER
+            .createArrayNode()
+            .add(
+                Json.object()
+                    .put("message", input.isTextual() ? input.textValue() : input.toString())
+                    .set("data", Json.object()));
+  }
+
+  private Ending awaitEnd(
+      ApiCall call, RunId run, Recording recording, Instant deadline, Duration timeout) {
+    RunEntityClient runs = jobs.modules().runs();
+    RunView view = Blocking.await(runs.get(run));
+    while (!view.status().ended()) {
+      if (clock.instant().isAfter(deadline)) {
+        new TrialRuns(runs).cancel(call, run.id(), "The trial took too long.");
+        return new Ending(Optional.empty(), Optional.of(tooLong(timeout)));
+      }
+      Blocking.pause(POLL_INTERVAL);
+      view = Blocking.await(runs.get(run));
+    }
+    // The evaluation's own budget may have caused a refusal, which then says nothing about the
+    // crew.
+    boolean failedAsRecorded =
+        view.status() == RunStatus.FAULTED
+            && view.error()
+                .map(WorkflowError::errorCode)
+                .filter(
+                    it ->
+                        it != ErrorCode.BUDGET_EXCEEDED
+                            || EvaluationRuns.findBudget(run.id()).isEmpty())
+                .filter(it -> RecordedFailure.isRepeated(recording, it))
+                .isPresent();
+    return new Ending(
+        Optional.empty(),
+        view.status() == RunStatus.COMPLETED || failedAsRecorded
+            ? Optional.empty()
+            : Optional.of(TrialRuns.describeFailure(view)));
+  }
+
+  /**
+   * A model call that failed in the recording is left out, because it would use up the reply to its
+   * retry. It is sent if the recording has nothing else.
+   */
+  private void sendRecordedCalls(
+      ApiCall call, String job, TrialRunner.Started started, Instant deadline) {
+    Recording recording = started.recording();
+    jobs.replays().openJob(call, job, recording, started.options());
+    for (int i = 0; i < recording.steps().size(); i++) {
+      Duration timeout = Duration.between(clock.instant(), deadline);
+      switch (recording.steps().get(i)) {
+        case RecordedStep.ModelStep it when it.response().isPresent() ->
+            client.askModel(call, job, it.api(), it.model(), recording.request(i), timeout);
+        case RecordedStep.ToolStep it when !it.local() ->
+            client.callTool(call, job, i, it, timeout);
+        case RecordedStep.ModelStep _, RecordedStep.ToolStep _ -> {}
+      }
+    }
+    if (recording.toolSteps().findAny().isEmpty()
+        && recording.modelSteps().allMatch(it -> it.response().isEmpty())
+        && !recording.steps().isEmpty()) {
+      sendFailedCall(call, job, recording, Duration.between(clock.instant(), deadline));
+    }
+    client.end(call, job);
+  }
+
+  private void sendFailedCall(ApiCall call, String job, Recording recording, Duration timeout) {
+    int last = recording.steps().size() - 1;
+    RecordedStep.ModelStep step = (RecordedStep.ModelStep) recording.steps().get(last);
+    try {
+      client.askModel(call, job, step.api(), step.model(), recording.request(last), timeout);
+    } catch (ProblemException | RefusalException e) {
+      // The recorded failure is expected, but a refusal before the call reached the replay is not.
+      if (jobs.replays().replayed(call.tenant(), job + ".job").steps().isEmpty()) {
+        throw e;
+      }
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package io.signalbox.evaluation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.evaluation.store.Evaluation;
+import io.signalbox.evaluation.store.Trial;
+import io.signalbox.evaluation.suite.CheckExpressions;
+import io.signalbox.evaluation.suite.SuiteCheck;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.recording.RecordedFailure;
+import io.signalbox.protocol.recording.RecordedHistory;
+import io.signalbox.protocol.recording.ReplayOptions;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.replay.ReplayWarning;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/** Evaluates the checks of a trial whose agent has finished. Methods block. */
+record TrialGrader(CheckExpressions expressions, ModelJudge judge) {
+  static final String OVER_BUDGET = "A budget did not cover a model call of this trial.";
+  static final String NO_CHECKS =
+      "Neither the suite nor the case has a check. Add one, such as sameEffects.";
+
+  /**
+   * Returns the result of the trial.
+   *
+   * @param failure why the agent did not end normally
+   */
+  Trial.Result grade(
+      ApiCall call,
+      Evaluation evaluation,
+      Trial trial,
+      List<SuiteCheck> checks,
+      TrialWork work,
+      Optional<String> failure) {
+    ObjectNode content = Json.object();
+    ArrayNode results = content.putArray("checks");
+    // A failed model call is the trial's error, so a warning would only repeat it.
+    work.comparison().warnings().stream()
+        .filter(it -> !it.code().equals(ReplayWarning.MODEL_FAILED))
+        .forEach(it -> content.withArray("warnings").add(it.message()));
+    content.put("reworded", work.comparison().rewordedTexts().size());
+    work.findUnknownTools(checks).forEach(it -> content.withArray("warnings").add(it));
+    if (evaluation.settings().subject().kind() == Evaluation.Kind.RECORDING
+        && !work.comparison().same()
+        && HostedRecordings.hasHostedCalls(work.recorded())) {
+      content.withArray("warnings").add(HostedRecordings.WARNING);
+    }
+    RecordedHistory.in(work.recorded().input())
+        .flatMap(RecordedHistory::withheld)
+        .ifPresent(
+            it ->
+                content
+                    .withArray("warnings")
+                    .add("The case lacks the earlier history of its session. " + it));
+    Optional<Outcome.Failed> recordedFailure = RecordedFailure.ofLastModelCall(work.recorded());
+    RecordedFailure.codeOfRun(work.recorded())
+        .map(
+            "The recorded run failed with %s, so a trial that ends with the same error can pass."
+                ::formatted)
+        .or(() -> RecordedFailure.findWarning(work.recorded()))
+        .ifPresent(it -> content.withArray("warnings").add(it));
+    long cost = work.replayed().usage().costMicros();
+    List<String> failed = new ArrayList<>();
+    Consumer<CheckResult> add =
+        it -> {
+          results.add(Json.tree(it));
+          if (!it.passed()) {
+            failed.add(it.name() + ": " + it.detail());
+          }
+        };
+    checks.forEach(it -> check(call, it, work).ifPresent(add));
+    Optional<Outcome.Failed> refusal = RecordedFailure.ofLastModelCall(work.replayed());
+    // A refusal that the recording repeats says nothing about today's budgets.
+    boolean isRecordedRefusal =
+        evaluation.settings().model().equals(ReplayOptions.RECORDED)
+            && isOverBudget(recordedFailure);
+    if (isOverBudget(refusal) && !isRecordedRefusal) {
+      return result(
+          Trial.Status.SKIPPED,
+          OVER_BUDGET,
+          cost,
+          Json.object().put("detail", OVER_BUDGET + " " + refusal.get().detail()));
+    }
+    Optional<String> error =
+        failure
+            .or(
+                () ->
+                    Optional.of(
+                            EvaluationRoutes.isExternal(evaluation)
+                                ? "The agent made no call in the replay. Check that it uses the job's addresses."
+                                : "The trial made no call, so it tested nothing.")
+                        .filter(_ -> work.replayed().steps().isEmpty()))
+            .or(
+                () ->
+                    refusal
+                        .filter(
+                            _ ->
+                                work.recorded()
+                                    .modelSteps()
+                                    .reduce((_, last) -> last)
+                                    .filter(it -> it.response().isEmpty())
+                                    .isEmpty())
+                        .map(it -> "The last model call failed: " + it.detail()))
+            .or(() -> Optional.of(NO_CHECKS).filter(_ -> checks.isEmpty()));
+    if (error.isPresent()) {
+      return result(
+          Trial.Status.ERROR,
+          "The trial ended with an error.",
+          cost,
+          content.put("detail", CheckResult.shorten(error.get())));
+    }
+    // A judge cannot save a trial, so it is paid only for one that has passed everything else.
+    for (int i = 0; i < checks.size() && failed.isEmpty(); i++) {
+      if (checks.get(i).rule() instanceof SuiteCheck.Judge rule) {
+        RunId run =
+            new RunId(
+                call.tenant(),
+                TrialRuns.name(evaluation, trial)
+                    + ".judge-"
+                    + UUID.randomUUID().toString().substring(0, 8));
+        ModelJudge.Answer answer =
+            judge.ask(call, run, trial.caseId(), checks.get(i), rule, work.forJudge());
+        cost += answer.costMicros();
+        add.accept(answer.result());
+        if (answer.failure().isPresent()) {
+          boolean isOverBudget = answer.failure().get() == ErrorCode.BUDGET_EXCEEDED;
+          return result(
+              isOverBudget ? Trial.Status.SKIPPED : Trial.Status.ERROR,
+              isOverBudget ? OVER_BUDGET : "The judge gave no opinion.",
+              cost,
+              isOverBudget ? content : content.put("detail", answer.result().detail()));
+        }
+      }
+    }
+    return failed.isEmpty()
+        ? new Trial.Result(Trial.Status.PASSED, Optional.empty(), cost, Optional.of(content))
+        : result(
+            Trial.Status.FAILED, "A check failed.", cost, content.put("detail", failed.getFirst()));
+  }
+
+  private static boolean isOverBudget(Optional<Outcome.Failed> failure) {
+    return failure.filter(it -> it.errorCode() == ErrorCode.BUDGET_EXCEEDED).isPresent();
+  }
+
+  private static Trial.Result result(
+      Trial.Status status, String detail, long costMicros, JsonNode content) {
+    return new Trial.Result(status, Optional.of(detail), costMicros, Optional.of(content));
+  }
+
+  private Optional<CheckResult> check(ApiCall call, SuiteCheck check, TrialWork work) {
+    return switch (check.rule()) {
+      case SuiteCheck.SameEffects it -> Optional.of(work.checkEffects(check, it));
+      case SuiteCheck.ToolCalls it -> Optional.of(work.checkCalls(check, it));
+      case SuiteCheck.MaxCost it -> Optional.of(work.checkCost(check, it));
+      case SuiteCheck.MaxTurns it -> Optional.of(work.checkTurns(check, it));
+      case SuiteCheck.Expression it -> {
+        CatalogReply.Evaluated outcome =
+            expressions.evaluate(call.tenant(), it.source(), work.result(), work.variables());
+        yield Optional.of(
+            CheckResult.of(
+                check,
+                outcome.value().filter(JsonNode::booleanValue).isPresent(),
+                outcome
+                    .error()
+                    .map(error -> "The expression failed: " + error)
+                    .orElseGet(
+                        () ->
+                            "%s gave %s."
+                                .formatted(
+                                    it.source(), outcome.value().orElse(NullNode.getInstance())))));
+      }
+      case SuiteCheck.Judge _ -> Optional.empty();
+    };
+  }
+}

@@ -1,0 +1,221 @@
+package io.signalbox.evaluation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import io.signalbox.evaluation.store.Evaluation;
+import io.signalbox.evaluation.store.EvaluationStore;
+import io.signalbox.evaluation.store.SuiteCase;
+import io.signalbox.evaluation.store.Trial;
+import io.signalbox.evaluation.suite.CaseContent;
+import io.signalbox.evaluation.suite.SuiteAccess;
+import io.signalbox.evaluation.suite.SuiteCheck;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.http.jobs.JobService;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.quota.EvaluationRuns;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.recording.ReplayOptions;
+import io.signalbox.replay.RecordingComparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Starts trials as replays of their cases, and stores their results. Methods block. */
+record TrialRunner(
+    SuiteAccess access,
+    EvaluationStore store,
+    JobService jobs,
+    SubjectExecutor subjects,
+    TrialGrader grader) {
+  /** A trial that has been started, with the content of its case. */
+  record Started(Trial trial, CaseContent content, Recording recording, ReplayOptions options) {}
+
+  Trial require(Evaluation evaluation, int number) {
+    return store.listTrials(evaluation.id(), number - 1, 1).stream()
+        .filter(it -> it.number() == number)
+        .findFirst()
+        .orElseThrow(
+            () -> ProblemException.notFound("The evaluation has no trial " + number + "."));
+  }
+
+  /**
+   * Runs a trial of a subject that the gateway executes. It throws only if the gateway itself
+   * fails.
+   */
+  void run(ApiCall call, Evaluation evaluation, Optional<TrialDefinitions> definition, int number) {
+    Trial before = require(evaluation, number);
+    if (before.status() == Trial.Status.RUNNING) {
+      cancelRun(call, evaluation, before, "The trial is started again.");
+    }
+    begin(call, evaluation, before)
+        .ifPresent(
+            started -> {
+              try {
+                SubjectExecutor.Ending ending =
+                    subjects.execute(call, evaluation, definition, started);
+                grade(call, evaluation, started, ending.result(), ending.failure());
+              } catch (ProblemException | RefusalException e) {
+                fail(call, evaluation, started.trial(), ProblemMapper.toProblem(e));
+              }
+            });
+  }
+
+  /** Stores an error for the trial, unless a later attempt may succeed. */
+  private void fail(ApiCall call, Evaluation evaluation, Trial trial, ProblemException problem) {
+    if (problem.status() == 503) {
+      throw problem;
+    }
+    cancelRun(call, evaluation, trial, "The trial ended with an error.");
+    store.finishTrial(
+        evaluation.id(),
+        trial,
+        new Trial.Result(
+            Trial.Status.ERROR,
+            Optional.of("The trial ended with the error " + problem.errorCodeId() + "."),
+            0,
+            Optional.of(Json.object().put("detail", CheckResult.shorten(problem.detail())))));
+  }
+
+  /** Cancels the run of a trial that will not be graded, and counts what it has cost. */
+  void cancelRun(ApiCall call, Evaluation evaluation, Trial trial, String reason) {
+    long cost =
+        new TrialRuns(jobs.modules().runs())
+            .cancel(call, TrialRuns.runId(evaluation, trial), reason);
+    if (evaluation.suite().isPresent()) {
+      store.addCost(evaluation.id(), trial.number(), cost);
+    }
+  }
+
+  /** Begins the next attempt of a trial, unless it has ended or must be skipped. */
+  Optional<Started> begin(ApiCall call, Evaluation evaluation, Trial before) {
+    if (before.status().hasEnded()) {
+      return Optional.empty();
+    }
+    Optional<String> obstacle = findObstacle(evaluation);
+    if (obstacle.isPresent()) {
+      store.finishTrial(
+          evaluation.id(), before, Trial.Result.of(Trial.Status.SKIPPED, obstacle.get()));
+      return Optional.empty();
+    }
+    if (lacksChecks(call, evaluation, before)) {
+      store.finishTrial(
+          evaluation.id(), before, Trial.Result.of(Trial.Status.ERROR, TrialGrader.NO_CHECKS));
+      return Optional.empty();
+    }
+    return store.startTrial(evaluation.id(), before.number(), before.attempt())
+        ? load(call, evaluation, require(evaluation, before.number()))
+        : Optional.empty();
+  }
+
+  /** Such a trial cannot pass, so no model is paid for it. */
+  private boolean lacksChecks(ApiCall call, Evaluation evaluation, Trial trial) {
+    return access.require(call, evaluation.suite().orElseThrow()).checks().isEmpty()
+        && access
+            .store()
+            .loadContent(call.tenant(), trial.caseId())
+            .filter(it -> CaseContent.fromJson(it).checks().isEmpty())
+            .isPresent();
+  }
+
+  private Optional<String> findObstacle(Evaluation evaluation) {
+    if (evaluation.startedAt().plus(EvaluationRuns.MAX_AGE).isBefore(subjects.clock().instant())) {
+      return Optional.of("The evaluation was started more than a day ago.");
+    }
+    return evaluation
+        .settings()
+        .limits()
+        .budgetMicros()
+        .filter(_ -> !evaluation.settings().limits().isPerTrial())
+        .filter(budget -> budget > 0 && store.costMicros(evaluation.id()) >= budget)
+        .map(_ -> "The budget of the evaluation is used up.");
+  }
+
+  /** Loads the case of a running trial, and skips the trial if the case has no content. */
+  Optional<Started> load(ApiCall call, Evaluation evaluation, Trial trial) {
+    Optional<SuiteCase> saved = access.store().findCaseById(call.tenant(), trial.caseId());
+    saved.ifPresent(it -> SuiteAccess.requireReadable(call, it));
+    Optional<CaseContent> content =
+        access
+                .store()
+                .registerCopy(
+                    new RunId(call.tenant(), TrialRuns.runId(evaluation, trial)), trial.caseId())
+            ? access.store().loadContent(call.tenant(), trial.caseId()).map(CaseContent::fromJson)
+            : Optional.empty();
+    saved.ifPresent(
+        it -> content.ifPresent(each -> SuiteAccess.requireHistoryReadable(call, it, each)));
+    if (content.isEmpty()) {
+      store.finishTrial(
+          evaluation.id(),
+          trial,
+          Trial.Result.of(
+              Trial.Status.SKIPPED,
+              saved.map(it -> SuiteAccess.unusable(it).detail()).orElse("The case was deleted.")));
+    }
+    return content.map(
+        it ->
+            new Started(
+                trial,
+                it,
+                evaluation.settings().subject().kind() == Evaluation.Kind.RECORDING
+                    ? HostedRecordings.withoutTaintDecisions(it.parseRecording())
+                    : it.parseRecording(),
+                it.options(evaluation.settings().model(), evaluation.settings().liveReads())));
+  }
+
+  /** Leaves out a trial that its client does not run, and cancels its job if it has one. */
+  void leaveOut(ApiCall call, Evaluation evaluation, Trial trial) {
+    if (trial.status() == Trial.Status.RUNNING) {
+      cancelRun(call, evaluation, trial, Trial.LEFT_OUT);
+    }
+    store.finishTrial(
+        evaluation.id(), trial, Trial.Result.of(Trial.Status.SKIPPED, Trial.LEFT_OUT));
+  }
+
+  /** Ends the job of an external agent's trial and grades it. */
+  void finish(
+      ApiCall call,
+      Evaluation evaluation,
+      Trial trial,
+      Optional<JsonNode> result,
+      Optional<String> failure) {
+    load(call, evaluation, trial)
+        .ifPresent(
+            started -> {
+              try {
+                subjects.client().end(call, TrialRuns.name(evaluation, trial));
+                grade(call, evaluation, started, result, failure);
+              } catch (ProblemException | RefusalException e) {
+                fail(call, evaluation, trial, ProblemMapper.toProblem(e));
+              }
+            });
+  }
+
+  private void grade(
+      ApiCall call,
+      Evaluation evaluation,
+      Started started,
+      Optional<JsonNode> result,
+      Optional<String> failure) {
+    Trial trial = started.trial();
+    Recording replayed = jobs.replays().replayed(call.tenant(), TrialRuns.runId(evaluation, trial));
+    TrialWork work =
+        new TrialWork(
+            started.content().input(),
+            started.recording(),
+            replayed,
+            RecordingComparator.compare(started.recording(), replayed),
+            result.or(replayed::result).orElse(NullNode.getInstance()));
+    List<SuiteCheck> checks =
+        Stream.of(
+                access.require(call, evaluation.suite().orElseThrow()).checks(),
+                started.content().checks())
+            .flatMap(it -> SuiteCheck.parse(it).stream())
+            .toList();
+    store.finishTrial(
+        evaluation.id(), trial, grader.grade(call, evaluation, trial, checks, work, failure));
+  }
+}

@@ -1,0 +1,194 @@
+package io.signalbox.evaluation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.evaluation.suite.SuiteCheck;
+import io.signalbox.formats.ModelReply;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.GlobPattern;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.recording.RecordedStep;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.replay.RecordedMessages;
+import io.signalbox.replay.ReplayComparison;
+import java.math.BigDecimal;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What an agent did in a trial, and the checks that need nothing else. All methods are pure.
+ *
+ * @param result the agent's result
+ */
+record TrialWork(
+    JsonNode input,
+    Recording recorded,
+    Recording replayed,
+    ReplayComparison comparison,
+    JsonNode result) {
+  CheckResult checkEffects(SuiteCheck check, SuiteCheck.SameEffects rule) {
+    if (!comparison.same()) {
+      // The first divergence may be a read, which alone does not explain the verdict.
+      ReplayComparison.Differences effects = comparison.effects();
+      Optional<ReplayComparison.Divergence> firstEffect =
+          Stream.of(effects.added(), effects.missing(), effects.changed())
+              .flatMap(List::stream)
+              .min(Comparator.comparingInt(ReplayComparison.Divergence::step));
+      return CheckResult.of(
+          check,
+          false,
+          Stream.concat(comparison.firstDivergence().stream(), firstEffect.stream())
+              .distinct()
+              .map(ReplayComparison.Divergence::summary)
+              .collect(Collectors.joining(" ")));
+    }
+    List<ReplayComparison.Divergence> reworded = comparison.rewordedTexts();
+    return CheckResult.of(
+        check,
+        reworded.isEmpty() || !rule.exactText(),
+        reworded.isEmpty()
+            ? "The effects are the same."
+            : "%d %s reworded. %s"
+                .formatted(
+                    reworded.size(),
+                    reworded.size() == 1 ? "effect is" : "effects are",
+                    reworded.getFirst().summary()));
+  }
+
+  /**
+   * A call that a policy denied counts too, because the agent attempted it. A call that only
+   * resembles the check's arguments counts where that fails the check, and never makes it pass.
+   */
+  CheckResult checkCalls(SuiteCheck check, SuiteCheck.ToolCalls rule) {
+    Map<String, JsonNode> schemas = new HashMap<>();
+    Stream.of(recorded, replayed)
+        .flatMap(it -> it.tools().stream())
+        .forEach(it -> schemas.put(it.name(), it.parameters()));
+    ArgumentFilter filter = new ArgumentFilter(rule.arguments());
+    List<RecordedStep.ToolStep> calls =
+        replayed
+            .toolSteps()
+            .filter(it -> GlobPattern.matches(rule.tool(), it.tool()))
+            .filter(
+                it ->
+                    filter.mayMatch(
+                        it.arguments(), schemas.getOrDefault(it.tool(), NullNode.getInstance())))
+            .toList();
+    long exact = calls.stream().filter(it -> filter.matches(it.arguments())).count();
+    boolean hasTooMany = rule.times().filter(it -> calls.size() > it).isPresent();
+    boolean passed = !hasTooMany && exact >= rule.times().orElse(1);
+    return CheckResult.of(
+        check,
+        passed,
+        "The number of calls of %s%s is %d, and must be %s.%s"
+            .formatted(
+                rule.tool(),
+                rule.arguments().isEmpty() ? "" : " with " + rule.arguments(),
+                hasTooMany ? calls.size() : exact,
+                rule.times().map(String::valueOf).orElse("at least 1"),
+                calls.stream()
+                    .filter(it -> !passed && !filter.matches(it.arguments()))
+                    .findFirst()
+                    .map(it -> " A call has the arguments in another form: " + it.arguments())
+                    .orElse("")));
+  }
+
+  /** Returns a warning for each check of a tool that neither side has offered or called. */
+  Stream<String> findUnknownTools(List<SuiteCheck> checks) {
+    return checks.stream()
+        .map(SuiteCheck::rule)
+        .flatMap(
+            it -> it instanceof SuiteCheck.ToolCalls rule ? Stream.of(rule.tool()) : Stream.empty())
+        .distinct()
+        .filter(
+            pattern ->
+                Stream.of(recorded, replayed)
+                    .flatMap(TrialWork::toolNames)
+                    .noneMatch(it -> GlobPattern.matches(pattern, it)))
+        .map(
+            it ->
+                "A check names the tool '%s', but the agent had no such tool. Check the spelling."
+                    .formatted(it));
+  }
+
+  private static Stream<String> toolNames(Recording recording) {
+    return Stream.of(
+            recording.tools().stream().map(Recording.Tool::name),
+            recording.toolSteps().map(RecordedStep.ToolStep::tool),
+            recording
+                .modelSteps()
+                .flatMap(it -> it.request().fields().stream())
+                .flatMap(it -> it.path("tools").findValuesAsText("name").stream()))
+        .flatMap(it -> it);
+  }
+
+  CheckResult checkCost(SuiteCheck check, SuiteCheck.MaxCost rule) {
+    long cost = replayed.usage().costMicros();
+    return CheckResult.of(
+        check,
+        cost <= rule.micros(),
+        "The model calls cost $%s, and the limit is $%s."
+            .formatted(dollars(cost), dollars(rule.micros())));
+  }
+
+  static String dollars(long micros) {
+    BigDecimal amount = BigDecimal.valueOf(micros, 6).stripTrailingZeros();
+    return amount.setScale(Math.max(2, amount.scale())).toPlainString();
+  }
+
+  CheckResult checkTurns(SuiteCheck check, SuiteCheck.MaxTurns rule) {
+    long turns = replayed.modelSteps().filter(it -> it.api() != ModelApi.EMBEDDINGS).count();
+    return CheckResult.of(
+        check,
+        turns <= rule.turns(),
+        "The number of model calls is %d, and the limit is %d.".formatted(turns, rule.turns()));
+  }
+
+  Map<String, JsonNode> variables() {
+    return Map.of(
+        "input",
+        input,
+        "recorded",
+        recorded.result().orElse(NullNode.getInstance()),
+        "calls",
+        calls());
+  }
+
+  /**
+   * Returns what a judge sees. Tool results are left out, because they are not the agent's work.
+   */
+  JsonNode forJudge() {
+    ObjectNode work = Json.object().set("input", input);
+    ArrayNode replies = work.putArray("replies");
+    replayed
+        .modelSteps()
+        .forEach(
+            step ->
+                RecordedMessages.reply(step)
+                    .map(ModelReply::text)
+                    .filter(it -> !it.isBlank())
+                    .ifPresent(
+                        text -> {
+                          ObjectNode reply = replies.addObject();
+                          step.agent().ifPresent(it -> reply.put("agent", it));
+                          reply.put("text", text);
+                        }));
+    return JudgePrompt.withoutEncodedData(
+        work.<ObjectNode>set("toolCalls", calls()).set("result", result));
+  }
+
+  private JsonNode calls() {
+    ArrayNode calls = Json.MAPPER.createArrayNode();
+    replayed
+        .toolSteps()
+        .forEach(it -> calls.addObject().put("tool", it.tool()).set("arguments", it.arguments()));
+    return calls;
+  }
+}

@@ -1,0 +1,187 @@
+package io.signalbox.evaluation.store;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.runtime.erasure.SuiteCaseEraser;
+import io.signalbox.runtime.publication.CandidateDefinition;
+import io.signalbox.runtime.publication.DefinitionKey;
+import io.signalbox.runtime.publication.DefinitionMembers;
+import io.signalbox.runtime.publication.MemberFinder;
+import io.signalbox.runtime.publication.PublicationGate;
+import io.signalbox.runtime.publication.SuiteRequirement;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Stores the drafts of agents and crews, and the suites that they must pass. Methods block, and
+ * fail with {@link RefusalException}.
+ */
+public record DraftStore(Database database) {
+  /** A draft in a list, without its definition. */
+  public record ListedDraft(
+      String name, String digest, String author, Optional<String> baseVersion, Instant updatedAt) {}
+
+  private static final String IS_KEY = " where tenant = ? and kind = ? and name = ?";
+
+  private static final String PUT =
+      """
+      insert into definition_draft values (?, ?, ?, cast(? as json), ?, ?, nullif(?, ''), ?)
+      on conflict (tenant, kind, name) do update set definition = excluded.definition, digest = excluded.digest,
+        author = excluded.author, base_version = excluded.base_version, updated_at = excluded.updated_at
+      """;
+
+  private static final String REQUIRE =
+      """
+      insert into required_suite select tenant, ?, ?, name, ?, ? from suite where tenant = ? and name = ?
+      on conflict (tenant, kind, name) do update set suite = excluded.suite,
+        min_pass_rate = excluded.min_pass_rate, min_repeats = excluded.min_repeats
+      """;
+
+  public Optional<DefinitionDraft> find(DefinitionKey key) {
+    return database.callOrRefuse(
+        it ->
+            Sql.first(
+                it,
+                "select definition, digest, author, base_version, updated_at from definition_draft"
+                    + IS_KEY,
+                row ->
+                    new DefinitionDraft(
+                        key.name(),
+                        Sql.json(row, "definition", JsonNode.class),
+                        row.getString("digest"),
+                        row.getString("author"),
+                        Sql.optionalText(row, "base_version"),
+                        Sql.instant(row, "updated_at")),
+                key.tenant(),
+                key.kind(),
+                key.name()));
+  }
+
+  /** Lists the drafts of one kind whose names follow the given one, and are among {@code only}. */
+  public List<ListedDraft> list(
+      String tenant, String kind, Optional<List<String>> only, String after, int limit) {
+    return database.callOrRefuse(
+        it ->
+            Sql.query(
+                it,
+                "select name, digest, author, base_version, updated_at from definition_draft"
+                    + " where tenant = ? and kind = ? and (? or name = any (?)) and name > ? order by name limit ?",
+                row ->
+                    new ListedDraft(
+                        row.getString("name"),
+                        row.getString("digest"),
+                        row.getString("author"),
+                        Sql.optionalText(row, "base_version"),
+                        Sql.instant(row, "updated_at")),
+                tenant,
+                kind,
+                only.isEmpty(),
+                only.orElse(List.of()),
+                after,
+                limit));
+  }
+
+  public void put(DefinitionKey key, DefinitionDraft draft) {
+    database.callOrRefuse(
+        it ->
+            Sql.update(
+                it,
+                PUT,
+                key.tenant(),
+                key.kind(),
+                key.name(),
+                draft.definition().toString(),
+                draft.digest(),
+                draft.author(),
+                draft.baseVersion().orElse(""),
+                draft.updatedAt()));
+  }
+
+  /** Replaces the digest of a crew's draft, which its members affect, if the draft is unchanged. */
+  public void replaceDigest(DefinitionKey key, String digest, String replacement) {
+    database.callOrRefuse(
+        it ->
+            Sql.update(
+                it,
+                "update definition_draft set digest = ?" + IS_KEY + " and digest = ?",
+                replacement,
+                key.tenant(),
+                key.kind(),
+                key.name(),
+                digest));
+  }
+
+  /** Deletes the draft if it still has this digest. */
+  public void delete(DefinitionKey key, String digest) {
+    database.callOrRefuse(
+        it ->
+            Sql.update(
+                it,
+                "delete from definition_draft" + IS_KEY + " and digest = ?",
+                key.tenant(),
+                key.kind(),
+                key.name(),
+                digest));
+  }
+
+  public Optional<SuiteRequirement> findRequirement(DefinitionKey key) {
+    return database.callOrRefuse(it -> new PublicationGate(it, key).findRequirement());
+  }
+
+  public void putRequirement(DefinitionKey key, SuiteRequirement required) {
+    int stored =
+        database.callOrRefuse(
+            connection -> {
+              SuiteCaseEraser.lock(connection, key.tenant());
+              return Sql.update(
+                  connection,
+                  REQUIRE,
+                  key.kind(),
+                  key.name(),
+                  required.minPassRate(),
+                  required.minRepeats(),
+                  key.tenant(),
+                  required.suite());
+            });
+    if (stored == 0) {
+      throw RefusalException.invalid(
+          "There is no suite '" + required.suite() + "'. Create it first.");
+    }
+  }
+
+  /** Returns whether there was a requirement. */
+  public boolean deleteRequirement(DefinitionKey key) {
+    return database.callOrRefuse(
+            it ->
+                Sql.update(
+                    it,
+                    "delete from required_suite" + IS_KEY,
+                    key.tenant(),
+                    key.kind(),
+                    key.name()))
+        > 0;
+  }
+
+  /** Returns the members of the subject, as they would be if the given one of them were live. */
+  public DefinitionMembers findMembers(
+      CandidateDefinition subject, Optional<CandidateDefinition> member) {
+    return database.callOrRefuse(
+        connection -> {
+          MemberFinder finder = new MemberFinder(connection, subject.key().tenant());
+          member.ifPresent(finder::assumeLive);
+          return finder.findMembers(subject);
+        });
+  }
+
+  /**
+   * Checks a definition against its own required suite, and against those of the definitions whose
+   * member it is.
+   */
+  public PublicationGate.Readiness findReadiness(CandidateDefinition candidate) {
+    return database.callOrRefuse(
+        it -> new PublicationGate(it, candidate.key()).findReadiness(candidate));
+  }
+}

@@ -1,0 +1,322 @@
+package io.signalbox.evaluation.store;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.erasure.CaseContentCodec;
+import io.signalbox.runtime.erasure.SuiteCaseEraser;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Stores evaluations and their trials. One driver at a time holds the lease of a running
+ * evaluation. Methods block, and fail with {@link RefusalException}.
+ */
+public record EvaluationStore(Database database, ContentKeyStore keys) {
+  /** The claim of a process to run an evaluation's trials for a while. */
+  public record Lease(String driver, Duration length) {}
+
+  /**
+   * The trials of one case that have the same status.
+   *
+   * @param skipReason why they were skipped, which is the same for all of them
+   */
+  public record Tally(
+      String caseName,
+      Trial.Status status,
+      int trials,
+      long costMicros,
+      Optional<String> skipReason) {
+    /** Returns whether the client of an external agent chose not to run these trials. */
+    public boolean wereLeftOut() {
+      return skipReason.equals(Optional.of(Trial.LEFT_OUT));
+    }
+  }
+
+  private static final String LEASE_END = "now() + ? * interval '1 millisecond'";
+  private static final String IS_OPEN = "status in ('pending', 'running')";
+
+  private static final String SELECT =
+      """
+      select id, suite, suite_revision, settings, detail, started_by, started_at, ended_at,
+        case when status = 'running' and lease_until <= now() then 'interrupted' else status end as shown
+      from evaluation where tenant = ? and
+      """;
+
+  private static final String PAGE =
+      " and (? = '' or (started_at, id) < (select started_at, id from evaluation where id = ?))"
+          + " order by started_at desc, id desc limit ?";
+
+  private static final String COMPARES_THREAD =
+      """
+      suite is null and settings #>> '{subject,name}' = ? and exists (
+        select from evaluation_trial t join suite_case c on c.id = t.case_id
+        where t.evaluation = evaluation.id and t.number = 1 and c.status = 'ready')
+      """;
+
+  /** The repeats of a case are spread out, so that every case has run once before a budget ends. */
+  private static final String INSERT_TRIALS =
+      """
+      insert into evaluation_trial (evaluation, number, case_id, case_name, repeat)
+      select ?, row_number() over (order by r, c.position), c.id, c.name, r
+      from unnest(cast(? as text[]), cast(? as text[])) with ordinality c (id, name, position), generate_series(1, ?) r
+      """;
+
+  /** Stores an evaluation with one pending trial for each case and repeat, and removes old ones. */
+  public void create(String tenant, Evaluation evaluation, List<SuiteCase> cases, Lease lease) {
+    String suite = evaluation.suite().orElse("");
+    database.callOrRefuse(
+        connection -> {
+          SuiteCaseEraser.lock(connection, tenant);
+          Sql.update(
+              connection,
+              "insert into evaluation (id, tenant, suite, suite_revision, settings, status, driver, lease_until, started_by)"
+                  + " values (?, ?, nullif(?, ''), ?, cast(? as json), 'running', ?, "
+                  + LEASE_END
+                  + ", ?)",
+              evaluation.id(),
+              tenant,
+              suite,
+              evaluation.suiteRevision(),
+              Json.tree(evaluation.settings()).toString(),
+              lease.driver(),
+              lease.length().toMillis(),
+              evaluation.startedBy());
+          Sql.update(
+              connection,
+              INSERT_TRIALS,
+              evaluation.id(),
+              Sql.column(cases, SuiteCase::id),
+              Sql.column(cases, SuiteCase::name),
+              evaluation.settings().repeats());
+          new EvaluationRemover(connection, tenant).prune(evaluation.suite());
+          return true;
+        });
+  }
+
+  public Optional<Evaluation> find(String tenant, String id) {
+    return query("id = ?", tenant, id).stream().findFirst();
+  }
+
+  /** Lists a suite's evaluations that started before the given one, newest first. */
+  public List<Evaluation> list(String tenant, String suite, Optional<String> before, int limit) {
+    return query("suite = ?" + PAGE, tenant, suite, before.orElse(""), before.orElse(""), limit);
+  }
+
+  /**
+   * Lists a thread's model comparisons that started before the given one, newest first. Those that
+   * were erased are left out.
+   */
+  public List<Evaluation> listComparisons(
+      String tenant, String thread, Optional<String> before, int limit) {
+    return query(
+        COMPARES_THREAD + PAGE, tenant, thread, before.orElse(""), before.orElse(""), limit);
+  }
+
+  private List<Evaluation> query(String condition, Object... values) {
+    return database.callOrRefuse(
+        it ->
+            Sql.query(
+                it,
+                SELECT + condition,
+                row ->
+                    new Evaluation(
+                        row.getString("id"),
+                        Sql.optionalText(row, "suite"),
+                        row.getString("suite_revision"),
+                        Sql.json(row, "settings", Evaluation.Settings.class),
+                        Evaluation.Status.valueOf(row.getString("shown").toUpperCase(Locale.ROOT)),
+                        Sql.optionalText(row, "detail"),
+                        row.getString("started_by"),
+                        Sql.instant(row, "started_at"),
+                        Sql.optionalInstant(row, "ended_at")),
+                values));
+  }
+
+  /** Counts the trials, in the order of their cases. */
+  public List<Tally> tally(String id) {
+    return database.callOrRefuse(it -> TrialQueries.tally(it, id));
+  }
+
+  /** Returns what the trials have cost so far. */
+  public long costMicros(String id) {
+    return database.callOrRefuse(
+        it ->
+            Sql.single(
+                it,
+                "select coalesce(sum(cost_micros), 0) as cost from evaluation_trial where evaluation = ? and cost_micros > 0",
+                row -> row.getLong("cost"),
+                id));
+  }
+
+  /** Lists the trials whose numbers follow the given one. */
+  public List<Trial> listTrials(String id, int after, int limit) {
+    return database.callOrRefuse(
+        connection ->
+            Sql.query(
+                connection,
+                "select t.*, k.master, k.wrapped from evaluation_trial t left join content_key k"
+                    + " on t.result is not null and k.persistence_id = 'suite-case|' || t.case_id"
+                    + " where evaluation = ? and number > ? order by number limit ?",
+                row -> TrialQueries.readTrial(row, keys),
+                id,
+                after,
+                limit));
+  }
+
+  /** Lists the numbers of the trials that have this status. */
+  public List<Integer> listNumbers(String id, Trial.Status status) {
+    return database.callOrRefuse(it -> TrialQueries.listNumbers(it, id, status));
+  }
+
+  /** Extends the lease, and returns false if the evaluation has ended or has another driver. */
+  public boolean renew(String id, Lease lease) {
+    return update(
+        "update evaluation set lease_until = "
+            + LEASE_END
+            + " where id = ? and status = 'running' and driver = ?",
+        lease.length().toMillis(),
+        id,
+        lease.driver());
+  }
+
+  /** Ends the lease at once, so that the evaluation is interrupted. */
+  public void interrupt(String id, String driver, String detail) {
+    update(
+        "update evaluation set lease_until = now(), driver = '', detail = ? where id = ? and status = 'running' and driver = ?",
+        detail,
+        id,
+        driver);
+  }
+
+  /** Takes over an interrupted evaluation, and returns whether that succeeded. */
+  public boolean resume(String id, Lease lease) {
+    return update(
+        "update evaluation set driver = ?, detail = null, lease_until = "
+            + LEASE_END
+            + " where id = ? and status = 'running' and lease_until <= now()",
+        lease.driver(),
+        lease.length().toMillis(),
+        id);
+  }
+
+  /**
+   * Starts the next attempt of a trial that has not ended, unless another attempt than the given
+   * one was started meanwhile.
+   */
+  public boolean startTrial(String id, int number, int lastAttempt) {
+    return update(
+        "update evaluation_trial set status = 'running', attempt = attempt + 1, started_at = now()"
+            + " where evaluation = ? and number = ? and attempt = ? and "
+            + IS_OPEN,
+        id,
+        number,
+        lastAttempt);
+  }
+
+  /** Adds the cost of an attempt that was given up. */
+  public void addCost(String id, int number, long costMicros) {
+    update(
+        "update evaluation_trial set cost_micros = cost_micros + ? where evaluation = ? and number = ?",
+        costMicros,
+        id,
+        number);
+  }
+
+  /**
+   * Stores the result of a trial's current attempt. The last result completes the evaluation. A
+   * result that arrives after an interruption is dropped, because the stopping node may have caused
+   * it. The trial then runs again.
+   */
+  public void finishTrial(String id, Trial trial, Trial.Result result) {
+    database.callOrRefuse(
+        connection -> {
+          boolean hasCase =
+              Sql.exists(
+                  connection,
+                  "select 1 from suite_case where id = ? and status = 'ready' for share",
+                  trial.caseId());
+          // The lock makes the last of several parallel trials see the results of the others.
+          if (!lock(connection, id)) {
+            return 0;
+          }
+          byte[] content =
+              hasCase && result.content().isPresent()
+                  ? CaseContentCodec.load(connection, keys, trial.caseId())
+                      .encode(result.content().get())
+                  : new byte[0];
+          Sql.update(
+              connection,
+              "update evaluation_trial set status = ?, detail = nullif(?, ''), cost_micros = cost_micros + ?, ended_at = now(),"
+                  + " result = nullif(?, cast('' as bytea)) where evaluation = ? and number = ? and attempt = ? and "
+                  + IS_OPEN,
+              result.status().text(),
+              result.detail().orElse(""),
+              result.costMicros(),
+              content,
+              id,
+              trial.number(),
+              trial.attempt());
+          return Sql.update(
+              connection,
+              "update evaluation set status = 'completed', detail = null, ended_at = now() where id = ? and status = 'running' and"
+                  // The open trials are the last ones, so this order finds one at once.
+                  + " (select max(number) from evaluation_trial where evaluation = ? and "
+                  + IS_OPEN
+                  + ") is null",
+              id,
+              id);
+        });
+  }
+
+  /** Cancels an evaluation that has not ended, and returns the trials that were running. */
+  public List<Integer> cancel(String id, String detail) {
+    return database.callOrRefuse(
+        connection -> {
+          lock(connection, id);
+          List<Integer> running = TrialQueries.listNumbers(connection, id, Trial.Status.RUNNING);
+          Sql.update(
+              connection,
+              "update evaluation set status = 'cancelled', detail = ?, ended_at = now() where id = ? and status = 'running'",
+              detail,
+              id);
+          Sql.update(
+              connection,
+              "update evaluation_trial set status = 'skipped', detail = ?, ended_at = now() where evaluation = ? and "
+                  + IS_OPEN,
+              detail,
+              id);
+          return running;
+        });
+  }
+
+  /** Deletes an evaluation, unless it has not ended, or a legal hold or a requirement keeps it. */
+  public void delete(String tenant, String id) {
+    database.callOrRefuse(
+        connection -> {
+          SuiteCaseEraser.lock(connection, tenant);
+          new EvaluationRemover(connection, tenant).delete(id);
+          return true;
+        });
+  }
+
+  /** Locks an evaluation, and returns whether it has a driver. */
+  private static boolean lock(Connection connection, String id) throws SQLException {
+    return Sql.query(
+            connection,
+            "select driver <> '' as has_driver from evaluation where id = ? for no key update",
+            row -> row.getBoolean("has_driver"),
+            id)
+        .contains(true);
+  }
+
+  private boolean update(String statement, Object... values) {
+    return database.callOrRefuse(it -> Sql.update(it, statement, values)) > 0;
+  }
+}

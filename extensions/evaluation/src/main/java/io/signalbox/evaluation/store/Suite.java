@@ -1,0 +1,29 @@
+package io.signalbox.evaluation.store;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * A named set of cases, without their content.
+ *
+ * @param checks the checks that apply to every case
+ * @param unusableCases the cases that are erased or missing
+ * @param revision changes with every change of the checks or cases
+ * @param requiredBy the agents and crews that must pass the suite, as {@code KIND/NAME}
+ */
+public record Suite(
+    String name,
+    String description,
+    JsonNode checks,
+    int cases,
+    int unusableCases,
+    String revision,
+    List<String> requiredBy,
+    Instant updatedAt) {
+  public static final int MAX_CASES = 2_000;
+
+  public Suite {
+    requiredBy = List.copyOf(requiredBy);
+  }
+}

@@ -1,0 +1,42 @@
+package io.signalbox.evaluation.store;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.time.Instant;
+import java.util.Locale;
+
+/**
+ * One case of a suite, without its content.
+ *
+ * @param id identifies the case in all tenants, and stays the same if it is recorded again
+ */
+public record SuiteCase(
+    @JsonIgnore String id,
+    String name,
+    Status status,
+    Source source,
+    int modelCalls,
+    int toolCalls,
+    Instant createdAt) {
+  /** Whether the case has content. */
+  public enum Status {
+    READY,
+    ERASED,
+    /** An import named the case and has not brought its file. */
+    MISSING;
+
+    @JsonValue
+    public String text() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** Where a case came from. */
+  public record Source(String kind, String id) {
+    public static final String JOB = "job";
+    public static final String THREAD = "thread";
+    public static final String SESSION = "session";
+    public static final String RUN = "run";
+    public static final String FILE = "file";
+  }
+}

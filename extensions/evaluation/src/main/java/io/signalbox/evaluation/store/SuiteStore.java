@@ -1,0 +1,320 @@
+package io.signalbox.evaluation.store;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.erasure.SuiteCaseEraser;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/**
+ * Stores suites and their cases. The content of a case is encrypted with a key of its own, and is
+ * erased with any of its sources. Methods block, and fail with {@link RefusalException}.
+ */
+public record SuiteStore(Database database, ContentKeyStore keys) {
+  /** The description and the checks of a suite. */
+  public record Definition(String description, JsonNode checks) {}
+
+  private static final String INSERT =
+      "insert into suite values (?, ?, ?, cast(? as json), gen_random_uuid(), ?) on conflict (tenant, name) do ";
+
+  private static final String UPDATE =
+      """
+      update set description = excluded.description, checks = excluded.checks, updated_at = now(),
+        revision = case when cast(suite.checks as jsonb) = cast(excluded.checks as jsonb)
+          then suite.revision else excluded.revision end
+      """;
+
+  /** Covers the time between reading the clock here and starting the transaction. */
+  private static final Duration CLOCK_MARGIN = Duration.ofSeconds(1);
+
+  public Optional<Suite> find(String tenant, String suite) {
+    return database.callOrRefuse(it -> SuiteQueries.query(it, "name = ?", tenant, suite)).stream()
+        .findFirst();
+  }
+
+  /** Lists the suites whose names follow the given one, and are among those in {@code only}. */
+  public List<Suite> list(String tenant, Optional<List<String>> only, String after, int limit) {
+    return database.callOrRefuse(
+        it ->
+            SuiteQueries.query(
+                it,
+                "(? or name = any (?)) and name > ? order by name limit ?",
+                tenant,
+                only.isEmpty(),
+                only.orElse(List.of()),
+                after,
+                limit));
+  }
+
+  /** Creates or changes a suite. */
+  public void put(String tenant, String suite, Definition definition) {
+    change(tenant, it -> store(it, tenant, suite, definition, UPDATE));
+  }
+
+  /** Creates a suite unless it exists. */
+  public void create(String tenant, String suite, Definition definition) {
+    change(tenant, it -> store(it, tenant, suite, definition, "nothing"));
+  }
+
+  private static int store(
+      Connection connection, String tenant, String suite, Definition definition, String onConflict)
+      throws SQLException {
+    return Sql.update(
+        connection,
+        INSERT + onConflict,
+        tenant,
+        suite,
+        definition.description(),
+        definition.checks().toString(),
+        ContentCipher.generate().key());
+  }
+
+  /** Deletes a suite that nothing requires, with its cases, evaluations and copies. */
+  public void delete(String tenant, String suite, String by) {
+    change(
+        tenant,
+        connection -> {
+          List<String> requiredBy = SuiteQueries.require(connection, tenant, suite).requiredBy();
+          if (!requiredBy.isEmpty()) {
+            throw RefusalException.conflict(
+                    "The suite '%s' is required by %s. Remove that requirement first."
+                        .formatted(suite, String.join(", ", requiredBy)))
+                .withCode(ErrorCode.RESOURCE_IN_USE);
+          }
+          new EvaluationRemover(connection, tenant).deleteAll(suite);
+          new SuiteCaseEraser(connection, tenant, by, "Its suite was deleted.")
+              .delete(
+                  cases(connection, tenant).query("suite = ?", suite).stream()
+                      .map(SuiteCase::id)
+                      .toList());
+          return Sql.update(
+              connection, "delete from suite where tenant = ? and name = ?", tenant, suite);
+        });
+  }
+
+  /** Returns the suite's secret key for pseudonyms. */
+  public byte[] pseudonymKey(String tenant, String suite) {
+    return database
+        .callOrRefuse(
+            it ->
+                Sql.first(
+                    it,
+                    "select salt from suite where tenant = ? and name = ?",
+                    row -> row.getBytes("salt"),
+                    tenant,
+                    suite))
+        .orElseThrow(() -> SuiteQueries.notFound(suite));
+  }
+
+  /** Lists the cases whose names follow the given one. */
+  public List<SuiteCase> listCases(String tenant, String suite, String after, int limit) {
+    return database.callOrRefuse(
+        it ->
+            cases(it, tenant)
+                .query("suite = ? and name > ? order by name limit ?", suite, after, limit));
+  }
+
+  public Optional<SuiteCase> findCase(String tenant, String suite, String name) {
+    return database
+        .callOrRefuse(it -> cases(it, tenant).query("suite = ? and name = ?", suite, name))
+        .stream()
+        .findFirst();
+  }
+
+  public Optional<SuiteCase> findCaseById(String tenant, String id) {
+    return database.callOrRefuse(it -> cases(it, tenant).query("id = ?", id)).stream().findFirst();
+  }
+
+  /** Returns the content of a case, unless it is erased, missing or deleted. */
+  public Optional<JsonNode> loadContent(String tenant, String caseId) {
+    return database.callOrRefuse(it -> cases(it, tenant).loadContent(caseId));
+  }
+
+  /**
+   * Adds a case, or replaces the one with its name. It is refused if one of its sources was erased
+   * while it was being read.
+   *
+   * @param suite absent for the case of a model comparison
+   * @param age the time since its source began to be read
+   */
+  public SuiteCase saveCase(
+      String tenant, Optional<String> suite, NewSuiteCase saved, Duration age) {
+    return change(
+        tenant,
+        connection -> {
+          SuiteCaseTable cases = cases(connection, tenant);
+          String id = cases.upsert(suite.orElse(""), saved);
+          cases.link(id, saved, age.plus(CLOCK_MARGIN));
+          if (cases.storeContent(id, saved.content()) && suite.isPresent()) {
+            revise(connection, tenant, suite.get());
+          }
+          return cases.query("id = ?", id).getFirst();
+        });
+  }
+
+  /** Changes the content of a case, and returns the new content unless the case has none. */
+  public Optional<JsonNode> updateCase(
+      String tenant, String suite, String caseId, UnaryOperator<JsonNode> change) {
+    return change(
+        tenant,
+        connection -> {
+          Optional<JsonNode> content = cases(connection, tenant).loadContent(caseId).map(change);
+          if (content.isPresent()
+              && cases(connection, tenant).storeContent(caseId, content.get())) {
+            revise(connection, tenant, suite);
+          }
+          return content;
+        });
+  }
+
+  public void deleteCase(String tenant, String suite, String caseId, String by) {
+    change(
+        tenant,
+        connection -> {
+          new EvaluationRemover(connection, tenant).requireUnheldCases(List.of(caseId));
+          new SuiteCaseEraser(connection, tenant, by, "Its case was deleted.")
+              .delete(List.of(caseId));
+          return revise(connection, tenant, suite);
+        });
+  }
+
+  /** Creates or replaces a suite in one transaction. */
+  public void importSuite(String tenant, String suite, SuiteImport imported, String by) {
+    Set<String> kept = new HashSet<>(imported.isRepeated() ? imported.missing() : Set.of());
+    imported.cases().forEach(it -> kept.add(it.name()));
+    change(
+        tenant,
+        connection -> {
+          SuiteCaseTable cases = cases(connection, tenant);
+          List<SuiteCase> before = cases.query("suite = ?", suite);
+          if (!imported.mayReplaceSaved() && !before.stream().allMatch(SuiteStore::isImported)) {
+            throw RefusalException.conflict(
+                "The suite '%s' has cases that were saved on this gateway. Import the files under another name, or ask to replace it."
+                    .formatted(suite));
+          }
+          store(connection, tenant, suite, imported.definition(), UPDATE);
+          List<String> removed =
+              before.stream()
+                  .filter(it -> !isImported(it) || !kept.contains(it.name()))
+                  .map(SuiteCase::id)
+                  .toList();
+          new EvaluationRemover(connection, tenant).requireUnheldCases(removed);
+          new SuiteCaseEraser(connection, tenant, by, "Its case was replaced by an import.")
+              .delete(removed);
+          Set<String> missing = new HashSet<>(imported.missing());
+          before.stream()
+              .filter(it -> isImported(it) && kept.contains(it.name()))
+              .forEach(it -> missing.remove(it.name()));
+          for (String name : missing) {
+            cases.upsert(
+                suite,
+                new NewSuiteCase(
+                    name,
+                    new SuiteCase.Source(SuiteCase.Source.FILE, name),
+                    0,
+                    0,
+                    Json.object(),
+                    Set.of()));
+          }
+          boolean hasChanged = storeAll(cases, suite, imported.cases());
+          return hasChanged || !removed.isEmpty() || !missing.isEmpty()
+              ? revise(connection, tenant, suite)
+              : 0;
+        });
+  }
+
+  /** Stores cases that an earlier import named. */
+  public void importCases(String tenant, String suite, List<NewSuiteCase> imported) {
+    change(
+        tenant,
+        connection -> {
+          SuiteCaseTable cases = cases(connection, tenant);
+          for (NewSuiteCase it : imported) {
+            if (cases
+                .query("suite = ? and name = ? and source_kind = 'file'", suite, it.name())
+                .isEmpty()) {
+              throw RefusalException.invalid(
+                      "The case '%s' is not listed in the suite.json that was imported as '%s'."
+                          .formatted(it.name(), suite))
+                  .withCode(ErrorCode.SUITE_FILE_FOREIGN);
+            }
+          }
+          return storeAll(cases, suite, imported) ? revise(connection, tenant, suite) : 0;
+        });
+  }
+
+  private static boolean storeAll(SuiteCaseTable table, String suite, List<NewSuiteCase> cases)
+      throws SQLException {
+    boolean hasChanged = false;
+    for (NewSuiteCase it : cases) {
+      hasChanged |= table.storeContent(table.upsert(suite, it), it.content());
+    }
+    return hasChanged;
+  }
+
+  private static boolean isImported(SuiteCase it) {
+    return it.source().kind().equals(SuiteCase.Source.FILE);
+  }
+
+  /**
+   * Notes that a run is about to get a copy of a case, so that it is erased with the case. Returns
+   * false if the case has no content any more, and the run must then not be started.
+   */
+  public boolean registerCopy(RunId run, String caseId) {
+    return database.callOrRefuse(
+        connection -> {
+          boolean isReady =
+              !cases(connection, run.tenant())
+                  .query("id = ? and status = 'ready' for share", caseId)
+                  .isEmpty();
+          if (isReady) {
+            Sql.update(
+                connection,
+                "insert into suite_case_copy (tenant, run, case_id) values (?, ?, ?) on conflict do nothing",
+                run.tenant(),
+                run.id(),
+                caseId);
+          }
+          return isReady;
+        });
+  }
+
+  private static int revise(Connection connection, String tenant, String suite)
+      throws SQLException {
+    if (SuiteQueries.require(connection, tenant, suite).cases() > Suite.MAX_CASES) {
+      throw RefusalException.invalid(
+              "A suite can have at most %d cases. Use several suites.".formatted(Suite.MAX_CASES))
+          .withCode(ErrorCode.LIMIT_EXCEEDED);
+    }
+    return Sql.update(
+        connection,
+        "update suite set revision = gen_random_uuid(), updated_at = now() where tenant = ? and name = ?",
+        tenant,
+        suite);
+  }
+
+  private SuiteCaseTable cases(Connection connection, String tenant) {
+    return new SuiteCaseTable(connection, keys, tenant);
+  }
+
+  private <T> T change(String tenant, Database.Work<T> work) {
+    return database.callOrRefuse(
+        connection -> {
+          SuiteCaseEraser.lock(connection, tenant);
+          return work.execute(connection);
+        });
+  }
+}

@@ -1,0 +1,61 @@
+package io.signalbox.evaluation.store;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * One execution of one case within an evaluation, or one turn of a model comparison.
+ *
+ * @param attempt the number of times that it was started
+ */
+public record Trial(
+    int number,
+    String caseId,
+    String caseName,
+    int repeat,
+    int attempt,
+    Result result,
+    Optional<Duration> duration) {
+  /** The stored detail of a trial that counts neither for nor against its evaluation. */
+  public static final String LEFT_OUT = "The client skipped this trial.";
+
+  /** The phase or the outcome of a trial. */
+  public enum Status {
+    PENDING,
+    RUNNING,
+    PASSED,
+    FAILED,
+    ERROR,
+    SKIPPED;
+
+    @JsonValue
+    public String text() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+
+    public boolean hasEnded() {
+      return this != PENDING && this != RUNNING;
+    }
+  }
+
+  /**
+   * What is known about a trial.
+   *
+   * @param detail a reason that holds no content of the case
+   * @param content the findings that may quote the case, and are therefore erased with it
+   */
+  public record Result(
+      Status status, Optional<String> detail, long costMicros, Optional<JsonNode> content) {
+    /** Creates a result without cost or content. */
+    public static Result of(Status status, String detail) {
+      return new Result(status, Optional.of(detail), 0, Optional.empty());
+    }
+  }
+
+  public Status status() {
+    return result.status();
+  }
+}

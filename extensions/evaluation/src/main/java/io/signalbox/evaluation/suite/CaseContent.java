@@ -1,0 +1,136 @@
+package io.signalbox.evaluation.suite;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.evaluation.store.NewSuiteCase;
+import io.signalbox.evaluation.store.SuiteCase;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.recording.RecordedFailure;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.recording.ReplayOptions;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.replay.RecordedMessages;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The content of a case.
+ *
+ * @param input the value that the evaluated agent is given
+ * @param checks those that apply in addition to the suite's
+ */
+public record CaseContent(JsonNode input, JsonNode checks, JsonNode standIns, JsonNode recording) {
+  /** The file of a case must fit into one request. */
+  private static final int MAX_LENGTH = 8 << 20;
+
+  private static final Set<String> FIELDS_BESIDE_MESSAGE =
+      Set.of("data", "attachments", RecordedFailure.FIELD);
+
+  /** Creates the content of a new case. */
+  public static CaseContent of(Recording recording) {
+    return new CaseContent(
+        inputOf(recording),
+        Json.MAPPER.createArrayNode(),
+        Json.MAPPER.createArrayNode(),
+        Json.tree(recording));
+  }
+
+  public static CaseContent fromJson(JsonNode stored) {
+    return new CaseContent(
+        stored.path("input"),
+        stored.path("checks"),
+        stored.path("standIns"),
+        stored.path("recording"));
+  }
+
+  public ObjectNode toJson() {
+    return Json.object()
+        .<ObjectNode>set("input", input)
+        .<ObjectNode>set("checks", checks)
+        .<ObjectNode>set("standIns", standIns)
+        .set("recording", recording);
+  }
+
+  /**
+   * Returns a copy with the input, checks and stand-ins that the reader has, and reports their
+   * errors to it.
+   */
+  CaseContent edited(JsonFieldReader fields) {
+    SuiteCheck.read(fields);
+    ReplayOptions.read(fields);
+    Stream.of("model", "liveReads")
+        .filter(it -> fields.any(it).isPresent())
+        .forEach(it -> fields.addError(it, "is an option of an evaluation, not of a case"));
+    return new CaseContent(
+        fields.any("input").orElse(input),
+        fields.any("checks").filter(JsonNode::isArray).orElse(checks),
+        fields.any("standIns").filter(JsonNode::isArray).orElse(standIns),
+        recording);
+  }
+
+  /** Returns the case to store, or fails if it is too large. */
+  NewSuiteCase toCase(String name, SuiteCase.Source source, Recording parsed, Set<String> runs) {
+    if (recording.toString().length() > MAX_LENGTH) {
+      throw RefusalException.invalid(
+              "The recording of '%s' has more than %d MiB, which is the limit for a case."
+                  .formatted(name, MAX_LENGTH >> 20))
+          .withCode(ErrorCode.LIMIT_EXCEEDED);
+    }
+    return new NewSuiteCase(
+        name,
+        source,
+        (int) parsed.modelSteps().count(),
+        (int) parsed.toolSteps().count(),
+        toJson(),
+        runs);
+  }
+
+  /** Returns why the input cannot be sent to a hosted agent. Another agent may take any input. */
+  public Optional<String> findFaultForAgent() {
+    if (input.isNull() || input.isMissingNode() || (input.isArray() && input.isEmpty())) {
+      return Optional.of("The case has no input, so a hosted agent would get no message.");
+    }
+    // A recorded message may have had only data or files.
+    return IntStream.range(0, input.isArray() ? input.size() : 0)
+        .filter(i -> !isMessage(input.get(i)))
+        .mapToObj(i -> i + 1)
+        .map(
+            "Item %d of the input is no message to a hosted agent. Write it as {\"message\": TEXT}, optionally with data and attachments."
+                ::formatted)
+        .findFirst();
+  }
+
+  private static boolean isMessage(JsonNode item) {
+    return item.hasNonNull("message")
+        || (!item.isEmpty()
+            && item.isObject()
+            && item.propertyStream().allMatch(it -> FIELDS_BESIDE_MESSAGE.contains(it.getKey())));
+  }
+
+  public Recording parseRecording() {
+    return Recording.parse(recording);
+  }
+
+  /** Returns the options of a replay with this case's stand-ins. */
+  public ReplayOptions options(String model, boolean liveReads) {
+    return new ReplayOptions(
+        model,
+        ReplayOptions.read(JsonFieldReader.of(Json.object().set("standIns", standIns))).standIns(),
+        liveReads);
+  }
+
+  private static JsonNode inputOf(Recording recording) {
+    return Stream.of("task", "messages", "input")
+        .map(recording.input()::path)
+        .filter(it -> !it.isMissingNode() && !it.isNull())
+        .findFirst()
+        .or(() -> RecordedMessages.prompt(recording).map(TextNode::valueOf))
+        .orElse(NullNode.getInstance());
+  }
+}

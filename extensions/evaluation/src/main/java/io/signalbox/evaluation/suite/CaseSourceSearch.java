@@ -1,0 +1,175 @@
+package io.signalbox.evaluation.suite;
+
+import io.signalbox.evaluation.store.SuiteCase;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.jobs.JobService;
+import io.signalbox.http.runs.JobIds;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.SessionLocator;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.quota.EvaluationRuns;
+import io.signalbox.protocol.recording.ReplayStore;
+import io.signalbox.protocol.run.ReplayMode;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.view.ViewQuery;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the newest jobs, crew runs, sessions or threads that match a search. Methods block. */
+public record CaseSourceSearch(ModuleClients modules, CallLog callLog, ReplayStore replays) {
+  /** Replays are left out of each page, so a search reads at most this many pages. */
+  private static final int MAX_PAGES = 40;
+
+  /** The conditions of a search. */
+  record Query(
+      Map<String, String> conditions, Optional<Instant> from, Optional<Instant> to, int limit) {
+    static Query read(JsonFieldReader fields) {
+      Map<String, String> conditions = new HashMap<>();
+      Stream.of("label", "q", "status", "crew", "agent", "caller")
+          .forEach(name -> fields.text(name).ifPresent(it -> conditions.put(name, it)));
+      Query query =
+          new Query(
+              conditions,
+              fields.time("from"),
+              fields.time("to"),
+              fields.integer("limit", 50, 1, CaseSaver.MAX_SOURCES));
+      if (query.get("label").filter(it -> it.indexOf('=') < 1).isPresent()) {
+        fields.addError("label", "must be of the form key=value");
+      }
+      boolean hasOthers =
+          conditions.size() > 1 || query.from().isPresent() || query.to().isPresent();
+      Stream.of("agent", "caller")
+          .filter(it -> hasOthers && conditions.containsKey(it))
+          .forEach(it -> fields.addError(it, "can only be combined with limit"));
+      return query;
+    }
+
+    Optional<String> get(String name) {
+      return Optional.ofNullable(conditions.get(name));
+    }
+  }
+
+  List<SuiteCase.Source> find(ApiCall call, Query query) {
+    String permission =
+        query.get("agent").isPresent()
+            ? "agent:read"
+            : query.get("caller").isPresent() ? "thread:read" : "run:read";
+    if (!call.caller().rights().allowsInAllNamespaces(permission)) {
+      throw ProblemException.notPermitted(
+          permission, "This search needs the permission " + permission + " in every namespace.");
+    }
+    if (query.get("caller").isPresent()) {
+      return findThreads(call, query, CallLog.Visibility.of(call.caller(), permission));
+    }
+    return query
+        .get("agent")
+        .map(it -> findSessions(call, it, query.limit()))
+        .orElseGet(() -> findRuns(call, query));
+  }
+
+  private List<SuiteCase.Source> findThreads(
+      ApiCall call, Query query, CallLog.Visibility visibility) {
+    List<SuiteCase.Source> found = new ArrayList<>();
+    Optional<String> next = Optional.empty();
+    for (int page = 0;
+        page < MAX_PAGES && found.size() < query.limit() && (page == 0 || next.isPresent());
+        page++) {
+      var threads =
+          callLog.listThreads(
+              visibility,
+              CallLog.CallFilter.of(Map.of("key", query.get("caller").orElseThrow())),
+              new CallLog.PageRequest(CaseSaver.MAX_SOURCES, next));
+      threads.items().stream()
+          .filter(it -> !isReplay(call, it.path("name").asText()))
+          .limit(query.limit() - found.size())
+          .forEach(
+              it ->
+                  found.add(new SuiteCase.Source(SuiteCase.Source.THREAD, it.path("id").asText())));
+      next = threads.nextCursor();
+    }
+    return found;
+  }
+
+  /** A job's thread has the job's name. */
+  private boolean isReplay(ApiCall call, String thread) {
+    return EvaluationRuns.isReserved(thread)
+        || (thread.length() <= JobService.MAX_NAME_LENGTH
+            && replays.exists(JobIds.of(call, thread)));
+  }
+
+  private List<SuiteCase.Source> findSessions(ApiCall call, String agent, int limit) {
+    return Blocking.await(
+            modules
+                .views()
+                .ask(
+                    ViewQuery.Reply.Sessions.class,
+                    to ->
+                        new ViewQuery.ListSessions(
+                            call.tenant(),
+                            SessionLocator.visibility(call),
+                            agent,
+                            Optional.of(call.caller().owner())
+                                .filter(_ -> !call.visibility().ignoresOwners()),
+                            false,
+                            limit,
+                            Optional.empty(),
+                            to)))
+        .items()
+        .stream()
+        .filter(it -> it.owner().endUser().equals(call.caller().owner().endUser()))
+        .map(it -> new SuiteCase.Source(SuiteCase.Source.SESSION, agent + "/" + it.session()))
+        .toList();
+  }
+
+  private List<SuiteCase.Source> findRuns(ApiCall call, Query query) {
+    List<SuiteCase.Source> found = new ArrayList<>();
+    Optional<String> next = Optional.empty();
+    for (int page = 0;
+        page < MAX_PAGES && found.size() < query.limit() && (page == 0 || next.isPresent());
+        page++) {
+      Optional<String> cursor = next;
+      ViewQuery.Reply.Runs runs =
+          Blocking.await(
+              modules
+                  .views()
+                  .ask(
+                      ViewQuery.Reply.Runs.class,
+                      to ->
+                          new ViewQuery.ListRuns(
+                              call.tenant(),
+                              call.visibility(),
+                              query.get("status"),
+                              Optional.of(
+                                  query.get("crew").isPresent()
+                                      ? InternalTools.CREWS
+                                      : MessageOrigin.SYSTEM_NAMESPACE),
+                              Optional.of(query.get("crew").orElse(JobRequest.JOB)),
+                              query.get("label"),
+                              query.get("q"),
+                              query.from(),
+                              query.to(),
+                              Optional.empty(),
+                              false,
+                              true,
+                              CaseSaver.MAX_SOURCES,
+                              cursor,
+                              to)));
+      runs.items().stream()
+          .filter(it -> !it.labels().containsKey(ReplayMode.LABEL))
+          .limit(query.limit() - found.size())
+          .forEach(it -> found.add(new SuiteCase.Source(SuiteCase.Source.RUN, it.id())));
+      next = runs.nextCursor();
+    }
+    return found;
+  }
+}

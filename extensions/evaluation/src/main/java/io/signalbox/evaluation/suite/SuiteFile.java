@@ -1,0 +1,158 @@
+package io.signalbox.evaluation.suite;
+
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.http.core.JsonTextValidator;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.support.json.UntrustedJson;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * One file of an exported suite. Reading accepts what editors and git do to JSON: other line ends,
+ * a byte order mark, UTF-16, other spacing and another order of fields.
+ */
+record SuiteFile(String path, ByteString content) {
+  static final String MANIFEST = "suite.json";
+  static final String SUITE_FORMAT = "signalbox-suite";
+  static final String CASE_FORMAT = "signalbox-suite-case";
+  static final int VERSION = 1;
+
+  private static final Pattern CONFLICT_MARKER = Pattern.compile("(?m)^<{7}( |$)");
+  private static final ObjectReader READER =
+      UntrustedJson.STRICT_READER.with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+  private static final ObjectWriter WRITER =
+      Json.MAPPER.writer(
+          new DefaultPrettyPrinter(
+                  Separators.createDefaultInstance()
+                      .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                      .withArrayEmptySeparator("")
+                      .withObjectEmptySeparator(""))
+              .withArrayIndenter(new DefaultIndenter("  ", "\n"))
+              .withObjectIndenter(new DefaultIndenter("  ", "\n")));
+
+  static String casePath(String name) {
+    return "cases/" + name + ".json";
+  }
+
+  /** Returns the text of a file that has this format and these fields. */
+  static String write(String format, ObjectNode fields) {
+    try {
+      return WRITER.writeValueAsString(
+              Json.object().put("format", format).put("version", VERSION).setAll(fields))
+          + "\n";
+    } catch (JsonProcessingException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns the fields of a file of this format, and refuses any other file by its cause. */
+  JsonFieldReader read(String format) {
+    JsonNode json = parse(decode());
+    String found = json.path("format").asText();
+    if (!found.equals(format)) {
+      throw refuse(
+          ErrorCode.SUITE_FILE_FOREIGN,
+          "is not a file of the format \"%s\". %s"
+              .formatted(
+                  format,
+                  found.isEmpty()
+                      ? "It has no field \"format\"."
+                      : "Its format is \""
+                          + found.substring(0, Math.min(80, found.length()))
+                          + "\"."));
+    }
+    JsonNode version = json.path("version");
+    if (version.asDouble() > VERSION
+        || json.at("/recording/version").asDouble() > Recording.VERSION) {
+      throw refuse(
+          ErrorCode.SUITE_FILE_NEWER,
+          "was exported by a newer version of Signalbox. Upgrade this gateway.");
+    }
+    if (version.asDouble() != VERSION) {
+      throw damaged("has no valid field \"version\".");
+    }
+    JsonFieldReader fields = JsonFieldReader.of(json);
+    fields.ignore("format", "version", "$schema");
+    return fields;
+  }
+
+  private String decode() {
+    byte[] bytes = content.toArrayUnsafe();
+    int mark = bytes.length < 2 ? 0 : (bytes[0] & 0xff) << 8 | (bytes[1] & 0xff);
+    Charset charset =
+        mark == 0xfffe || mark == 0xfeff ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+    try {
+      String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+      return text.startsWith("\ufeff") ? text.substring(1) : text;
+    } catch (CharacterCodingException _) {
+      throw bytes[0] == '{'
+          ? damaged("is not valid UTF-8. It is truncated, or was saved in another encoding.")
+          : refuse(ErrorCode.SUITE_FILE_FOREIGN, "is not a text file in UTF-8 or UTF-16.");
+    }
+  }
+
+  private JsonNode parse(String text) {
+    if (text.isBlank()) {
+      throw damaged("is empty.");
+    }
+    if (text.startsWith("version https://git-lfs")) {
+      throw damaged("is a Git LFS pointer. Run git lfs pull.");
+    }
+    if (CONFLICT_MARKER.matcher(text).find()) {
+      throw damaged("has the markers of a merge conflict. Resolve it.");
+    }
+    if (!text.stripLeading().startsWith("{") && !text.contains(SUITE_FORMAT)) {
+      throw refuse(
+          ErrorCode.SUITE_FILE_FOREIGN, "is not a JSON object, so it is no file of a suite.");
+    }
+    try {
+      return JsonTextValidator.validate(text, READER.readTree(text));
+    } catch (ProblemException e) {
+      throw damaged("cannot be stored. " + e.detail());
+    } catch (JsonProcessingException e) {
+      JsonLocation at = e.getLocation();
+      String message = UntrustedJson.describe(e);
+      throw damaged(
+          message.contains("end-of-input")
+                  || (at != null
+                      && at.getLineNr() >= text.lines().count()
+                      && !text.strip().endsWith("}"))
+              ? "is truncated. Restore it or export the suite again."
+              : "is malformed JSON%s: %s"
+                  .formatted(
+                      at == null
+                          ? ""
+                          : " at line %d, column %d".formatted(at.getLineNr(), at.getColumnNr()),
+                      message));
+    }
+  }
+
+  ProblemException damaged(String cause) {
+    return refuse(ErrorCode.SUITE_FILE_DAMAGED, cause);
+  }
+
+  ProblemException refuse(ErrorCode code, String cause) {
+    return ProblemException.invalid("The file " + path + " " + cause)
+        .withCode(code)
+        .withMember("file", TextNode.valueOf(path));
+  }
+}

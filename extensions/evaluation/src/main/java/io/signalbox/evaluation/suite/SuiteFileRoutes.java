@@ -1,0 +1,128 @@
+package io.signalbox.evaluation.suite;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.evaluation.pseudonym.Pseudonymizer;
+import io.signalbox.evaluation.store.NewSuiteCase;
+import io.signalbox.evaluation.store.Suite;
+import io.signalbox.evaluation.store.SuiteCase;
+import io.signalbox.evaluation.store.SuiteImport;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.pekko.util.ByteString;
+
+/** The routes that export a suite as pseudonymised files, and import such files. */
+public record SuiteFileRoutes(
+    SuiteAccess access, Pseudonymizer pseudonymizer, CheckExpressions expressions) {
+  private static final int MAX_TEXTS = 1_000;
+  private static final int MIN_TEXT_LENGTH = 2;
+  private static final int MAX_TEXT_LENGTH = 500;
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.post(SuiteRoutes.SUITE + "/export", HttpEndpoint.blocking(this::export)),
+        HttpEndpoint.post(SuiteRoutes.SUITE + "/import", HttpEndpoint.blocking(this::importFiles))
+            .requiresPermission("suite:write"));
+  }
+
+  private ApiResponse export(ApiCall call) {
+    Suite suite = access.require(call, call.path("name"));
+    JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
+    Pseudonymizer.Rules rules =
+        new Pseudonymizer.Rules(
+            call.tenant(),
+            ContentCipher.of(access.store().pseudonymKey(call.tenant(), suite.name())),
+            texts(fields, "keep"),
+            texts(fields, "replace"),
+            texts(fields, "replaceFields"));
+    Optional<String> cursor = fields.text("cursor");
+    fields.validate();
+    List<SuiteCase> all = access.allCases(call, suite);
+    all.forEach(it -> SuiteAccess.requireReadable(call, it));
+    ObjectNode page =
+        new SuiteExporter(pseudonymizer, rules, suite)
+            .export(all, cursor, it -> access.load(call, it));
+    // A stored response for an Idempotency-Key would be a copy that erasure does not reach.
+    return ApiResponse.ok(page)
+        .withReplayBody(
+            Json.object()
+                .put(
+                    "detail", "An export is not stored. Request it without this Idempotency-Key."));
+  }
+
+  private static Set<String> texts(JsonFieldReader fields, String name) {
+    List<String> texts = fields.texts(name);
+    if (texts.size() > MAX_TEXTS
+        || texts.stream()
+            .anyMatch(
+                it -> it.strip().length() < MIN_TEXT_LENGTH || it.length() > MAX_TEXT_LENGTH)) {
+      fields.addError(
+          name,
+          "may have at most %d texts of %d to %d characters"
+              .formatted(MAX_TEXTS, MIN_TEXT_LENGTH, MAX_TEXT_LENGTH));
+    }
+    return Set.copyOf(texts);
+  }
+
+  private ApiResponse importFiles(ApiCall call) {
+    String name = ResourceNames.requireValid("suite", call.path("name"));
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    List<SuiteFile> files = fields.list("files").stream().map(SuiteFileRoutes::readFile).toList();
+    boolean hasMore = fields.flag("more", false);
+    boolean appends = fields.flag("append", false);
+    boolean replaces = fields.flag("replace", false);
+    boolean isRepeated = fields.flag("unchanged", false);
+    if (files.stream().map(SuiteFile::path).distinct().count() < files.size()) {
+      fields.addError("files", "must not have a path twice");
+    }
+    fields.validate();
+    access.requireChangeable(call, name);
+    if (appends) {
+      List<NewSuiteCase> cases =
+          files.stream()
+              .filter(it -> !it.path().equals(SuiteFile.MANIFEST))
+              .map(SuiteFiles::readCase)
+              .toList();
+      expressions.validate(call.tenant(), cases.stream().map(it -> it.content().path("checks")));
+      access.store().importCases(call.tenant(), access.require(call, name).name(), cases);
+    } else {
+      SuiteImport suite = SuiteFiles.readSuite(files, hasMore, replaces).withRepeated(isRepeated);
+      expressions.validate(
+          call.tenant(),
+          Stream.concat(
+              Stream.of(suite.definition().checks()),
+              suite.cases().stream().map(it -> it.content().path("checks"))));
+      access.claim(call, name);
+      access.store().importSuite(call.tenant(), name, suite, call.caller().id());
+    }
+    return ApiResponse.ok(access.require(call, name));
+  }
+
+  private static SuiteFile readFile(JsonFieldReader fields) {
+    String path = fields.requiredText("path").replace('\\', '/');
+    Optional<String> text = fields.text("content");
+    Optional<String> encoded = fields.text("base64");
+    if (text.isPresent() == encoded.isPresent()) {
+      fields.addError("content", "or base64 is required, but not both");
+    }
+    try {
+      return new SuiteFile(
+          path,
+          encoded
+              .map(it -> ByteString.fromArrayUnsafe(Base64.getDecoder().decode(it)))
+              .orElseGet(() -> ByteString.fromString(text.orElse(""))));
+    } catch (IllegalArgumentException _) {
+      fields.addError("base64", "is not valid Base64");
+      return new SuiteFile(path, ByteString.emptyByteString());
+    }
+  }
+}

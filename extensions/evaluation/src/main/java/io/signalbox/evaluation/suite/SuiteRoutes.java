@@ -1,0 +1,208 @@
+package io.signalbox.evaluation.suite;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.evaluation.store.Suite;
+import io.signalbox.evaluation.store.SuiteCase;
+import io.signalbox.evaluation.store.SuiteStore;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The routes for suites and their cases. */
+public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions expressions) {
+  static final String SUITE = "/v1/suites/{name}";
+  private static final String CASE = SUITE + "/cases/{case}";
+  private static final int MAX_DESCRIPTION_LENGTH = 2_000;
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        HttpEndpoint.get("/v1/suites", HttpEndpoint.blocking(this::list)),
+        HttpEndpoint.get(
+            SUITE,
+            HttpEndpoint.blocking(call -> ApiResponse.ok(access.find(call, call.path("name"))))),
+        HttpEndpoint.put(SUITE, HttpEndpoint.blocking(this::put)),
+        HttpEndpoint.delete(SUITE, HttpEndpoint.blocking(this::delete)),
+        HttpEndpoint.get(SUITE + "/cases", HttpEndpoint.blocking(this::listCases)),
+        HttpEndpoint.post(SUITE + "/cases", HttpEndpoint.blocking(saver::save))
+            .requiresPermission("suite:write"),
+        HttpEndpoint.get(CASE, HttpEndpoint.blocking(this::getCase)),
+        HttpEndpoint.put(CASE, HttpEndpoint.blocking(this::putCase)),
+        HttpEndpoint.delete(CASE, HttpEndpoint.blocking(this::deleteCase)));
+  }
+
+  /** Renders a page from up to one item more than the limit. */
+  public static <T> ApiResponse page(
+      List<T> found, int limit, Function<T, String> cursor, Function<T, JsonNode> render) {
+    return QueryParameters.pageResponse(
+        found.stream().limit(limit).map(render).toList(),
+        found.size() > limit ? Optional.of(cursor.apply(found.get(limit - 1))) : Optional.empty());
+  }
+
+  private ApiResponse list(ApiCall call) {
+    int limit = QueryParameters.limit(call);
+    return page(
+        access
+            .store()
+            .list(
+                call.tenant(),
+                access.guard().namesWith(AccessLevel.METADATA, call, ResourceId.SUITE),
+                QueryParameters.cursor(call).orElse(""),
+                limit + 1),
+        limit,
+        Suite::name,
+        Json::tree);
+  }
+
+  static SuiteStore.Definition readDefinition(JsonFieldReader fields) {
+    String description = fields.text("description").orElse("");
+    if (description.length() > MAX_DESCRIPTION_LENGTH) {
+      fields.addError("description", "may have at most " + MAX_DESCRIPTION_LENGTH + " characters");
+    }
+    SuiteCheck.read(fields);
+    return new SuiteStore.Definition(
+        description,
+        fields.any("checks").filter(JsonNode::isArray).orElseGet(SuiteCheck::standard));
+  }
+
+  private ApiResponse put(ApiCall call) {
+    String name = ResourceNames.requireValid("suite", call.path("name"));
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    fields.ignore(
+        "name", "cases", "unusableCases", "revision", "requiredBy", "updatedAt", "warnings");
+    SuiteStore.Definition definition = readDefinition(fields);
+    fields.validate();
+    access.requireChangeable(call, name);
+    expressions.validate(call.tenant(), Stream.of(definition.checks()));
+    boolean isNew = access.store().find(call.tenant(), name).isEmpty();
+    access.claim(call, name);
+    access.store().put(call.tenant(), name, definition);
+    JsonNode saved =
+        withWarnings(call, (ObjectNode) Json.tree(access.require(call, name)), definition.checks());
+    return isNew ? ApiResponse.created("/v1/suites/" + name, saved) : ApiResponse.ok(saved);
+  }
+
+  /** A check that a misspelled tool is not called would always pass. */
+  private JsonNode withWarnings(ApiCall call, ObjectNode response, JsonNode checks) {
+
+    for (SuiteCheck check : SuiteCheck.parse(checks)) {
+      if (check.rule() instanceof SuiteCheck.ToolCalls rule
+          && !rule.tool().contains("*")
+          && !isRegistered(call, rule.tool())) {
+        response
+            .withArrayProperty("warnings")
+            .add(
+                "No registered tool matches '%s'. Check the spelling, unless it names a local tool or another call in a recording."
+                    .formatted(rule.tool()));
+      }
+    }
+    return response;
+  }
+
+  private boolean isRegistered(ApiCall call, String tool) {
+    try {
+      var _ =
+          Blocking.await(
+              expressions
+                  .modules()
+                  .catalogFor(call)
+                  .ask(
+                      CatalogReply.Exists.class,
+                      to -> new CatalogCommand.HasTool(call.tenant(), tool, to)));
+      return true;
+    } catch (ProblemException problem) {
+      if (problem.status() >= 500) {
+        throw problem;
+      }
+      return false;
+    }
+  }
+
+  private ApiResponse delete(ApiCall call) {
+    access
+        .store()
+        .delete(
+            call.tenant(),
+            ResourceNames.validOrNotFound("suite", call.path("name")),
+            call.caller().id());
+    return ApiResponse.noContent();
+  }
+
+  private ApiResponse listCases(ApiCall call) {
+    int limit = QueryParameters.limit(call);
+    String suite = access.require(call, call.path("name")).name();
+    return page(
+        access
+            .store()
+            .listCases(call.tenant(), suite, QueryParameters.cursor(call).orElse(""), limit + 1),
+        limit,
+        SuiteCase::name,
+        Json::tree);
+  }
+
+  private SuiteCase requireCase(ApiCall call) {
+    return access.requireCase(call, call.path("name"), call.path("case"));
+  }
+
+  private ApiResponse getCase(ApiCall call) {
+    return ApiResponse.ok(renderCase(call));
+  }
+
+  private ObjectNode renderCase(ApiCall call) {
+    SuiteCase saved = requireCase(call);
+    return ((ObjectNode) Json.tree(saved)).setAll(access.load(call, saved).toJson());
+  }
+
+  private ApiResponse putCase(ApiCall call) {
+    SuiteCase saved = requireCase(call);
+    access.requireChangeable(call, call.path("name"));
+    JsonNode body = call.json();
+    JsonFieldReader fields = JsonFieldReader.of(body);
+    fields.ignore(
+        "name",
+        "status",
+        "source",
+        "modelCalls",
+        "toolCalls",
+        "createdAt",
+        "recording",
+        "warnings");
+    CaseContent checked = access.load(call, saved).edited(fields);
+    fields.validate();
+    expressions.validate(call.tenant(), Stream.of(checked.checks()));
+    access
+        .store()
+        .updateCase(
+            call.tenant(),
+            call.path("name"),
+            saved.id(),
+            it -> CaseContent.fromJson(it).edited(JsonFieldReader.of(body)).toJson());
+    ObjectNode response = renderCase(call);
+    checked
+        .findFaultForAgent()
+        .filter(_ -> checked.recording().at("/input/agent").isTextual())
+        .ifPresent(it -> response.withArrayProperty("warnings").add(it));
+    return ApiResponse.ok(withWarnings(call, response, checked.checks()));
+  }
+
+  private ApiResponse deleteCase(ApiCall call) {
+    SuiteCase saved = requireCase(call);
+    access.requireChangeable(call, call.path("name"));
+    access.store().deleteCase(call.tenant(), call.path("name"), saved.id(), call.caller().id());
+    return ApiResponse.noContent();
+  }
+}

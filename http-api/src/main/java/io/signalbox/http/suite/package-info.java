@@ -1,5 +1,0 @@
-/** The routes of suites and their files, and the checks of their cases. */
-@NullMarked
-package io.signalbox.http.suite;
-
-import org.jspecify.annotations.NullMarked;
