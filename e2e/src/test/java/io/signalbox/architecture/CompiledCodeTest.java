@@ -7,6 +7,7 @@ package io.signalbox.architecture;
 final class CompiledCodeTest
     implements ClassConventionChecks,
         ForbiddenCallChecks,
+        InterpreterLayerChecks,
         ModuleDependencyChecks,
         PurityChecks,
         WalkthroughChecks {}

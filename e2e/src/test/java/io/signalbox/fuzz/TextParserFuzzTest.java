@@ -79,7 +79,7 @@ final class TextParserFuzzTest {
         .text(
             it ->
                 call(
-                    "runtime.run.interpreter.UriTemplateExpander",
+                    "runtime.run.interpreter.call.UriTemplateExpander",
                     "expand",
                     it,
                     Json.object().put("id", "$1 \\")),

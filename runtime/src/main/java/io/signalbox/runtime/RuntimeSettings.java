@@ -17,9 +17,9 @@ import io.signalbox.runtime.quota.QuotaSettings;
 import io.signalbox.runtime.retention.RetentionSettings;
 import io.signalbox.runtime.run.entity.RunDependencies;
 import io.signalbox.runtime.run.entity.RunMemoryShares;
-import io.signalbox.runtime.run.interpreter.DslExtensionLimits;
-import io.signalbox.runtime.run.interpreter.RunInterpreter;
-import io.signalbox.runtime.run.interpreter.RunLimits;
+import io.signalbox.runtime.run.interpreter.decision.DslExtensionLimits;
+import io.signalbox.runtime.run.interpreter.decision.RunBounds;
+import io.signalbox.runtime.run.interpreter.decision.RunLimits;
 import io.signalbox.runtime.schedule.ScheduleSettings;
 import io.signalbox.runtime.view.ViewSettings;
 import java.time.Duration;
@@ -28,7 +28,7 @@ import java.util.List;
 /** The settings of the runtime module. Each key is described in reference.conf. */
 public record RuntimeSettings(
     RunDependencies.Settings runs,
-    RunInterpreter.Bounds limits,
+    RunBounds limits,
     RunMemoryShares memory,
     ViewSettings views,
     EventSettings events,
@@ -70,7 +70,7 @@ public record RuntimeSettings(
             runs.getInt("max-fork-batches"),
             runs.getDuration("min-backoff"),
             runs.getDuration("max-backoff")),
-        new RunInterpreter.Bounds(
+        new RunBounds(
             runs.getInt("max-events-per-batch"),
             runs.getDuration("http-timeout"),
             runs.getInt("attempts"),

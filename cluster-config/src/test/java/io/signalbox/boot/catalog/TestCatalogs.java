@@ -5,7 +5,7 @@ import io.signalbox.runtime.catalog.Catalog;
 import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.dryrun.DryRunExecutor;
 import io.signalbox.runtime.encryption.ContentKeyStore;
-import io.signalbox.runtime.run.interpreter.RunInterpreter;
+import io.signalbox.runtime.run.interpreter.decision.RunBounds;
 import io.signalbox.runtime.storage.Database;
 import java.util.List;
 
@@ -23,7 +23,7 @@ public final class TestCatalogs {
         database,
         builtins,
         new DefinitionReader(),
-        DryRunExecutor.withBounds(RunInterpreter.Bounds.STANDARD),
+        DryRunExecutor.withBounds(RunBounds.STANDARD),
         keys);
   }
 }

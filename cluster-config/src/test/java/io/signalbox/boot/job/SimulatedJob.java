@@ -24,8 +24,9 @@ import io.signalbox.runtime.catalog.AccessRules;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
-import io.signalbox.runtime.run.interpreter.RunInput;
 import io.signalbox.runtime.run.interpreter.RunInterpreter;
+import io.signalbox.runtime.run.interpreter.decision.RunBounds;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.RunState;
 import java.time.Duration;
@@ -65,7 +66,7 @@ final class SimulatedJob {
                       """))
           .definition();
   private static final RunInterpreter INTERPRETER =
-      new RunInterpreter(RunInterpreter.Bounds.STANDARD, _ -> true);
+      new RunInterpreter(RunBounds.STANDARD, _ -> true);
   private static final TenantRules RULES =
       new TenantRules(
           1,

@@ -80,4 +80,13 @@ public record WorkflowDefinition(
         delegated,
         caller);
   }
+
+  /** Returns the step at a pointer that comes from a run of this definition. */
+  public WorkflowStep requireStep(String pointer) {
+    WorkflowStep step = steps.get(pointer);
+    if (step == null) {
+      throw new IllegalStateException("The definition has no step at " + pointer + ".");
+    }
+    return step;
+  }
 }

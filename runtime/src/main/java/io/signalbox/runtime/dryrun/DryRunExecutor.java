@@ -13,8 +13,9 @@ import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
 import io.signalbox.runtime.catalog.DryRunner;
 import io.signalbox.runtime.catalog.TenantRules;
-import io.signalbox.runtime.run.interpreter.RunInput;
 import io.signalbox.runtime.run.interpreter.RunInterpreter;
+import io.signalbox.runtime.run.interpreter.decision.RunBounds;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
@@ -70,7 +71,7 @@ public final class DryRunExecutor {
    * Returns an executor for the given run limits. It runs on the caller's thread for a few seconds
    * at most, and assumes that every secret exists.
    */
-  public static DryRunner withBounds(RunInterpreter.Bounds bounds) {
+  public static DryRunner withBounds(RunBounds bounds) {
     RunInterpreter interpreter = new RunInterpreter(bounds, _ -> true);
     return (request, definition, rules) ->
         new DryRunExecutor(interpreter, request, definition, rules).execute(request);

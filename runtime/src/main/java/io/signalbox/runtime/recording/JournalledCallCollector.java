@@ -21,7 +21,7 @@ import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
-import io.signalbox.runtime.run.interpreter.ApprovalHandler;
+import io.signalbox.runtime.run.interpreter.hold.ApprovalHandler;
 import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.CallSideEffects;
 import io.signalbox.runtime.run.state.PlanningCalls;

@@ -11,7 +11,7 @@ import io.signalbox.runtime.policy.LocalTarget;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.policy.PolicyRequest;
-import io.signalbox.runtime.run.interpreter.AgentTaskPlans;
+import io.signalbox.runtime.run.interpreter.agent.AgentTaskPlans;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -6,7 +6,7 @@ import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.view.ViewQuery.ListDecidable;
 import io.signalbox.protocol.view.ViewQuery.Reply;
-import io.signalbox.runtime.run.interpreter.ApprovalRules;
+import io.signalbox.runtime.run.interpreter.authorization.ApprovalRules;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;

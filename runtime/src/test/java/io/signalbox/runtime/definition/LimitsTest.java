@@ -9,7 +9,7 @@ import io.signalbox.jq.ExpressionLimits;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.runtime.RuntimeSettings;
 import io.signalbox.runtime.definition.SchemaDirectories.Location;
-import io.signalbox.runtime.run.interpreter.RunLimits;
+import io.signalbox.runtime.run.interpreter.decision.RunLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.effect.RunEffectDeriver;
 import io.signalbox.runtime.run.entity.BatchProcessor.DecidedBatch;
 import io.signalbox.runtime.run.entity.RunEntity.PersistedRun;
-import io.signalbox.runtime.run.interpreter.RunInput;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunState;

@@ -7,8 +7,8 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.runtime.catalog.TenantRules;
-import io.signalbox.runtime.run.interpreter.RunInput;
-import io.signalbox.runtime.run.interpreter.RunInterpreter.Bounds;
+import io.signalbox.runtime.run.interpreter.decision.RunBounds;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
 import java.time.Duration;
@@ -63,7 +63,7 @@ record BatchProcessor(RunId run, RunDependencies dependencies, RunBlobCache blob
       RunEntity.PersistedRun persisted, WorkflowDefinition definition, List<PendingInput> queue) {
     long startNanos = System.nanoTime();
     BooleanSupplier timeExceeded = () -> System.nanoTime() - startNanos > MAX_NANOS;
-    Bounds bounds = dependencies.interpreter().bounds();
+    RunBounds bounds = dependencies.interpreter().bounds();
     Instant now = dependencies.clock().instant();
     TenantRules rules = dependencies.tenantRules().current(run.tenant());
     List<RunEvent> events = new ArrayList<>();

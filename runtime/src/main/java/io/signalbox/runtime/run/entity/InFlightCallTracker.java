@@ -4,7 +4,7 @@ import com.google.common.collect.Sets;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.cluster.UnjournalledCalls;
-import io.signalbox.runtime.run.interpreter.RunInput;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunState;
 import java.util.HashSet;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.catalog.DefinitionCache;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.interpreter.MigrationChecker;
-import io.signalbox.runtime.run.interpreter.RunInput;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunEffect;
 import java.time.Duration;
 import java.util.List;

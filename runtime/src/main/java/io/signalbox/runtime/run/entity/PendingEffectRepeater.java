@@ -5,7 +5,7 @@ import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.catalog.TenantRulesCache;
 import io.signalbox.runtime.run.effect.RunEffectDeriver;
-import io.signalbox.runtime.run.interpreter.FreezeRules;
+import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunState;
 import java.time.Duration;

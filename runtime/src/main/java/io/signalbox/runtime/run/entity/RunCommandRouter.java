@@ -9,7 +9,7 @@ import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.runtime.run.entity.RunEntity.PersistedRun;
-import io.signalbox.runtime.run.interpreter.RunInput;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.ConversationProgress;
 import io.signalbox.runtime.run.state.ListenEventApplier;
 import io.signalbox.runtime.run.state.RunState;

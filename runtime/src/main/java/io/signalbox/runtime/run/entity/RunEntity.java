@@ -12,7 +12,7 @@ import io.signalbox.protocol.support.cluster.LocalShards;
 import io.signalbox.protocol.support.cluster.RecoveryGuard;
 import io.signalbox.protocol.support.crypto.EntityEncryption;
 import io.signalbox.runtime.run.effect.RunEffectDeriver;
-import io.signalbox.runtime.run.interpreter.RunInput;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunState;
 import java.util.Optional;
 import java.util.function.LongSupplier;

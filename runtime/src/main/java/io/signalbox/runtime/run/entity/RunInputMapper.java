@@ -2,7 +2,7 @@ package io.signalbox.runtime.run.entity;
 
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.runtime.catalog.DefinitionCache;
-import io.signalbox.runtime.run.interpreter.RunInput;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 
 /** Translates the commands of a run's entity into the inputs of the interpreter. */
 final class RunInputMapper {

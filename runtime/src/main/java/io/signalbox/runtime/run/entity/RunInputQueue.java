@@ -4,7 +4,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.runtime.run.entity.BatchProcessor.PendingInput;
-import io.signalbox.runtime.run.interpreter.RunInput;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.run.entity.RunEntity.PersistedRun;
-import io.signalbox.runtime.run.interpreter.RunInput;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunState;
 import java.time.Duration;
 import java.util.List;

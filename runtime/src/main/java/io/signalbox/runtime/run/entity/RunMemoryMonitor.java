@@ -2,8 +2,8 @@ package io.signalbox.runtime.run.entity;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.JsonMemoryEstimator;
-import io.signalbox.runtime.run.interpreter.RunInput;
-import io.signalbox.runtime.run.interpreter.RunInput.MemoryExceeded.Bound;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.interpreter.decision.RunInput.MemoryExceeded.Bound;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import java.time.Duration;

@@ -10,7 +10,7 @@ import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.support.crypto.EntityEncryption;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.entity.RunEntity.PersistedRun;
-import io.signalbox.runtime.run.interpreter.RunInput;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunState;
 import java.time.Duration;
 import java.time.Instant;

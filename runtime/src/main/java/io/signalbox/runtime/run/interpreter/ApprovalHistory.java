@@ -83,8 +83,8 @@ public final class ApprovalHistory {
     return granted;
   }
 
-  /** Returns the approval that the other definition would use for something else, if any. */
-  Optional<MigrationChecker.Difference> difference(WorkflowDefinition was, WorkflowDefinition now) {
+  /** Returns the task whose approval the other definition would use for something else, if any. */
+  Optional<String> findReused(WorkflowDefinition was, WorkflowDefinition now) {
     boolean hasSameTasks =
         Stream.of("do", "use", "input")
             .allMatch(it -> was.source().path(it).equals(now.source().path(it)));
@@ -94,13 +94,7 @@ public final class ApprovalHistory {
             () ->
                 requested.stream()
                     .filter(it -> !source(was, it).equals(source(now, it)))
-                    .findFirst())
-        .map(
-            it ->
-                new MigrationChecker.Difference(
-                    it,
-                    "an approval for the tasks of version " + was.ref().version(),
-                    "other tasks would use it. Fork the run from before this task, so that it asks again"));
+                    .findFirst());
   }
 
   private static Optional<JsonNode> source(WorkflowDefinition definition, String task) {

@@ -8,26 +8,32 @@ import io.signalbox.protocol.definition.FlowDirective;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunCallers;
+import io.signalbox.runtime.run.interpreter.decision.WorkflowErrors;
+import io.signalbox.runtime.run.interpreter.task.CloudEventBuilder;
+import io.signalbox.runtime.run.interpreter.task.ControlFlowEvaluator;
+import io.signalbox.runtime.run.interpreter.task.ListenHandler;
+import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
+import io.signalbox.runtime.run.interpreter.tool.ReplayHandler;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
 /** Starts tasks that have no subtasks. */
-final class LeafTaskHandler {
-  private final DecisionContext context;
-
-  LeafTaskHandler(DecisionContext context) {
-    this.context = context;
-  }
-
+record LeafTaskHandler(
+    DecisionContext context,
+    TaskCompleter completer,
+    ListenHandler listeners,
+    ReplayHandler replays,
+    CallTaskHandler callTasks) {
   void begin(TaskExecution execution) {
-    Map<String, JsonNode> variables =
-        ExpressionVariables.of(context.run, context.definition, context.state(), execution);
+    Map<String, JsonNode> variables = context.variables(execution);
     try {
       switch (context.step(execution.task()).task()) {
         case WorkflowTask.Set task ->
-            complete(
+            completer.complete(
                 execution,
                 Expressions.evaluateTemplate(task.value(), execution.input(), variables));
         case WorkflowTask.Switch task -> choose(execution, task, variables);
@@ -42,11 +48,10 @@ final class LeafTaskHandler {
                     RunCallers.audience(context)
                         .address(
                             CloudEventBuilder.build(
-                                context.run, execution, task, variables, context.now))));
-        case WorkflowTask.Listen _ when context.replays.isActive() ->
-            context.replays.refuseToListen(execution);
-        case WorkflowTask.Listen task -> context.listeners.begin(execution, task, variables);
-        case WorkflowTask.Call task -> context.calls.begin(execution, task, variables);
+                                context.run(), execution, task, variables, context.now()))));
+        case WorkflowTask.Listen _ when context.isReplay() -> replays.refuseToListen(execution);
+        case WorkflowTask.Listen task -> listeners.begin(execution, task, variables);
+        case WorkflowTask.Call task -> callTasks.begin(execution, task, variables);
         case WorkflowTask.Do _,
             WorkflowTask.For _,
             WorkflowTask.Fork _,
@@ -55,26 +60,20 @@ final class LeafTaskHandler {
             WorkflowTask.Compensate _ ->
             // The task was recorded as a leaf because it could not start. Its fault is already
             // recorded.
-            context.faults.raise(
+            completer.fail(
                 execution,
-                context.faults.runtimeError("The task could not be started.", execution.task()),
-                Optional.empty());
+                WorkflowErrors.runtime("The task could not be started.", execution.task()));
       }
     } catch (ExpressionException | IllegalArgumentException e) {
-      context.faults.raise(
-          execution, context.toWorkflowError(e, execution.task()), Optional.empty());
+      completer.fail(execution, e);
     }
-  }
-
-  private void complete(TaskExecution execution, JsonNode output) {
-    context.complete(execution, output, false, Optional.empty());
   }
 
   private void choose(
       TaskExecution execution, WorkflowTask.Switch task, Map<String, JsonNode> variables) {
     Optional<FlowDirective> then =
         ControlFlowEvaluator.selectCase(task, execution.input(), variables);
-    context.complete(execution, execution.input(), false, then);
+    completer.complete(execution, execution.input(), false, then);
   }
 
   private void raise(
@@ -82,7 +81,7 @@ final class LeafTaskHandler {
     JsonNode error = Expressions.evaluateTemplate(task.error(), execution.input(), variables);
     Optional<String> detail =
         error.hasNonNull("detail") ? Optional.of(error.get("detail").asText()) : Optional.empty();
-    context.faults.raise(
+    completer.fail(
         execution,
         new WorkflowError(
                 error.path("type").asText("about:blank"),
@@ -90,12 +89,11 @@ final class LeafTaskHandler {
                 error.path("title").asText("Error"),
                 detail,
                 error.path("instance").asText(execution.task()))
-            .withCode(ErrorCode.ERROR_RAISED),
-        Optional.empty());
+            .withCode(ErrorCode.ERROR_RAISED));
   }
 
   private void startWait(TaskExecution execution, Duration duration) {
     context.record(
-        new RunEvent.WaitStarted(execution.id(), execution.task(), context.now.plus(duration)));
+        new RunEvent.WaitStarted(execution.id(), execution.task(), context.now().plus(duration)));
   }
 }

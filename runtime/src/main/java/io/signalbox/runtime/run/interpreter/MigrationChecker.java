@@ -11,6 +11,8 @@ import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.run.interpreter.task.ControlFlowEvaluator;
+import io.signalbox.runtime.run.interpreter.task.ControlFlowEvaluator.Next;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.SagaEventApplier;
@@ -100,7 +102,18 @@ public final class MigrationChecker {
 
   /** Returns the first difference after all batches were applied. */
   public Optional<Difference> difference() {
-    return found.or(this::checkActiveForks).or(() -> approvals.difference(was, now));
+    return found.or(this::checkActiveForks).or(this::checkApprovals);
+  }
+
+  private Optional<Difference> checkApprovals() {
+    return approvals
+        .findReused(was, now)
+        .map(
+            it ->
+                new Difference(
+                    it,
+                    "an approval for the tasks of version " + was.ref().version(),
+                    "other tasks would use it. Fork the run from before this task, so that it asks again"));
   }
 
   private Optional<Difference> check(RunEvent event) {
@@ -163,9 +176,8 @@ public final class MigrationChecker {
       // Branches, extensions and event handlers are outside the run's main sequence.
       return Optional.empty();
     }
-    CompositeTaskHandler.Next next = controlFlow.next(state, enclosing);
-    return next instanceof CompositeTaskHandler.Next.Run(WorkflowStep step)
-            && step.pointer().equals(task)
+    Next next = controlFlow.next(state, enclosing);
+    return next instanceof Next.Run(WorkflowStep step) && step.pointer().equals(task)
         ? Optional.empty()
         : differs(task, happened, ControlFlowEvaluator.text(next));
   }
@@ -227,8 +239,8 @@ public final class MigrationChecker {
 
   /** Checks that the execution's task list has no further task. */
   private Optional<Difference> checkListEnded(TaskExecution execution, String happened) {
-    CompositeTaskHandler.Next next = controlFlow.next(state, execution);
-    return next instanceof CompositeTaskHandler.Next.Run
+    Next next = controlFlow.next(state, execution);
+    return next instanceof Next.Run
         ? differs(execution.task(), happened, ControlFlowEvaluator.text(next))
         : Optional.empty();
   }
@@ -236,11 +248,11 @@ public final class MigrationChecker {
   private Optional<Difference> checkLoopEnded(TaskExecution execution, WorkflowTask.For loop) {
     TaskState.Loop work = (TaskState.Loop) execution.work();
     if (work.index() >= 0) {
-      CompositeTaskHandler.Next next = controlFlow.next(state, execution);
-      if (next instanceof CompositeTaskHandler.Next.Run) {
+      Next next = controlFlow.next(state, execution);
+      if (next instanceof Next.Run) {
         return differs(execution.task(), "the loop was done", ControlFlowEvaluator.text(next));
       }
-      if (next instanceof CompositeTaskHandler.Next.Done(boolean exited) && exited) {
+      if (next instanceof Next.Done(boolean exited) && exited) {
         return Optional.empty();
       }
     }
@@ -262,9 +274,8 @@ public final class MigrationChecker {
       return differs(event.task(), "a loop", "there is none");
     }
     if (event.index() > 0) {
-      CompositeTaskHandler.Next next = controlFlow.next(state, execution);
-      boolean iterationEnded =
-          next instanceof CompositeTaskHandler.Next.Done(boolean exited) && !exited;
+      Next next = controlFlow.next(state, execution);
+      boolean iterationEnded = next instanceof Next.Done(boolean exited) && !exited;
       if (!iterationEnded) {
         return differs(event.task(), "the next round began", ControlFlowEvaluator.text(next));
       }

@@ -7,7 +7,10 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.interpreter.task.CompensationHandler;
+import io.signalbox.runtime.run.interpreter.task.TaskCanceller;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
@@ -22,10 +25,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Handles the commands that suspend, resume, cancel, retry, delete and erase a run. */
-final class RunControlHandler {
-  private RunControlHandler() {}
-
-  static Decision decide(DecisionContext context, RunInput.Control control) {
+record RunControlHandler(
+    DecisionContext context, TaskCanceller canceller, CompensationHandler compensations) {
+  Optional<Refusal> decide(RunInput.Control control) {
     boolean running = context.state().phase() instanceof RunPhase.Running;
     boolean suspended = context.state().phase() instanceof RunPhase.Suspended;
     boolean frozen = context.state().phase() instanceof RunPhase.Frozen;
@@ -40,46 +42,47 @@ final class RunControlHandler {
               isFinished(context.state()) && !(context.state().phase() instanceof RunPhase.Erased);
         };
     if (!allowed) {
-      return Decision.refused(
+      return Optional.of(
           new Refusal.Conflict(
                   "A run that is "
                       + RunViews.status(context.state()).text()
                       + " cannot be asked to "
                       + control.verb().name().toLowerCase(Locale.ROOT)
                       + (control.verb() == Verb.ERASE
-                          ? ". Cancel run " + context.run.id() + " or wait for its end first."
+                          ? ". Cancel run " + context.run().id() + " or wait for its end first."
                           : "."))
               .withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
     if (control.verb() == Verb.RETRY
         && control.task().isPresent()
         && !wasUnfinished(context.state(), control.task().get())) {
-      return Decision.refused(
+      return Optional.of(
           new Refusal.Conflict("Task " + control.task().get() + " is not where the run failed.")
               .withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
     Optional<String> conflict = compensationConflict(context.state(), control.verb());
     if (conflict.isPresent()) {
-      return Decision.refused(
+      return Optional.of(
           new Refusal.Conflict(conflict.get()).withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
     Optional<Refusal> invalidInput =
         control.verb() == Verb.RETRY
-            ? RunInputValidator.checkInput(context.definition, context.state().startInfo().input())
+            ? RunInputValidator.checkInput(
+                context.definition(), context.state().startInfo().input())
             : Optional.empty();
     if (invalidInput.isPresent()) {
-      return Decision.refused(invalidInput.get());
+      return invalidInput;
     }
     switch (control.verb()) {
       case SUSPEND -> context.record(new RunEvent.RunSuspended(control.by(), control.reason()));
       case RESUME ->
           context.record(
               new RunEvent.RunResumed(control.by(), context.state().phase().pausedSince()));
-      case CANCEL -> cancel(context, control);
+      case CANCEL -> cancel(control);
       case RETRY ->
           context.record(
               new RunEvent.RunRetried(
-                  control.by(), control.task(), Optional.of(restartedDeadlines(context))));
+                  control.by(), control.task(), Optional.of(restartedDeadlines())));
       case DELETE ->
           context.record(
               new RunEvent.RunDeleted(
@@ -88,11 +91,11 @@ final class RunControlHandler {
           context.record(new RunEvent.RunErased(control.by(), control.reason().orElse("")));
     }
     context.scheduleAll();
-    return context.runScheduled();
+    return Optional.empty();
   }
 
   /** Suspends a run that lost rows in a database failover, unless it has ended. */
-  static void suspendAfterLoss(DecisionContext context, RunInput.RowsLost lost) {
+  void suspendAfterLoss(RunInput.RowsLost lost) {
     if (!RunViews.status(context.state()).ended()) {
       int skipped =
           Math.clamp(lost.nextSeq() - context.state().nextSeq(), 0, Integer.MAX_VALUE - 1);
@@ -131,9 +134,9 @@ final class RunControlHandler {
     };
   }
 
-  private static void cancel(DecisionContext context, RunInput.Control control) {
-    if (context.compensations.isRequired()) {
-      context.compensations.cancel(control.by(), control.reason());
+  private void cancel(RunInput.Control control) {
+    if (compensations.isRequired()) {
+      compensations.cancel(control.by(), control.reason());
       return;
     }
     context.state().live().values().stream()
@@ -141,34 +144,29 @@ final class RunControlHandler {
         .filter(
             execution ->
                 execution.id() != RunState.ROOT && !(execution.work() instanceof TaskState.Leaving))
-        .forEach(execution -> context.cancel(execution, "the run was cancelled"));
+        .forEach(execution -> canceller.cancel(execution, "the run was cancelled"));
     context.record(new RunEvent.RunCancelled(control.by(), control.reason()));
   }
 
   /** Returns the deadlines with which a faulted run continues, counted from now. */
-  private static Map<Long, Instant> restartedDeadlines(DecisionContext context) {
+  private Map<Long, Instant> restartedDeadlines() {
     Map<Long, Instant> deadlines = new HashMap<>();
     for (TaskExecution execution : context.state().live().values()) {
-      timeoutOf(context, execution)
-          .ifPresent(timeout -> deadlines.put(execution.id(), context.now.plus(timeout)));
+      timeoutOf(execution)
+          .ifPresent(timeout -> deadlines.put(execution.id(), context.now().plus(timeout)));
     }
     return deadlines;
   }
 
-  private static Optional<Duration> timeoutOf(DecisionContext context, TaskExecution execution) {
+  private Optional<Duration> timeoutOf(TaskExecution execution) {
     Optional<JsonNode> declared =
         execution.id() == RunState.ROOT
-            ? context.definition.timeout()
-            : Optional.ofNullable(context.definition.steps().get(execution.task()))
+            ? context.definition().timeout()
+            : Optional.ofNullable(context.definition().steps().get(execution.task()))
                 .flatMap(WorkflowStep::timeout);
     try {
       return declared.map(
-          it ->
-              context.duration(
-                  it,
-                  execution.input(),
-                  ExpressionVariables.of(
-                      context.run, context.definition, context.state(), execution)));
+          it -> context.duration(it, execution.input(), context.variables(execution)));
     } catch (ExpressionException | IllegalArgumentException e) {
       // Fall back to the previous duration.
       return execution.deadline().map(at -> Duration.between(execution.startedAt(), at));

@@ -17,7 +17,17 @@ import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.match.EventFilterResolver;
-import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
+import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
+import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
+import io.signalbox.runtime.run.interpreter.call.CallRecorder;
+import io.signalbox.runtime.run.interpreter.call.CallRefuser;
+import io.signalbox.runtime.run.interpreter.call.UnknownOutcomeHandler;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunCallers;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.interpreter.task.CloudEventBuilder;
+import io.signalbox.runtime.run.interpreter.task.ListenHandler;
+import io.signalbox.runtime.run.interpreter.task.TaskCanceller;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -35,25 +45,25 @@ import java.util.function.Function;
  * Waiting tasks get ids of the new run. The outcome of calls in flight is unknown here, so their
  * policy decides (decision 10).
  */
-final class RunForkHandler {
-  private final DecisionContext context;
-  private boolean hasOtherData;
-
-  RunForkHandler(DecisionContext context) {
-    this.context = context;
-  }
-
-  Decision onForked(RunInput.Forked input) {
+record RunForkHandler(
+    DecisionContext context,
+    TaskCanceller canceller,
+    ListenHandler listeners,
+    CallRecorder recorder,
+    CallRefuser refuser,
+    UnknownOutcomeHandler unknownOutcomes) {
+  Optional<Refusal> onForked(RunInput.Forked input) {
     Optional<String> conflict = conflict(context.state());
     if (conflict.isPresent()) {
-      return Decision.refused(
+      return Optional.of(
           new Refusal.Conflict(conflict.get()).withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
-    hasOtherData = input.command().input().isPresent() || input.command().context().isPresent();
+    boolean hasOtherData =
+        input.command().input().isPresent() || input.command().context().isPresent();
     boolean restarts = input.command().input().isPresent() && isAtFirstTask();
     Optional<Refusal> refusal = RunInputValidator.checkFork(context, input, restarts);
     if (refusal.isPresent()) {
-      return Decision.refused(refusal.get());
+      return refusal;
     }
     // What the first task has exported so far belongs to the earlier input.
     Optional<JsonNode> emptyContext =
@@ -63,15 +73,15 @@ final class RunForkHandler {
     try {
       value = input.command().input().filter(_ -> restarts).map(this::transformInput);
     } catch (ExpressionException e) {
-      return Decision.refused(new Refusal.Conflict("The input does not fit: " + e.getMessage()));
+      return Optional.of(new Refusal.Conflict("The input does not fit: " + e.getMessage()));
     }
     context.record(
         new RunEvent.RunForked(
             input.command().from(),
             input.command().atSeq(),
             input.command().by(),
-            context.definition.ref(),
-            context.definition.digest(),
+            context.definition().ref(),
+            context.definition().digest(),
             input.command().input(),
             value,
             input.command().context().or(() -> emptyContext),
@@ -87,22 +97,21 @@ final class RunForkHandler {
       context.record(new RunEvent.RunLabelled("", Map.of(), reserved));
     }
     if (value.isPresent()) {
-      context.cancelBelow(RunState.ROOT, "the run was forked with another input");
+      canceller.cancelBelow(RunState.ROOT, "the run was forked with another input");
     } else {
       input.emitted().stream()
           .filter(it -> emitting(it.id()).isEmpty())
-          .forEach(it -> context.listeners.deliverOwnEvent(it.id(), it.event()));
-      renewAll();
+          .forEach(it -> listeners.deliverOwnEvent(it.id(), it.event()));
+      renewAll(hasOtherData);
       // These events could be published before the new subscriptions exist.
       input
           .emitted()
           .forEach(
               it ->
-                  emitting(it.id())
-                      .ifPresent(event -> context.listeners.deliverOwnEvent(it.id(), event)));
+                  emitting(it.id()).ifPresent(event -> listeners.deliverOwnEvent(it.id(), event)));
     }
     context.scheduleAll();
-    return context.runScheduled();
+    return Optional.empty();
   }
 
   private static Optional<String> conflict(RunState state) {
@@ -137,20 +146,20 @@ final class RunForkHandler {
                     && cursor.value().equals(root.input())
                     && cursor
                         .current()
-                        .map(context.definition.root().list().getFirst().pointer()::equals)
+                        .map(context.definition().root().list().getFirst().pointer()::equals)
                         .orElse(true))
         .orElse(false);
   }
 
   private JsonNode transformInput(JsonNode input) {
     return context
-        .definition
+        .definition()
         .inputFrom()
-        .map(from -> context.transform(from, input, Map.of("input", input)))
+        .map(from -> Expressions.evaluateFilter(from, input, Map.of("input", input)))
         .orElse(input);
   }
 
-  private void renewAll() {
+  private void renewAll(boolean hasOtherData) {
     List<TaskExecution> waiting =
         context.state().live().values().stream()
             .sorted(Comparator.comparingLong(TaskExecution::id))
@@ -160,19 +169,19 @@ final class RunForkHandler {
       // One-way messages between agents are delivered here too, unless their sender restarts.
       if (execution != null
           && (execution.asked().isEmpty() || AgentMessageTree.isOneWay(execution))) {
-        renew(execution);
+        renew(execution, hasOtherData);
       }
     }
   }
 
-  private void renew(TaskExecution execution) {
+  private void renew(TaskExecution execution, boolean hasOtherData) {
     switch (execution.work()) {
       case TaskState.Listening work ->
           context.record(
               new RunEvent.ListenStarted(
                   execution.id(),
                   execution.task(),
-                  ownKey(execution),
+                  context.keyOf(execution),
                   work.filter(),
                   Optional.empty()));
       case TaskState.Consuming work when work.closed() -> {}
@@ -181,7 +190,7 @@ final class RunForkHandler {
               new RunEvent.ListenStarted(
                   execution.id(),
                   execution.task(),
-                  ownKey(execution),
+                  context.keyOf(execution),
                   new EventFilter(Map.of()),
                   Optional.of(listening(execution, work.listening()))));
       case TaskState.Emitting work ->
@@ -190,14 +199,15 @@ final class RunForkHandler {
                   execution.id(),
                   execution.task(),
                   RunCallers.audience(context).address(event(execution, work.event()))));
-      case TaskState.Approving work -> requestApprovalAgain(execution, work.approval());
+      case TaskState.Approving work ->
+          requestApprovalAgain(execution, work.approval(), hasOtherData);
       case TaskState.Calling work when work.kind().durable() -> restart(execution, work);
       case TaskState.Calling work when work.stage() != Stage.ASKING ->
-          context.unknownOutcomes.applyPolicy(
+          unknownOutcomes.applyPolicy(
               execution, work, "the call was in flight where the run was forked");
       case TaskState.Held work ->
-          context.heldCalls.holdInFork(
-              execution, work, work.doubts() > 0 ? work.key() : ownKey(execution));
+          recorder.holdInFork(
+              execution, work, work.doubts() > 0 ? work.key() : context.keyOf(execution));
       case TaskState.Calling _, TaskState.Fresh _, TaskState.Waiting _, TaskState.Returned _ -> {}
       case TaskState.Sequence _, TaskState.Loop _, TaskState.Forking _, TaskState.Trying _ -> {}
       case TaskState.Mapping _, TaskState.Item _, TaskState.Undoing _, TaskState.Undo _ -> {}
@@ -207,18 +217,17 @@ final class RunForkHandler {
 
   /** Restarts an agent call or a child run under a key of this run. */
   private void restart(TaskExecution execution, TaskState.Calling work) {
-    context.cancelBelow(execution.id(), "the run was forked");
+    canceller.cancelBelow(execution.id(), "the run was forked");
     if (work.kind() == CallKind.AGENT
         && execution.asked().isEmpty()
-        && RunCallers.refuseDirectMessage(
-            context, context.state().get(execution.id()), work.target())) {
+        && refuser.refuseDirectMessage(context.state().get(execution.id()), work.target())) {
       return;
     }
     context.record(
         new RunEvent.CallDispatched(
             execution.id(),
             execution.task(),
-            ownKey(execution),
+            context.keyOf(execution),
             1,
             work.kind(),
             work.target(),
@@ -243,15 +252,16 @@ final class RunForkHandler {
   }
 
   /** Requests the approval again, because earlier votes were for the source run. */
-  private void requestApprovalAgain(TaskExecution execution, ApprovalView approval) {
-    Duration elapsed = Duration.between(approval.requestedAt(), context.now);
+  private void requestApprovalAgain(
+      TaskExecution execution, ApprovalView approval, boolean hasOtherData) {
+    Duration elapsed = Duration.between(approval.requestedAt(), context.now());
     JsonNode with =
         approval.tool().isPresent() || !hasOtherData ? Json.object() : evaluateArguments(execution);
     context.record(
         new RunEvent.ApprovalRequested(
             execution.id(),
             execution.task(),
-            ownKey(execution),
+            context.keyOf(execution),
             with.path("title").asText(approval.title()),
             with.has("details") ? with.get("details") : approval.details(),
             approval.tool(),
@@ -259,7 +269,7 @@ final class RunForkHandler {
             approval.argumentsHash(),
             approval.risk(),
             approval.requestedBy().startsWith("run:")
-                ? "run:" + context.run.id()
+                ? "run:" + context.run().id()
                 : context.state().startInfo().startedBy(),
             approval.approvers(),
             approval.quorum(),
@@ -280,19 +290,13 @@ final class RunForkHandler {
       return context.step(execution.task()).task() instanceof WorkflowTask.Call call
               && call.kind() == CallKind.APPROVAL
           ? Expressions.evaluateTemplate(
-              call.with(),
-              execution.input(),
-              ExpressionVariables.of(context.run, context.definition, context.state(), execution))
+              call.with(), execution.input(), context.variables(execution))
           : Json.object();
     } catch (ExpressionException e) {
       return Json.object()
           .put("title", "The request cannot be shown for the data of this fork: " + e.getMessage())
           .set("details", Json.object());
     }
-  }
-
-  private String ownKey(TaskExecution execution) {
-    return context.run.id() + "-" + execution.id();
   }
 
   private ListenSpec listening(TaskExecution execution, ListenSpec original) {
@@ -314,7 +318,7 @@ final class RunForkHandler {
             execution,
             original,
             variables ->
-                CloudEventBuilder.build(context.run, execution, task, variables, context.now))
+                CloudEventBuilder.build(context.run(), execution, task, variables, context.now()))
         : original;
   }
 
@@ -323,8 +327,7 @@ final class RunForkHandler {
       TaskExecution execution, T original, Function<Map<String, JsonNode>, T> make) {
     try {
       return context.step(execution.task()).source().toString().contains("$workflow.id")
-          ? make.apply(
-              ExpressionVariables.of(context.run, context.definition, context.state(), execution))
+          ? make.apply(context.variables(execution))
           : original;
     } catch (ExpressionException | IllegalArgumentException _) {
       return original; // The context that the expression needs no longer exists.

@@ -12,6 +12,10 @@ import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.ForkRun;
 import io.signalbox.runtime.definition.DataSchemaValidator;
+import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.interpreter.decision.SecretBindings;
 import io.signalbox.runtime.run.state.RunState;
 import java.util.List;
 import java.util.Optional;
@@ -49,13 +53,13 @@ public final class RunInputValidator {
     boolean mixesInputs =
         !restarts
             && command.input().filter(it -> !it.equals(state.startInfo().input())).isPresent();
-    return checkInput(context.definition, command.input().orElse(state.startInfo().input()))
+    return checkInput(context.definition(), command.input().orElse(state.startInfo().input()))
         .or(
             () ->
                 fork.approvedTask()
                     .or(
                         () ->
-                            ApprovalHistory.findApprovalTask(context.definition)
+                            ApprovalHistory.findApprovalTask(context.definition())
                                 .filter(_ -> !mayChangeWorkflow(context, command)))
                     .filter(_ -> mixesInputs || otherContext.isPresent())
                     .map(RunInputValidator::otherDataRefusal))
@@ -67,8 +71,8 @@ public final class RunInputValidator {
    * Only somebody who could also remove the approval may replace their data.
    */
   private static boolean mayChangeWorkflow(DecisionContext context, ForkRun command) {
-    TenantRoles roles = context.rules.accessRules().roles();
-    Owner author = context.definition.owner();
+    TenantRoles roles = context.rules().accessRules().roles();
+    Owner author = context.definition().owner();
     boolean isOfAuthors =
         command
             .caller()
@@ -82,7 +86,7 @@ public final class RunInputValidator {
     return command
         .caller()
         .flatMap(it -> it.rights(roles))
-        .filter(it -> it.allowsIn(context.definition.ref().namespace(), "workflow:write"))
+        .filter(it -> it.allowsIn(context.definition().ref().namespace(), "workflow:write"))
         .filter(
             it ->
                 isOfAuthors
@@ -102,13 +106,13 @@ public final class RunInputValidator {
   /** No start can set the context, so it can steer a secret past the input's schema. */
   private static Optional<Refusal> checkContext(
       DecisionContext context, RunInput.Forked fork, JsonNode replacement) {
-    WorkflowDefinition definition = context.definition;
+    WorkflowDefinition definition = context.definition();
     if (!definition.secrets().isEmpty() && !mayChangeWorkflow(context, fork.command())) {
       return Optional.of(contextRefusal("workflow:write"));
     }
     Optional<Permissions> rights =
-        fork.command().caller().flatMap(it -> it.rights(context.rules.accessRules().roles()));
-    return SecretBindings.permittedStored(definition, context.rules).stream()
+        fork.command().caller().flatMap(it -> it.rights(context.rules().accessRules().roles()));
+    return SecretBindings.permittedStored(definition, context.rules()).stream()
         .map(StoredSecret::permission)
         .filter(
             permission ->

@@ -1,7 +1,6 @@
 package io.signalbox.runtime.run.interpreter;
 
 import io.signalbox.jq.Expressions;
-import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
@@ -9,9 +8,14 @@ import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
+import io.signalbox.runtime.run.interpreter.decision.JobAnswer;
+import io.signalbox.runtime.run.interpreter.decision.ReplayRules;
+import io.signalbox.runtime.run.interpreter.decision.RunBounds;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -23,74 +27,8 @@ import java.util.function.Predicate;
  * and time. It reads no clock or network, and never throws because of a definition or a caller.
  */
 public final class RunInterpreter {
-  private final Bounds bounds;
+  private final RunBounds bounds;
   private final Predicate<String> secretExists;
-
-  /**
-   * The limits of one run.
-   *
-   * @param eventsPerBatch the number of events after which a batch ends and the run continues in
-   *     the next, so that an endless loop can be stopped between batches
-   * @param httpTimeout the timeout of a plain {@code call: http}
-   * @param eventsPerListen the maximum number of events that one listen task consumes
-   * @param eventsQueued the maximum number of events queued for one listen task; further ones are
-   *     deferred
-   * @param nesting the maximum nesting depth of {@code run: workflow}
-   * @param processTimeout the timeout of a shell command, script or container, unless its task has
-   *     a shorter one
-   * @param beyond the limits of the DSL extensions
-   */
-  public record Bounds(
-      int eventsPerBatch,
-      Duration httpTimeout,
-      int attempts,
-      int toolCallsPerMessage,
-      int eventsPerListen,
-      int eventsQueued,
-      int nesting,
-      Duration processTimeout,
-      RunLimits limits,
-      DslExtensionLimits beyond) {
-    public static final Bounds STANDARD = new Bounds(1000, Duration.ofSeconds(30), 10, 200);
-
-    /** Uses the default limits for the DSL extensions. */
-    public Bounds(
-        int eventsPerBatch,
-        Duration httpTimeout,
-        int attempts,
-        int toolCallsPerMessage,
-        int eventsPerListen,
-        int eventsQueued,
-        int nesting,
-        Duration processTimeout,
-        RunLimits limits) {
-      this(
-          eventsPerBatch,
-          httpTimeout,
-          attempts,
-          toolCallsPerMessage,
-          eventsPerListen,
-          eventsQueued,
-          nesting,
-          processTimeout,
-          limits,
-          DslExtensionLimits.STANDARD);
-    }
-
-    /** Uses the defaults for all other limits. */
-    public Bounds(int eventsPerBatch, Duration httpTimeout, int attempts, int toolCallsPerMessage) {
-      this(
-          eventsPerBatch,
-          httpTimeout,
-          attempts,
-          toolCallsPerMessage,
-          10_000,
-          1000,
-          10,
-          Duration.ofSeconds(60),
-          RunLimits.STANDARD);
-    }
-  }
 
   /** The events to journal, and possibly a refusal for the caller. */
   public record Decision(
@@ -102,17 +40,8 @@ public final class RunInterpreter {
       events = List.copyOf(events);
     }
 
-    /** Creates a decision that answers no request to a job. */
-    public Decision(List<RunEvent> events, Optional<Refusal> refusal, boolean unfinished) {
-      this(events, refusal, unfinished, Optional.empty());
-    }
-
-    Decision answering(JobAnswer answer) {
-      return new Decision(events, refusal, unfinished, Optional.of(answer));
-    }
-
     static Decision refused(Refusal refusal) {
-      return new Decision(List.of(), Optional.of(refusal), false);
+      return new Decision(List.of(), Optional.of(refusal), false, Optional.empty());
     }
   }
 
@@ -121,12 +50,12 @@ public final class RunInterpreter {
    *
    * @param secretExists tests whether a secret of this name currently exists
    */
-  public RunInterpreter(Bounds bounds, Predicate<String> secretExists) {
+  public RunInterpreter(RunBounds bounds, Predicate<String> secretExists) {
     this.bounds = bounds;
     this.secretExists = secretExists;
   }
 
-  public Bounds bounds() {
+  public RunBounds bounds() {
     return bounds;
   }
 
@@ -177,9 +106,12 @@ public final class RunInterpreter {
             || input instanceof RunInput.Handled
             || input instanceof RunInput.Resolved
             || input instanceof RunInput.JobRequested;
-    return fromCaller || !(context.state().phase() instanceof RunPhase.Running)
-        ? Decision.refused(RefusalException.invalid(reason).refusal())
-        : context.faults.onLimitExceeded(reason);
+    if (fromCaller || !(context.state().phase() instanceof RunPhase.Running)) {
+      return Decision.refused(RefusalException.invalid(reason).refusal());
+    }
+    RunInputRouter router = RunInputRouter.create(context);
+    router.faults().onLimitExceeded(reason);
+    return advance(context, router.scheduler());
   }
 
   private Decision dispatch(
@@ -205,40 +137,15 @@ public final class RunInterpreter {
             now,
             shouldYield);
     FreezeRules.applyFreezes(context);
-    return switch (input) {
-      case RunInput.Start start -> start(context, start);
-      case RunInput.RowsLost lost -> {
-        RunControlHandler.suspendAfterLoss(context, lost);
-        yield context.runScheduled();
-      }
-      case RunInput.Control control -> RunControlHandler.decide(context, control);
-      case RunInput.Performed performed -> context.calls.onOutcome(performed);
-      case RunInput.GuardrailFindings findings -> context.guards.onFindings(findings);
-      case RunInput.Delivered delivered -> context.listeners.onDelivered(delivered);
-      case RunInput.Decided decided -> context.voting.onDecision(decided);
-      case RunInput.Handled handled -> context.voting.onAction(handled);
-      case RunInput.Resolved resolved -> context.unknownOutcomes.onResolved(resolved);
-      case RunInput.ToolRequested wanted -> context.calls.onToolRequest(wanted);
-      case RunInput.Forked fork -> new RunForkHandler(context).onForked(fork);
-      case RunInput.ChildFound fork -> context.children.onWorkflowFound(fork);
-      case RunInput.ChildStopped stopped -> context.children.onChildGone(stopped);
-      case RunInput.MemoryExceeded exceeded -> context.faults.onMemoryExceeded(exceeded);
-      case RunInput.JobRequested requested -> context.jobs.onRequest(requested);
-      case RunInput.Tick _ -> context.timers.tick();
-      case RunInput.Recovered recovered ->
-          context.unknownOutcomes.onRecovered(recovered.inFlight());
-    };
+    RunInputRouter router = RunInputRouter.create(context);
+    Optional<Refusal> refusal = router.route(input);
+    return refusal.isPresent()
+        ? Decision.refused(refusal.get())
+        : advance(context, router.scheduler());
   }
 
-  private static Decision start(DecisionContext context, RunInput.Start start) {
-    if (!(context.state().phase() instanceof RunPhase.Unstarted)) {
-      return Decision.refused(
-          new Refusal.Conflict("A run with this id was started before.")
-              .withCode(ErrorCode.RUN_ALREADY_EXISTS));
-    }
-    context.begin(start.command(), start.tag(), start.inherited());
-    start.lost().ifPresent(lost -> RunControlHandler.suspendAfterLoss(context, lost));
-    FreezeRules.applyFreezes(context);
-    return context.runScheduled();
+  private static Decision advance(DecisionContext context, TaskScheduler scheduler) {
+    boolean finished = scheduler.advanceAll();
+    return new Decision(context.events(), Optional.empty(), !finished, context.jobAnswer());
   }
 }

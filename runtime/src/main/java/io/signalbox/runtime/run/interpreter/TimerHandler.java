@@ -5,35 +5,38 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
-import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
+import io.signalbox.runtime.run.interpreter.call.CallSettler;
+import io.signalbox.runtime.run.interpreter.call.UnknownOutcomeHandler;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
+import io.signalbox.runtime.run.interpreter.task.TaskErrorHandler;
+import io.signalbox.runtime.run.interpreter.tool.JobHandler;
 import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.time.Instant;
-import java.util.Optional;
 
 /** Handles the timeouts, timers and expiries that become due as time passes. */
-public final class TimerHandler {
-  private final DecisionContext context;
-
-  TimerHandler(DecisionContext context) {
-    this.context = context;
-  }
-
-  Decision tick() {
+record TimerHandler(
+    DecisionContext context,
+    TaskErrorHandler faults,
+    TaskCompleter completer,
+    CallSettler settler,
+    UnknownOutcomeHandler unknownOutcomes,
+    JobHandler jobs) {
+  void tick() {
     if (!(context.state().phase() instanceof RunPhase.Running)) {
-      return context.runScheduled();
+      return;
     }
-    for (long id : context.state().index().dueExecutions(context.now)) {
+    for (long id : context.state().index().dueExecutions(context.now())) {
       TaskExecution execution = context.state().live().get(id);
       if (execution != null && context.state().phase() instanceof RunPhase.Running) {
         fireDue(execution);
       }
     }
     context.scheduleAll();
-    return context.runScheduled();
   }
 
   private void fireDue(TaskExecution execution) {
@@ -46,27 +49,27 @@ public final class TimerHandler {
               "the time for " + name(execution) + " is over",
               execution.task());
       if (execution.id() == RunState.ROOT) {
-        context.faults.faultRun(timeoutError);
+        faults.faultRun(timeoutError);
       } else {
-        context.faults.raise(execution, timeoutError, Optional.empty());
+        completer.fail(execution, timeoutError);
       }
       return;
     }
     switch (execution.work()) {
       case TaskState.Waiting work when hasPassed(work.until()) ->
-          context.complete(execution, execution.input(), false, Optional.empty());
+          completer.complete(execution, execution.input());
       case TaskState.Trying work when work.backoff().map(this::hasPassed).orElse(false) ->
-          context.faults.retry(execution);
+          faults.retry(execution).ifPresent(completer::completeTry);
       case TaskState.Trying work when work.until().map(this::hasPassed).orElse(false) ->
-          context.faults.onAttemptTimeout(execution);
+          faults.onAttemptTimeout(execution).ifPresent(completer::completeTry);
       case TaskState.Calling work
           when DueTimes.deadline(work).filter(this::hasPassed).isPresent() ->
-          context.unanswered.onTimeout(execution, work);
+          settler.onTimeout(execution, work);
       case TaskState.Calling work
           when work.kind() == CallKind.JOB && hasPassed(work.leaseUntil()) ->
-          context.jobs.end(execution, "idle");
+          jobs.end(execution, "idle");
       case TaskState.Calling work when !work.kind().durable() && hasPassed(work.leaseUntil()) ->
-          context.unknownOutcomes.onNoAnswer(
+          unknownOutcomes.onNoAnswer(
               execution, work, "no answer came in time", ErrorCode.OUTCOME_UNKNOWN);
       case TaskState.Approving work when work.approval().status().equals("open") ->
           escalateOrExpire(execution, work.approval());
@@ -99,7 +102,7 @@ public final class TimerHandler {
   }
 
   private boolean hasPassed(Instant moment) {
-    return !moment.isAfter(context.now);
+    return !moment.isAfter(context.now());
   }
 
   private static String name(TaskExecution execution) {

@@ -6,6 +6,7 @@ import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.job.JobRequestFacts.Slot;
 import io.signalbox.protocol.job.ModelToolCall;
 import io.signalbox.runtime.run.state.JobCallRequests;
+import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.ArrayList;
@@ -67,6 +68,11 @@ public final class JobHistory {
     if (toolCalls.stream().anyMatch(it -> !it.about().has(JobCall.CALLED) || !it.isTracked())) {
       JobCallNames.inferClaims(this, this::bind);
     }
+  }
+
+  /** Returns the history of a run that is an open job. */
+  public static JobHistory of(RunState state) {
+    return new JobHistory(state, JobEventApplier.openJob(state).orElseThrow());
   }
 
   private static JobCall later(JobCall one, JobCall other) {

@@ -6,6 +6,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.RunView.WaitingFor;
+import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.run.state.TaskState.Stage;
 import java.time.Duration;
 import java.time.Instant;
@@ -254,5 +255,13 @@ public final class RunViews {
       }
     }
     return latest;
+  }
+
+  /** Returns whether the run is that of a crew. */
+  public static boolean isCrew(RunState state) {
+    return state
+        .begun()
+        .filter(it -> it.workflow().namespace().equals(InternalTools.CREWS))
+        .isPresent();
   }
 }

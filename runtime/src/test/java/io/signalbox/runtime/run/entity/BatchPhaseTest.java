@@ -8,7 +8,7 @@ import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.entity.BatchProcessor.DecidedBatch;
-import io.signalbox.runtime.run.interpreter.RunInput;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunState;
 import java.time.Instant;
 import java.util.List;

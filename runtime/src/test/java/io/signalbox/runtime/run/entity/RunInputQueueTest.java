@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.run.RunReply;
-import io.signalbox.runtime.run.interpreter.RunInput;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.JsonMemoryEstimator;
-import io.signalbox.runtime.run.interpreter.RunInput;
 import io.signalbox.runtime.run.interpreter.RunSimulator;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

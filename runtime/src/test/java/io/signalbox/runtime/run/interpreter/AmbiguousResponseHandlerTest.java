@@ -7,6 +7,7 @@ import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -13,6 +13,7 @@ import io.signalbox.protocol.run.RunCommand.Handling;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.definition.JsonHashes;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunViews;
 import java.time.Duration;
 import java.util.List;

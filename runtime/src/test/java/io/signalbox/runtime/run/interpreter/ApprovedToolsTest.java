@@ -16,6 +16,8 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.ApprovalEventApplier;
 import java.time.Duration;
 import java.time.Instant;

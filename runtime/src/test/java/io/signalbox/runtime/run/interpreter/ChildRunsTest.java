@@ -12,6 +12,7 @@ import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.effect.RunEffectDeriver;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunViews;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
-import io.signalbox.runtime.run.interpreter.RunInterpreter.Bounds;
+import io.signalbox.runtime.run.interpreter.decision.RunBounds;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import java.util.List;
@@ -61,7 +61,7 @@ class CrashPropertyTest {
           if (read.isEmpty()) {
             return Optional.empty();
           }
-          Bounds bounds = bounds(source, seed);
+          RunBounds bounds = bounds(source, seed);
           RecoverableRunSimulator whole =
               new RecoverableRunSimulator(read.get(), bounds, _ -> false, TransitionCoverage.EVER);
           RecoverableRunSimulator crashed =
@@ -165,11 +165,11 @@ class CrashPropertyTest {
   }
 
   /** Branches race: where their turns are cut must not be left to chance when ends are compared. */
-  private static Bounds bounds(ObjectNode source, long seed) {
-    Bounds standard = Bounds.STANDARD;
+  private static RunBounds bounds(ObjectNode source, long seed) {
+    RunBounds standard = RunBounds.STANDARD;
     int facts =
         forks(source) ? 300 : List.of(4, 20, 300).get((int) Long.remainderUnsigned(seed, 3));
-    return new Bounds(
+    return new RunBounds(
         facts,
         standard.httpTimeout(),
         1000,

@@ -12,6 +12,7 @@ import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.crew.CrewCompiler;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

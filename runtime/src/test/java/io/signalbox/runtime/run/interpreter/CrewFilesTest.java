@@ -9,6 +9,7 @@ import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.runtime.crew.CrewCompiler;
+import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.runtime.RuntimeSettings;
+import io.signalbox.runtime.run.interpreter.decision.DslExtensionLimits;
 import org.junit.jupiter.api.Test;
 
 class DslExtensionLimitsTest {

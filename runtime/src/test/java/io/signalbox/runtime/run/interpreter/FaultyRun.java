@@ -14,6 +14,7 @@ import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.protocol.view.RunDiagnosis.Kind;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -19,6 +19,7 @@ import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

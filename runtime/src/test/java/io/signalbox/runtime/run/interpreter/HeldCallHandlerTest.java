@@ -10,6 +10,7 @@ import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

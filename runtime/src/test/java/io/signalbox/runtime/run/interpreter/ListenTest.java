@@ -7,6 +7,9 @@ import io.signalbox.protocol.definition.EventCorrelation;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.runtime.run.interpreter.decision.RunBounds;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.interpreter.decision.RunLimits;
 import io.signalbox.runtime.run.state.ListenEventApplier;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunState;
@@ -280,7 +283,7 @@ class ListenTest {
             RunSimulator.of("- hear: { listen: { to: { any: [], until: '${ false }' } } }"));
     it.play()
         .bounds(
-            new RunInterpreter.Bounds(
+            new RunBounds(
                 1000,
                 Duration.ofSeconds(30),
                 10,
@@ -306,7 +309,7 @@ class ListenTest {
                 foreach: { do: [{ pause: { wait: PT1H } }] }
             """);
     play.bounds(
-        new RunInterpreter.Bounds(
+        new RunBounds(
             1000,
             Duration.ofSeconds(30),
             10,

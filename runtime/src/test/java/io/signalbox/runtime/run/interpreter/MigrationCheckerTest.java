@@ -7,6 +7,7 @@ import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -13,8 +13,9 @@ import io.signalbox.runtime.run.effect.RunEffectDeriver;
 import io.signalbox.runtime.run.entity.RunEntity;
 import io.signalbox.runtime.run.entity.RunSnapshot;
 import io.signalbox.runtime.run.entity.RunSnapshotSerializer;
-import io.signalbox.runtime.run.interpreter.RunInterpreter.Bounds;
 import io.signalbox.runtime.run.interpreter.RunInterpreter.Decision;
+import io.signalbox.runtime.run.interpreter.decision.RunBounds;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
@@ -74,7 +75,7 @@ final class RecoverableRunSimulator {
    */
   RecoverableRunSimulator(
       WorkflowDefinition definition,
-      Bounds bounds,
+      RunBounds bounds,
       IntPredicate crashAfter,
       TransitionCoverage visited) {
     this.definition = definition;

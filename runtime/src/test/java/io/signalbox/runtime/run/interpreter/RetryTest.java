@@ -7,6 +7,8 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.definition.DslDurations;
+import io.signalbox.runtime.run.interpreter.task.RetryDelays;
 import io.signalbox.runtime.run.state.DueTimes;
 import java.time.Duration;
 import java.time.Instant;
@@ -87,7 +89,7 @@ class RetryTest {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty()),
-                DecisionContext::duration))
+                it -> DslDurations.parse(it, Instant.EPOCH).orElseThrow()))
         .isEqualTo(Duration.ofDays(3650));
   }
 

@@ -13,6 +13,8 @@ import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.run.effect.RunEffectDeriver;
+import io.signalbox.runtime.run.interpreter.decision.RunBounds;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.DueTimes;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunState;
@@ -62,7 +64,7 @@ class RunForkHandlerTest {
     var now = play.now.plus(Duration.ofDays(1));
     RunInput forked = new RunInput.Forked(order, play.now, List.of());
     var decision =
-        new RunInterpreter(RunInterpreter.Bounds.STANDARD, _ -> true)
+        new RunInterpreter(RunBounds.STANDARD, _ -> true)
             .decide(FORK, definition(tasks), rules, play.state, forked, now);
     TransitionCoverage.EVER.decided(forked, play.state, decision);
     RunState state = play.state;

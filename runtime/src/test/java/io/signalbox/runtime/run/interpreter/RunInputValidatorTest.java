@@ -11,6 +11,8 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.run.interpreter.decision.RunBounds;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +45,7 @@ class RunInputValidatorTest {
   }
 
   private static RunInterpreter.Decision decide(String yaml, RunSimulator run, RunInput input) {
-    return new RunInterpreter(RunInterpreter.Bounds.STANDARD, _ -> true)
+    return new RunInterpreter(RunBounds.STANDARD, _ -> true)
         .decide(
             new RunId("default", "r2"),
             definition(yaml),
@@ -133,11 +135,11 @@ class RunInputValidatorTest {
     ApprovalHistory granted = new ApprovalHistory();
     approved(yaml).facts().forEach(granted::apply);
 
-    assertThat(granted.difference(definition(yaml), otherRefund)).isPresent();
-    assertThat(granted.difference(definition(yaml), definition(yaml.replace("'1.0.0'", "'1.1.0'"))))
+    assertThat(granted.findReused(definition(yaml), otherRefund)).isPresent();
+    assertThat(granted.findReused(definition(yaml), definition(yaml.replace("'1.0.0'", "'1.1.0'"))))
         .isEmpty();
-    assertThat(open.difference(definition(yaml), otherRefund)).isEmpty();
-    assertThat(open.difference(definition(yaml), definition(yaml.replace("Order", "Delete"))))
+    assertThat(open.findReused(definition(yaml), otherRefund)).isEmpty();
+    assertThat(open.findReused(definition(yaml), definition(yaml.replace("Order", "Delete"))))
         .isPresent();
   }
 }

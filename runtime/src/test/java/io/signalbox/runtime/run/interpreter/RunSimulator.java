@@ -35,6 +35,8 @@ import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.policy.condition.CompiledPolicy;
 import io.signalbox.runtime.policy.condition.PolicySet;
 import io.signalbox.runtime.run.effect.RunEffectDeriver;
+import io.signalbox.runtime.run.interpreter.decision.RunBounds;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.ExecutionIndex;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunState;
@@ -61,8 +63,7 @@ public final class RunSimulator {
 
   WorkflowDefinition definition;
   private AccessRules authority = AccessRules.BUILT_IN;
-  private RunInterpreter interpreter =
-      new RunInterpreter(RunInterpreter.Bounds.STANDARD, _ -> true);
+  private RunInterpreter interpreter = new RunInterpreter(RunBounds.STANDARD, _ -> true);
   private final Map<String, ToolDefinition> tools = new HashMap<>();
   private final Map<String, AgentDefinition> agents = new HashMap<>();
   TenantLimits limits = TenantLimits.NONE;
@@ -209,7 +210,7 @@ public final class RunSimulator {
     return this;
   }
 
-  RunSimulator bounds(RunInterpreter.Bounds bounds) {
+  RunSimulator bounds(RunBounds bounds) {
     interpreter = new RunInterpreter(bounds, _ -> true);
     return this;
   }

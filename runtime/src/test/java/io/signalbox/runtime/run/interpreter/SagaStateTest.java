@@ -10,6 +10,7 @@ import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.run.entity.RunEntity;
 import io.signalbox.runtime.run.entity.RunSnapshot;
 import io.signalbox.runtime.run.entity.RunSnapshotSerializer;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.MapEventApplier;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskState;

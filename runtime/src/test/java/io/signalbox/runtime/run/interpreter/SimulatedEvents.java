@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.interpreter;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunEffect;
 import java.time.Instant;
 import java.util.HashMap;

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.run.interpreter.decision.RunBounds;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +15,7 @@ final class StackOverflowTest {
     RunSimulator run = RunSimulator.of("- pause: {wait: PT1S}\n- next: {set: {a: 1}}").start("{}");
 
     var decision =
-        new RunInterpreter(RunInterpreter.Bounds.STANDARD, _ -> true)
+        new RunInterpreter(RunBounds.STANDARD, _ -> true)
             .decide(
                 RunSimulator.RUN,
                 run.definition,

@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.interpreter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;

@@ -6,6 +6,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

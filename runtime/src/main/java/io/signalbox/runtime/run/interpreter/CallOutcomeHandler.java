@@ -1,0 +1,101 @@
+package io.signalbox.runtime.run.interpreter;
+
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.runtime.run.interpreter.call.AbandonedCallResumer;
+import io.signalbox.runtime.run.interpreter.call.AmbiguousResponseHandler;
+import io.signalbox.runtime.run.interpreter.call.CallFinder;
+import io.signalbox.runtime.run.interpreter.call.CallRecorder;
+import io.signalbox.runtime.run.interpreter.call.CallSettler;
+import io.signalbox.runtime.run.interpreter.call.ChildRunHandler;
+import io.signalbox.runtime.run.interpreter.call.UnknownOutcomeHandler;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.interpreter.hold.GuardrailHoldHandler;
+import io.signalbox.runtime.run.interpreter.tool.ReplayHandler;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import io.signalbox.runtime.run.state.TaskState.Stage;
+import java.util.Optional;
+
+/** Passes an executor's answer to the handler that the state of its call requires. */
+record CallOutcomeHandler(
+    DecisionContext context,
+    CallRecorder recorder,
+    AbandonedCallResumer resumedCalls,
+    CallSettler settler,
+    UnknownOutcomeHandler unknownOutcomes,
+    AmbiguousResponseHandler errorResponses,
+    ChildRunHandler children,
+    ReplayHandler replays,
+    GuardrailHoldHandler guards) {
+  void onOutcome(RunInput.Performed answer) {
+    Optional<TaskExecution> found = CallFinder.find(context.state(), answer.key());
+    if (found.isEmpty()) {
+      resumedCalls.onLateOutcome(answer);
+      return;
+    }
+    TaskExecution execution = found.get();
+    if (execution.work() instanceof TaskState.Emitting emitting) {
+      context.record(
+          new RunEvent.CallSettled(
+              execution.id(),
+              execution.task(),
+              answer.key(),
+              new Outcome.Succeeded(emitting.event().toJson(), Usage.NONE),
+              "answer"));
+      context.schedule(execution.id());
+    } else if (execution.work() instanceof TaskState.Held held) {
+      if (held.doubts() > 0
+          && answer.outcome() instanceof Outcome.Succeeded
+          && answer.guardrailReport().isEmpty()) {
+        settler.settle(execution, held.key(), answer.outcome(), "answer");
+      }
+    } else if (execution.work() instanceof TaskState.Calling call
+        && answer.replayed().isPresent()) {
+      replays.onAnswer(execution, call, answer.outcome(), answer.replayed().get());
+    } else if (execution.work() instanceof TaskState.Calling call
+        && call.kind() == CallKind.WORKFLOW) {
+      children.onOutcome(execution, call, answer.outcome());
+    } else if (execution.work() instanceof TaskState.Calling call) {
+      boolean held =
+          answer.guardrailReport().isPresent()
+              && (answer.outcome() instanceof Outcome.Succeeded
+                  || (answer.attempt() == call.attempt() && call.stage() == Stage.SENT))
+              && guards.hold(execution, call, answer.guardrailReport().get(), answer.outcome());
+      if (!held) {
+        applyOutcome(execution, call, answer);
+      }
+    }
+  }
+
+  private void applyOutcome(
+      TaskExecution execution, TaskState.Calling call, RunInput.Performed answer) {
+    boolean current = answer.attempt() == call.attempt();
+    switch (answer.outcome()) {
+      case Outcome.Succeeded _ -> {
+        boolean probed = current && call.stage() == Stage.PROBING;
+        settler.settle(execution, call, answer.outcome(), probed ? "probe" : "answer");
+      }
+      case Outcome.Absent _ when current && call.stage() == Stage.PROBING ->
+          unknownOutcomes.onProbeAbsent(execution, call);
+      case Outcome.Absent _ when current && call.stage() == Stage.SENT && !call.kind().durable() ->
+          errorResponses.onLeaseExpired(execution, call);
+      case Outcome.Unknown unknown
+          when current && call.stage() == Stage.PROBING && call.kind() == CallKind.OPENAPI ->
+          recorder.referToPerson(execution, call.key(), unknown.detail());
+      case Outcome.Failed failure
+          when current
+              && call.stage() == Stage.SENT
+              && recorder.holdIfLimited(execution, call, failure) -> {}
+      case Outcome.Failed failure when current && call.stage() == Stage.SENT ->
+          errorResponses.onFailure(execution, call, failure, "answer");
+      case Outcome.Unknown unknown when current && call.stage() == Stage.SENT ->
+          errorResponses.onResponse(execution, call, unknown);
+      // A failed probe is repeated when its lease expires. Late answers change nothing.
+      case Outcome.Failed _, Outcome.Unknown _, Outcome.Absent _ -> {}
+    }
+  }
+}

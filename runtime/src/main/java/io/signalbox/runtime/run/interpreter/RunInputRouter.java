@@ -1,0 +1,230 @@
+package io.signalbox.runtime.run.interpreter;
+
+import io.signalbox.protocol.Refusal;
+import io.signalbox.runtime.run.interpreter.agent.AgentRetryHandler;
+import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
+import io.signalbox.runtime.run.interpreter.authorization.LocalCallHandler;
+import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
+import io.signalbox.runtime.run.interpreter.call.AbandonedCallResumer;
+import io.signalbox.runtime.run.interpreter.call.AmbiguousResponseHandler;
+import io.signalbox.runtime.run.interpreter.call.CallRecorder;
+import io.signalbox.runtime.run.interpreter.call.CallRefuser;
+import io.signalbox.runtime.run.interpreter.call.CallSender;
+import io.signalbox.runtime.run.interpreter.call.CallSettler;
+import io.signalbox.runtime.run.interpreter.call.ChildRunHandler;
+import io.signalbox.runtime.run.interpreter.call.HttpCallHandler;
+import io.signalbox.runtime.run.interpreter.call.ModelCallHandler;
+import io.signalbox.runtime.run.interpreter.call.PlanningCallHandler;
+import io.signalbox.runtime.run.interpreter.call.UnknownOutcomeHandler;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.interpreter.hold.ApprovalHandler;
+import io.signalbox.runtime.run.interpreter.hold.ApprovalVoteHandler;
+import io.signalbox.runtime.run.interpreter.hold.GuardrailHoldHandler;
+import io.signalbox.runtime.run.interpreter.hold.HeldCallHandler;
+import io.signalbox.runtime.run.interpreter.task.CatchClauseEvaluator;
+import io.signalbox.runtime.run.interpreter.task.CompensationHandler;
+import io.signalbox.runtime.run.interpreter.task.CompensationRunner;
+import io.signalbox.runtime.run.interpreter.task.CompositeTaskHandler;
+import io.signalbox.runtime.run.interpreter.task.ControlFlowEvaluator;
+import io.signalbox.runtime.run.interpreter.task.ExtensionHandler;
+import io.signalbox.runtime.run.interpreter.task.ListenHandler;
+import io.signalbox.runtime.run.interpreter.task.MapTaskHandler;
+import io.signalbox.runtime.run.interpreter.task.TaskCanceller;
+import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
+import io.signalbox.runtime.run.interpreter.task.TaskErrorHandler;
+import io.signalbox.runtime.run.interpreter.task.TaskStarter;
+import io.signalbox.runtime.run.interpreter.tool.AgentMessageHandler;
+import io.signalbox.runtime.run.interpreter.tool.AgentToolCallHandler;
+import io.signalbox.runtime.run.interpreter.tool.BuiltInToolCalls;
+import io.signalbox.runtime.run.interpreter.tool.JobHandler;
+import io.signalbox.runtime.run.interpreter.tool.JobToolCallHandler;
+import io.signalbox.runtime.run.interpreter.tool.ReplayHandler;
+import io.signalbox.runtime.run.interpreter.tool.ToolCallHandler;
+import java.util.Optional;
+
+/** Connects the handlers of one decision, and passes an input to the one that handles it. */
+record RunInputRouter(
+    TaskErrorHandler faults,
+    ListenHandler listeners,
+    UnknownOutcomeHandler unknownOutcomes,
+    ChildRunHandler children,
+    AgentToolCallHandler agentToolCalls,
+    JobHandler jobs,
+    GuardrailHoldHandler guards,
+    ApprovalVoteHandler voting,
+    CallOutcomeHandler outcomes,
+    TimerHandler timers,
+    RunControlHandler controls,
+    RunStartHandler starts,
+    RunForkHandler forks,
+    TaskScheduler scheduler) {
+  /**
+   * Creates the handlers from the lowest layer up. Each gets only the collaborators that it calls.
+   */
+  static RunInputRouter create(DecisionContext context) {
+    var controlFlow = new ControlFlowEvaluator(context.run(), context.definition());
+    var catchClauses = new CatchClauseEvaluator(context);
+    var canceller = new TaskCanceller(context);
+    var compensations = new CompensationHandler(context, canceller);
+    var faults = new TaskErrorHandler(context, catchClauses, canceller, compensations);
+    var completer = new TaskCompleter(context, canceller, compensations, faults);
+    var starter = new TaskStarter(context, compensations, completer);
+    var composites = new CompositeTaskHandler(context, controlFlow, canceller, completer, starter);
+    var maps = new MapTaskHandler(context, completer);
+    var extensions = new ExtensionHandler(context, controlFlow, completer, starter);
+    var compensationRunner = new CompensationRunner(context, completer);
+    var listeners = new ListenHandler(context, completer, composites);
+
+    var agentRetries = new AgentRetryHandler(context);
+
+    var policies = new ToolCallAuthorizer(context);
+    var approvalRequests = new ApprovalRequester(context);
+    var localCalls = new LocalCallHandler(context, policies, approvalRequests);
+
+    var recorder = new CallRecorder(context);
+    var refuser = new CallRefuser(context, completer, recorder);
+    var resumedCalls = new AbandonedCallResumer(context, completer, agentRetries, recorder);
+    var calls = new CallSender(context, recorder, resumedCalls);
+    var settler = new CallSettler(context, canceller, localCalls);
+    var unknownOutcomes = new UnknownOutcomeHandler(context, recorder, settler);
+    var errorResponses =
+        new AmbiguousResponseHandler(context, completer, recorder, settler, unknownOutcomes);
+    var httpCalls = new HttpCallHandler(context, calls);
+    var modelCalls = new ModelCallHandler(context, refuser, calls);
+    var children = new ChildRunHandler(context, completer, policies, recorder, refuser, calls);
+    var planning = new PlanningCallHandler(context, policies, recorder);
+
+    var messages = new AgentMessageHandler(context, policies, refuser, calls);
+    var builtInTools = new BuiltInToolCalls(context, refuser, children, messages);
+    var replays = new ReplayHandler(context, completer, calls, settler, builtInTools);
+    var toolCalls =
+        new ToolCallHandler(
+            context, policies, approvalRequests, refuser, calls, children, builtInTools, replays);
+    var agentToolCalls =
+        new AgentToolCallHandler(context, agentRetries, policies, planning, messages, toolCalls);
+    var jobToolCalls = new JobToolCallHandler(context, policies, refuser, toolCalls);
+    var jobs =
+        new JobHandler(
+            context, canceller, completer, localCalls, modelCalls, children, replays, jobToolCalls);
+
+    var heldCalls =
+        new HeldCallHandler(
+            context, policies, recorder, refuser, unknownOutcomes, toolCalls, jobToolCalls);
+    var guards =
+        new GuardrailHoldHandler(
+            context,
+            policies,
+            approvalRequests,
+            localCalls,
+            recorder,
+            refuser,
+            calls,
+            builtInTools);
+    var approvals =
+        new ApprovalHandler(context, completer, policies, localCalls, refuser, toolCalls, guards);
+    var voting = new ApprovalVoteHandler(context, policies, localCalls);
+
+    var callTasks =
+        new CallTaskHandler(
+            context,
+            completer,
+            policies,
+            approvalRequests,
+            refuser,
+            calls,
+            httpCalls,
+            modelCalls,
+            children,
+            replays,
+            toolCalls,
+            jobs);
+    var leaves = new LeafTaskHandler(context, completer, listeners, replays, callTasks);
+    var outcomes =
+        new CallOutcomeHandler(
+            context,
+            recorder,
+            resumedCalls,
+            settler,
+            unknownOutcomes,
+            errorResponses,
+            children,
+            replays,
+            guards);
+    var timers = new TimerHandler(context, faults, completer, settler, unknownOutcomes, jobs);
+    var controls = new RunControlHandler(context, canceller, compensations);
+    var starts = new RunStartHandler(context, controls);
+    var forks =
+        new RunForkHandler(context, canceller, listeners, recorder, refuser, unknownOutcomes);
+    var scheduler =
+        new TaskScheduler(
+            context,
+            completer,
+            composites,
+            maps,
+            extensions,
+            compensationRunner,
+            listeners,
+            settler,
+            heldCalls,
+            approvals,
+            leaves);
+    return new RunInputRouter(
+        faults,
+        listeners,
+        unknownOutcomes,
+        children,
+        agentToolCalls,
+        jobs,
+        guards,
+        voting,
+        outcomes,
+        timers,
+        controls,
+        starts,
+        forks,
+        scheduler);
+  }
+
+  /** Records the input's own events. If it returns a refusal, the decision must be discarded. */
+  Optional<Refusal> route(RunInput input) {
+    switch (input) {
+      case RunInput.Start it -> {
+        return starts.onStart(it);
+      }
+      case RunInput.Control it -> {
+        return controls.decide(it);
+      }
+      case RunInput.Forked it -> {
+        return forks.onForked(it);
+      }
+      case RunInput.Delivered it -> {
+        return listeners.onDelivered(it);
+      }
+      case RunInput.Decided it -> {
+        return voting.onDecision(it);
+      }
+      case RunInput.Handled it -> {
+        return voting.onAction(it);
+      }
+      case RunInput.Resolved it -> {
+        return unknownOutcomes.onResolved(it);
+      }
+      case RunInput.ToolRequested it -> {
+        return agentToolCalls.onToolRequest(it);
+      }
+      case RunInput.JobRequested it -> {
+        return jobs.onRequest(it);
+      }
+      case RunInput.Performed it -> outcomes.onOutcome(it);
+      case RunInput.GuardrailFindings it -> guards.onFindings(it);
+      case RunInput.ChildFound it -> children.onWorkflowFound(it);
+      case RunInput.ChildStopped it -> children.onChildGone(it);
+      case RunInput.RowsLost it -> controls.suspendAfterLoss(it);
+      case RunInput.MemoryExceeded it -> faults.onMemoryExceeded(it);
+      case RunInput.Recovered it -> unknownOutcomes.onRecovered(it.inFlight());
+      case RunInput.Tick _ -> timers.tick();
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,101 @@
+package io.signalbox.runtime.run.interpreter.agent;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Detects an agent that repeats calls without making progress. All methods are pure. */
+public final class AgentLoopDetector {
+  private AgentLoopDetector() {}
+
+  /** A tool call that an agent requested. */
+  public record ToolCall(String agent, String tool, JsonNode arguments) {}
+
+  /** An earlier call and its outcome, which is absent while it is in flight. */
+  public record PastCall(ToolCall toolCall, Optional<Outcome> outcome) {}
+
+  /**
+   * Returns whether no new result arrived since the same call was last made. A read or a failed
+   * call may be made a second time to see whether the answer changes.
+   *
+   * @param before all calls within the task, oldest first
+   */
+  public static boolean isRedundant(List<PastCall> before, ToolCall toolCall, boolean hasEffects) {
+    Set<List<Object>> seen = new HashSet<>();
+    boolean redundant = false;
+    for (PastCall past : before) {
+      if (past.outcome().isPresent()) {
+        Outcome outcome = past.outcome().get();
+        boolean isNew =
+            seen.add(List.of(past.toolCall(), comparableResult(past.toolCall(), outcome)));
+        redundant =
+            past.toolCall().equals(toolCall)
+                ? !isNew || (hasEffects && outcome instanceof Outcome.Succeeded)
+                : redundant && !isNew;
+      }
+    }
+    return redundant;
+  }
+
+  /** Ignores the ids and positions in an agent's answer, which differ every time. */
+  private static Object comparableResult(ToolCall toolCall, Outcome outcome) {
+    return outcome instanceof Outcome.Succeeded ok && toolCall.tool().equals(InternalTools.ASK)
+        ? ok.result().path("message")
+        : outcome;
+  }
+
+  /** Refuses a redundant call of a crew member, or of an agent that enabled {@code stopLoops}. */
+  public static Optional<PolicyDecision> refusal(
+      DecisionContext context,
+      TaskExecution agent,
+      TaskState.Calling call,
+      RunInput.ToolRequested request) {
+    Optional<ToolDefinition> tool = context.rules().tool(request.tool());
+    boolean watched =
+        call.arguments().has("conversation")
+            || agent.asked().isPresent()
+            || tool.filter(InternalTools::sendsMessage).isPresent()
+            || AgentMessageBuilder.capabilities(context.rules(), call).stopLoops();
+    if (!watched) {
+      return Optional.empty();
+    }
+    List<PastCall> before =
+        AgentMessageTree.callsInTask(context.state(), agent).stream()
+            .filter(it -> !AgentMessageTree.isOneWay(it))
+            .flatMap(
+                it ->
+                    it.asked().stream()
+                        .map(
+                            asked ->
+                                new PastCall(
+                                    new ToolCall(
+                                        asked.session().agent(), asked.tool(), asked.arguments()),
+                                    it.work() instanceof TaskState.Returned done
+                                            && !TaintSources.isGatewayRefusal(done.outcome())
+                                        ? Optional.of(done.outcome())
+                                        : Optional.empty())))
+            .toList();
+    return isRedundant(
+            before,
+            new ToolCall(call.target(), request.tool(), request.arguments()),
+            tool.filter(it -> it.risk() != ToolRisk.READ).isPresent())
+        ? Optional.of(
+            new PolicyDecision.Refused(
+                "nothing-new",
+                "the same call was made before, and nothing new was learnt since; use its result or"
+                    + " do something else",
+                List.of()))
+        : Optional.empty();
+  }
+}

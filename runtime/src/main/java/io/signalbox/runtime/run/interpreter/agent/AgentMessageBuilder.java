@@ -1,0 +1,311 @@
+package io.signalbox.runtime.run.interpreter.agent;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.OwnedNames;
+import io.signalbox.protocol.agent.AgentCapabilities;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.MessageContext;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.agent.SessionOwners;
+import io.signalbox.protocol.blob.BlobReference;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.ReplayMode;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.policy.DeniedTools;
+import io.signalbox.runtime.policy.PolicyRequest;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
+import io.signalbox.runtime.run.state.ConversationProgress;
+import io.signalbox.runtime.run.state.DueTimes;
+import io.signalbox.runtime.run.state.RunEffect;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Builds the message that a session receives for an agent call: its text, its tools and its
+ * relation to other messages. All methods are pure.
+ */
+public final class AgentMessageBuilder {
+  private AgentMessageBuilder() {}
+
+  /**
+   * Returns the idempotent effect that sends the message. It is empty unless the execution calls an
+   * existing agent.
+   */
+  public static Stream<RunEffect> messageEffect(
+      RunId run, TenantRules rules, RunState state, long id) {
+    TaskExecution execution = state.live().get(id);
+    if (execution == null
+        || !(execution.work() instanceof TaskState.Calling call)
+        || call.kind() != CallKind.AGENT) {
+      return Stream.empty();
+    }
+    JsonNode with = call.arguments();
+    JsonNode message = with.path("message");
+    Optional<JsonNode> blobRef = BlobReference.of(message).map(BlobReference::node);
+    RunStartInfo startInfo = state.startInfo();
+    return Optional.ofNullable(rules.agents().get(call.target())).stream()
+        .map(new PeerDescriptions(rules, with)::addRoster)
+        .map(
+            agent ->
+                new RunEffect.SendToSession(
+                    session(run, id, call),
+                    new SessionCommand.Converse(
+                        run,
+                        call.key(),
+                        call.attempt(),
+                        with.hasNonNull("reply")
+                            ? agent.with(agent.model(), Optional.of(with.get("reply")))
+                            : agent,
+                        tools(rules, startInfo, agent, call),
+                        blobRef.isPresent()
+                            ? ""
+                            : message.isTextual() ? message.textValue() : message.toString(),
+                        with.has("data") ? with.get("data") : Json.object(),
+                        blobRef,
+                        Optional.ofNullable(with.get(TaintSources.VOUCHED)).map(JsonNode::asText),
+                        GuardrailSelector.forMessage(
+                            rules, state, call.target(), call.cleared().isPresent()),
+                        Optional.of(
+                            new MessageOrigin(
+                                FreezeRules.namespaces(startInfo),
+                                startInfo.startedBy(),
+                                startInfo.parent().flatMap(it -> it.root()),
+                                Optional.of(startInfo.span(run, call.key())),
+                                startInfo.replay().map(ReplayMode::modelTarget),
+                                Optional.of(startInfo.owner()))),
+                        Optional.of(messageContext(run, rules, state, execution, agent, call))
+                            .filter(it -> !it.equals(MessageContext.NONE)))));
+  }
+
+  /** Returns the call's session. A call that names none gets a new one. */
+  public static SessionId session(RunId run, long id, TaskState.Calling call) {
+    return new SessionId(
+        run.tenant(), call.target(), text(call.arguments(), "session").orElse(run.id() + "-" + id));
+  }
+
+  /**
+   * Returns the arguments with the attachments of the run's input, if the run is a crew or a direct
+   * message. Their definitions cannot name the attachments, because stored runs refer to these
+   * definitions by digest.
+   */
+  public static JsonNode withInputAttachments(RunStartInfo startInfo, JsonNode with) {
+    String namespace = startInfo.workflow().namespace();
+    JsonNode attachments = startInfo.input().path(Attachment.FIELD);
+    boolean inherits =
+        namespace.equals(MessageOrigin.SYSTEM_NAMESPACE)
+            || (namespace.equals(InternalTools.CREWS)
+                && Attachment.findError(attachments).isEmpty());
+    return inherits
+            && !attachments.isEmpty()
+            && with instanceof ObjectNode given
+            && !given.has(Attachment.FIELD)
+        ? Json.object().<ObjectNode>setAll(given).set(Attachment.FIELD, attachments)
+        : with;
+  }
+
+  /** Returns the arguments of a child run. A crew passes its input's files to a nested crew. */
+  public static JsonNode withCrewAttachments(RunStartInfo startInfo, JsonNode with) {
+    return startInfo.workflow().namespace().equals(InternalTools.CREWS)
+            && with.path("namespace").asText().equals(InternalTools.CREWS)
+            && with.has("input")
+        ? Json.object()
+            .<ObjectNode>setAll((ObjectNode) with)
+            .set("input", withInputAttachments(startInfo, with.get("input")))
+        : with;
+  }
+
+  /** Rejects the start of a crew whose members could not be given the input's attachments. */
+  public static void validateCrewInput(String namespace, JsonNode input) {
+    if (namespace.equals(InternalTools.CREWS) && input.hasNonNull(Attachment.FIELD)) {
+      Attachment.findError(input.get(Attachment.FIELD))
+          .ifPresent(
+              it -> {
+                throw new IllegalArgumentException("The input's field attachments " + it + ".");
+              });
+    }
+  }
+
+  /** Returns the arguments with the session name resolved for this run. */
+  public static JsonNode withResolvedSession(DecisionContext context, JsonNode with) {
+    RunId run = context.run();
+    return text(with, "session")
+        .map(it -> resolveSession(context, it))
+        .or(() -> text(with, "conversation").map(_ -> run.id()))
+        .<JsonNode>map(it -> Json.object().<ObjectNode>setAll((ObjectNode) with).put("session", it))
+        .orElse(with);
+  }
+
+  /**
+   * Names are private to the run's owner for an end user, and while teams are separated. The name
+   * of a direct message was resolved with its request, which can find the sessions of earlier
+   * versions.
+   */
+  private static String resolveSession(DecisionContext context, String name) {
+    RunStartInfo startInfo = context.state().startInfo();
+    boolean isCopy = startInfo.forkedFrom().isPresent() || startInfo.replay().isPresent();
+    boolean isDirect = !isCopy && SessionOwners.isDirect(FreezeRules.namespaces(startInfo));
+    boolean isPrivate = OwnedNames.findKey(name).isPresent();
+    if (startInfo.owner().endUser().isEmpty()
+        && !(isCopy && isPrivate)
+        && (isDirect || !context.rules().separatesTeams())) {
+      return ConversationProgress.sessionName(context.run(), context.state(), name);
+    }
+    String plain =
+        ConversationProgress.sessionName(context.run(), context.state(), OwnedNames.plain(name));
+    return !isPrivate && SessionOwners.isNamedAfter(context.run(), plain)
+        ? plain
+        : OwnedNames.of(plain, startInfo.owner());
+  }
+
+  private static MessageContext messageContext(
+      RunId run,
+      TenantRules rules,
+      RunState state,
+      TaskExecution execution,
+      AgentDefinition agent,
+      TaskState.Calling call) {
+    JsonNode with = call.arguments();
+    SessionId session = session(run, execution.id(), call);
+    return new MessageContext(
+        text(with, "conversation")
+            .map(
+                name ->
+                    new MessageContext.ConversationAccess(
+                        name,
+                        Optional.of(with.path("hears"))
+                            .filter(JsonNode::isArray)
+                            .map(it -> it.valueStream().map(JsonNode::asLong).toList()),
+                        texts(with, "mentions").toList())),
+        execution
+            .asked()
+            .map(
+                asked ->
+                    new MessageContext.Hop(
+                        with.path(DueTimes.HOP).path("kind").asText(),
+                        new MessageContext.MessageRef(
+                            asked.session(), run.id() + "-" + execution.parent()),
+                        AgentMessageTree.openBetweenSameAgents(state, execution)
+                            .filter(it -> it.id() < execution.id())
+                            .reduce((_, last) -> last)
+                            .map(it -> run.id() + "-" + it.id()))),
+        MemoryScopeResolver.recordingScope(rules, state.startInfo(), execution, session, agent),
+        ConversationProgress.forkPoint(run, state, session),
+        text(with, "whenBusy"),
+        Optional.of(AgentRetryHandler.earlierCalls(run, state, execution, call.target()))
+            .filter(it -> !it.isEmpty()),
+        Optional.ofNullable(with.get(Attachment.FIELD)).filter(it -> !it.isNull()));
+  }
+
+  private static List<ToolDefinition> tools(
+      TenantRules rules, RunStartInfo startInfo, AgentDefinition agent, TaskState.Calling call) {
+    List<ToolDefinition> tools = new ArrayList<>(rules.toolsOf(agent));
+    List<String> receivers = receivers(rules, call);
+    for (String name :
+        List.of(
+            InternalTools.ASK,
+            InternalTools.TELL,
+            InternalTools.PUBLISH,
+            InternalTools.BROADCAST)) {
+      offer(rules, name, "to", receivers).ifPresent(tools::add);
+    }
+    offer(rules, InternalTools.HANDOFF, "to", handoffTargets(rules, call)).ifPresent(tools::add);
+    offer(
+            rules,
+            InternalTools.SEARCH,
+            "scope",
+            MemoryScopeResolver.readableScopes(agent.abilities()))
+        .ifPresent(tools::add);
+    offer(rules, InternalTools.ADD, "scope", agent.abilities().memory()).ifPresent(tools::add);
+    Caller caller = startInfo.caller().orElseGet(() -> Caller.named(startInfo.startedBy()));
+    List<String> denied =
+        DeniedTools.among(
+            rules,
+            caller,
+            new PolicyRequest.Requester.Agent(agent.name()),
+            tools.stream().map(ToolDefinition::name).toList());
+    tools.removeIf(it -> denied.contains(it.name()));
+    PeerDescriptions peers = new PeerDescriptions(rules, call.arguments());
+    tools.replaceAll(it -> InternalTools.sendsMessage(it) ? peers.addReceivers(it) : it);
+    // The session handles these two tools itself.
+    if (call.arguments().hasNonNull("finish")) {
+      InternalTools.find(InternalTools.FINISH)
+          .ifPresent(
+              it -> tools.add(InternalTools.withParameters(it, call.arguments().get("finish"))));
+    }
+    agent
+        .abilities()
+        .window()
+        .filter(AgentCapabilities.Window::pin)
+        .flatMap(_ -> InternalTools.find(InternalTools.PIN))
+        .ifPresent(tools::add);
+    return tools;
+  }
+
+  private static Optional<ToolDefinition> offer(
+      TenantRules rules, String tool, String argument, List<String> values) {
+    return values.isEmpty()
+        ? Optional.empty()
+        : rules
+            .tool(tool)
+            .filter(InternalTools::isInternal)
+            .map(it -> InternalTools.withAllowedValues(it, argument, values));
+  }
+
+  public static AgentCapabilities capabilities(TenantRules rules, TaskState.Calling call) {
+    return Optional.ofNullable(rules.agents().get(call.target()))
+        .map(AgentDefinition::abilities)
+        .orElse(AgentCapabilities.NONE);
+  }
+
+  /**
+   * Returns the agents that this agent may message: those in its definition and the members that
+   * the workflow names.
+   */
+  public static List<String> receivers(TenantRules rules, TaskState.Calling call) {
+    return Stream.concat(
+            capabilities(rules, call).messages().stream()
+                .flatMap(it -> rules.agentsOf(call.target(), it)),
+            texts(call.arguments(), "members")
+                .flatMap(
+                    it -> it.contains("*") ? rules.agentsOf(call.target(), it) : Stream.of(it)))
+        .filter(it -> rules.agents().containsKey(it) && !it.equals(call.target()))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /** Returns the agent's handoff targets. Targets that a workflow names need not be agents. */
+  public static List<String> handoffTargets(TenantRules rules, TaskState.Calling call) {
+    return (call.arguments().has("handoffs")
+            ? texts(call.arguments(), "handoffs")
+            : capabilities(rules, call).handoffs().stream()
+                .flatMap(it -> rules.agentsOf(call.target(), it)))
+        .filter(it -> !it.equals(call.target()))
+        .distinct()
+        .toList();
+  }
+
+  private static Optional<String> text(JsonNode with, String name) {
+    return Optional.ofNullable(with.path(name).textValue()).filter(it -> !it.isEmpty());
+  }
+
+  private static Stream<String> texts(JsonNode with, String name) {
+    return with.path(name).valueStream().map(JsonNode::asText);
+  }
+}

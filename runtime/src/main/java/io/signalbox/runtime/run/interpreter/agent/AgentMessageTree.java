@@ -1,0 +1,164 @@
+package io.signalbox.runtime.run.interpreter.agent;
+
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
+import io.signalbox.runtime.run.state.DueTimes;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Queries the messages that agents sent each other within one task, which form a tree of task
+ * executions. All methods are pure.
+ */
+public final class AgentMessageTree {
+
+  /** Marks the call id of a one-way message to one receiver. The sender does not wait for it. */
+  public static final String RECEIVER_SEPARATOR = ">";
+
+  /** Marks the hop of a handoff to an agent that has handed off the same task before. */
+  public static final String HAND_BACK = "back";
+
+  private AgentMessageTree() {}
+
+  /** Returns the workflow's own task at the root of the tree. */
+  public static TaskExecution rootTask(RunState state, TaskExecution execution) {
+    TaskExecution current = execution;
+    while (current.asked().isPresent()) {
+      current = state.get(current.parent());
+    }
+    return current;
+  }
+
+  /** Returns all calls that agents requested within that task, oldest first. */
+  public static List<TaskExecution> callsInTask(RunState state, TaskExecution execution) {
+    return state.descendants(rootTask(state, execution).id()).stream()
+        .sorted()
+        .map(state::get)
+        .toList();
+  }
+
+  public static boolean isOpen(TaskExecution execution) {
+    return !(execution.work() instanceof TaskState.Returned);
+  }
+
+  public static boolean isOneWay(TaskExecution execution) {
+    return execution.asked().filter(it -> it.callId().contains(RECEIVER_SEPARATOR)).isPresent();
+  }
+
+  /** Returns the receiver of a message that is not answered yet. */
+  static Optional<String> receiver(TaskExecution execution) {
+    return execution
+        .asked()
+        .filter(it -> isOpen(execution) && InternalTools.isMessage(it.tool()))
+        .map(it -> it.arguments().path("to").asText());
+  }
+
+  /**
+   * Returns the agent's call from which the task has come to the sender by handoffs alone, if any.
+   */
+  public static Optional<TaskState.Calling> findPredecessor(
+      RunState state, TaskExecution sender, String agent) {
+    TaskExecution current = sender;
+    while (isHandoff(current)) {
+      current = state.get(current.parent());
+      if (current.work() instanceof TaskState.Calling call && call.target().equals(agent)) {
+        return Optional.of(call);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Counts the handoffs that have failed or were refused since the sender's chain began. */
+  public static long countFailedHandoffs(RunState state, TaskExecution sender) {
+    TaskExecution first = sender;
+    while (isHandoff(first)) {
+      first = state.get(first.parent());
+    }
+    return state.descendants(first.id()).stream()
+        .map(state::get)
+        .filter(AgentMessageTree::isHandoff)
+        .filter(
+            it ->
+                it.work() instanceof TaskState.Returned done
+                    && !(done.outcome() instanceof Outcome.Succeeded))
+        .count();
+  }
+
+  /**
+   * Returns the session of the agent that requested a call. After a hand-back, this is the session
+   * in which that agent first got the message.
+   */
+  static Optional<SessionId> findFirstSession(RunState state, TaskExecution call) {
+    if (call.asked().isEmpty()) {
+      return Optional.empty();
+    }
+    SessionId session = call.asked().get().session();
+    for (var it = state.get(call.parent()); isHandoff(it); it = state.get(it.parent())) {
+      SessionId sender = it.asked().orElseThrow().session();
+      session = sender.agent().equals(session.agent()) ? sender : session;
+    }
+    return Optional.of(session);
+  }
+
+  private static boolean isHandoff(TaskExecution execution) {
+    return execution.asked().filter(it -> it.tool().equals(InternalTools.HANDOFF)).isPresent();
+  }
+
+  /** Returns whether this is a handoff to a predecessor, which has a session of its own. */
+  static boolean isHandBack(TaskExecution execution) {
+    return execution.work() instanceof TaskState.Calling call
+        && call.arguments().path(DueTimes.HOP).has(HAND_BACK);
+  }
+
+  /** Returns the open messages with the same sender and mailbox, oldest first. */
+  public static Stream<TaskExecution> openBetweenSameAgents(
+      RunState state, TaskExecution execution) {
+    String to = execution.asked().map(it -> it.arguments().path("to").asText()).orElse("");
+    return callsInTask(state, execution).stream()
+        .filter(it -> !isHandBack(it) && !isHandBack(execution))
+        .filter(
+            it ->
+                FreezeRules.requestingAgent(it).equals(FreezeRules.requestingAgent(execution))
+                    && receiver(it).equals(Optional.of(to)));
+  }
+
+  /**
+   * Returns whether {@code to} waits for {@code from} anywhere in the run, directly or indirectly.
+   */
+  public static boolean wouldDeadlock(RunState state, String from, String to) {
+    Map<String, List<String>> waitsFor = new HashMap<>();
+    for (TaskExecution execution : state.live().values()) {
+      if (!isOneWay(execution)) {
+        receiver(execution)
+            .ifPresent(
+                it ->
+                    waitsFor
+                        .computeIfAbsent(
+                            FreezeRules.requestingAgent(execution), _ -> new ArrayList<>())
+                        .add(it));
+      }
+    }
+    Set<String> reached = new HashSet<>();
+    Deque<String> queue = new ArrayDeque<>(List.of(to));
+    while (!queue.isEmpty()) {
+      String agent = queue.poll();
+      if (reached.add(agent)) {
+        queue.addAll(waitsFor.getOrDefault(agent, List.of()));
+      }
+    }
+    return reached.contains(from);
+  }
+}

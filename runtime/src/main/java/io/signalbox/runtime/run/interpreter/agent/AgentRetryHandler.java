@@ -1,0 +1,106 @@
+package io.signalbox.runtime.run.interpreter.agent;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.agent.EarlierCall;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.state.AgentCallHistory;
+import io.signalbox.runtime.run.state.RetainedAgentCall;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import io.signalbox.runtime.run.state.UnsettledCall;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Continues a retried agent task after the calls of its earlier attempts. The agents are shown
+ * those calls. If an agent nevertheless repeats one that has side effects, the earlier call answers
+ * the request.
+ */
+public record AgentRetryHandler(DecisionContext context) {
+  /** These limits keep the message within the size that nodes can exchange. */
+  private static final int MAX_SHOWN_CALLS = 200;
+
+  private static final int MAX_SHOWN_LENGTH = 30_000;
+
+  private static final String NOT_REPEATED =
+      "This call was not made again, because an earlier attempt at this task had made it. This is"
+          + " its result. Another request for it would make a second call.";
+
+  /** Returns the calls that this agent made in earlier attempts of its task, oldest first. */
+  static List<EarlierCall> earlierCalls(
+      RunId run, RunState state, TaskExecution execution, String agent) {
+    return EarlierCall.excerpts(
+        AgentCallHistory.of(state, execution).stream()
+            .filter(it -> it.asked().session().agent().equals(agent) && !isDeliveredMessage(it))
+            .sorted(
+                Comparator.comparing(RetainedAgentCall::mayHaveTakenEffect)
+                    .thenComparingLong(RetainedAgentCall::id)
+                    .reversed())
+            .limit(MAX_SHOWN_CALLS)
+            .sorted(Comparator.comparingLong(RetainedAgentCall::id))
+            .map(
+                it ->
+                    new EarlierCall(
+                        run.id() + "-" + it.parent(),
+                        it.asked().tool(),
+                        it.asked().edited().orElse(it.asked().arguments()),
+                        it.asked().edited().isPresent(),
+                        it.outcome()))
+            .toList(),
+        MAX_SHOWN_LENGTH);
+  }
+
+  /** The sender of a one-way message never sees the answer, but must know if there was none. */
+  private static boolean isDeliveredMessage(RetainedAgentCall call) {
+    return call.asked().callId().contains(AgentMessageTree.RECEIVER_SEPARATOR)
+        && call.outcome() instanceof Outcome.Succeeded;
+  }
+
+  /**
+   * Answers a request with the outcome of the settled call that it repeats, and returns whether it
+   * did. Each earlier call answers one request.
+   */
+  public boolean tryAnswer(TaskExecution execution) {
+    Optional<RetainedAgentCall> earlier =
+        repeated(execution).filter(it -> it.open().isEmpty()).findFirst();
+    earlier.ifPresent(
+        it -> {
+          context.record(
+              new RunEvent.CallSettled(
+                  execution.id(),
+                  execution.task(),
+                  context.run().id() + "-" + it.id(),
+                  it.outcome() instanceof Outcome.Succeeded ok
+                      ? new Outcome.Succeeded(ok.result(), Usage.NONE, Optional.of(NOT_REPEATED))
+                      : it.outcome(),
+                  "answer"));
+          context.schedule(execution.id());
+        });
+    return earlier.isPresent();
+  }
+
+  /** Returns the open call that an agent's allowed request continues, if there is one. */
+  public Optional<TaskState.Calling> findOpen(TaskExecution execution, JsonNode arguments) {
+    boolean edited = execution.asked().orElseThrow().edited().isPresent();
+    return Stream.concat(
+            repeated(execution)
+                .flatMap(it -> it.open().stream())
+                .filter(it -> !edited || it.arguments().equals(arguments)),
+            UnsettledCall.failedCrews(context.state(), execution)
+                .map(UnsettledCall::call)
+                .filter(it -> it.arguments().path("input").equals(arguments.path("input"))))
+        .findFirst();
+  }
+
+  private Stream<RetainedAgentCall> repeated(TaskExecution execution) {
+    return AgentCallHistory.of(context.state(), execution).stream()
+        .filter(it -> it.mayHaveTakenEffect() && it.isRepeatedBy(execution.asked().orElseThrow()));
+  }
+}

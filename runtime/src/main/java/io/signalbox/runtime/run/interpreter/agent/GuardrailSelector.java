@@ -1,0 +1,119 @@
+package io.signalbox.runtime.run.interpreter.agent;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.guardrail.AppliedGuardrails;
+import io.signalbox.protocol.guardrail.Guardrail;
+import io.signalbox.protocol.guardrail.GuardrailCheck;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Selects the guardrails that apply to a call or message. All methods are pure. */
+public final class GuardrailSelector {
+  private GuardrailSelector() {}
+
+  /** Returns the guardrails for a message to this agent and for its reply. */
+  static Optional<AppliedGuardrails> forMessage(
+      TenantRules rules, RunState state, String agent, boolean cleared) {
+    return select(rules, state, location(rules, state, agent, ""), cleared);
+  }
+
+  /** Returns the guardrails for an external call. */
+  public static Optional<AppliedGuardrails> forCall(
+      TenantRules rules, RunState state, long id, String target, boolean cleared) {
+    return select(rules, state, location(rules, state, agent(state, id), target), cleared);
+  }
+
+  private static Optional<AppliedGuardrails> select(
+      TenantRules rules, RunState state, Guardrail.Location where, boolean cleared) {
+    if (rules.guardrails().isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> agentGuardrails =
+        Optional.ofNullable(rules.agents().get(where.agent()))
+            .map(it -> it.abilities().guardrails())
+            .orElse(List.of());
+    Caller caller = state.begun().map(RunStartInfo::starter).orElseGet(() -> Caller.named(""));
+    Teams teams = rules.accessRules().roles().teams();
+    List<Guardrail> matching =
+        rules.guardrails().values().stream()
+            .filter(it -> it.matches(where, caller, teams) || agentGuardrails.contains(it.name()))
+            .sorted(Comparator.comparing(Guardrail::name))
+            .toList();
+    return matching.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new AppliedGuardrails(where, matching, cleared));
+  }
+
+  private static Guardrail.Location location(
+      TenantRules rules, RunState state, String agent, String target) {
+    return new Guardrail.Location(
+        state.begun().map(it -> it.workflow().namespace()).orElse(""),
+        agent,
+        target,
+        state.begun().flatMap(RunStartInfo::ancestorNamespaces),
+        state.replay().isPresent(),
+        state
+            .begun()
+            .map(RunStartInfo::owner)
+            .filter(_ -> rules.accessRules().roles().teams().separated()));
+  }
+
+  /** Returns the requesting agent, or an empty string. */
+  private static String agent(RunState state, long id) {
+    TaskExecution execution = state.live().get(id);
+    if (execution == null || execution.asked().isEmpty()) {
+      return "";
+    }
+    TaskExecution parent = state.live().get(execution.parent());
+    return parent != null
+            && parent.work() instanceof TaskState.Calling call
+            && call.kind() == CallKind.AGENT
+        ? call.target()
+        : "";
+  }
+
+  /**
+   * Returns the guardrail whose {@code loop} check the call violates. That check limits how often
+   * an agent repeats a call for one message.
+   */
+  public static Optional<String> findLoopViolation(
+      TenantRules rules, RunState state, TaskExecution agent, ToolCall toolCall) {
+    Optional<AppliedGuardrails> guards =
+        select(rules, state, location(rules, state, toolCall.agent(), toolCall.tool()), false);
+    for (Guardrail rule : guards.map(AppliedGuardrails::rules).orElse(List.of())) {
+      for (GuardrailCheck check : rule.checks()) {
+        if (check.detector().equals("loop")
+            && countIdenticalCalls(state, agent, toolCall)
+                >= check.options().path("max").asInt(3)) {
+          return Optional.of(rule.name());
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static long countIdenticalCalls(RunState state, TaskExecution agent, ToolCall toolCall) {
+    return agent.children().stream()
+        .map(state.live()::get)
+        .filter(Objects::nonNull)
+        .flatMap(child -> child.asked().stream())
+        .filter(
+            asked ->
+                asked.tool().equals(toolCall.tool())
+                    && asked.arguments().equals(toolCall.arguments()))
+        .count();
+  }
+
+  /** A tool call that an agent requests. */
+  public record ToolCall(String agent, String tool, JsonNode arguments) {}
+}

@@ -1,0 +1,356 @@
+package io.signalbox.runtime.run.interpreter.agent;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.analysis.taint.ObservedContent;
+import io.signalbox.analysis.taint.ObservedContent.Trust;
+import io.signalbox.analysis.taint.QuotedTextSplit;
+import io.signalbox.analysis.taint.TaintContext;
+import io.signalbox.analysis.taint.TrustedTextSplit;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.memory.MemoryNote;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.ShownContent;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolTaint;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.state.AgentCallHistory;
+import io.signalbox.runtime.run.state.PlanningCalls;
+import io.signalbox.runtime.run.state.RetainedAgentCall;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Collects the inputs of a called agent for taint tracking: its task, its instructions and the
+ * content that it has read.
+ */
+public final class TaintSources {
+  /** The argument of an agent call that holds the trusted part of the message. */
+  public static final String VOUCHED = "vouched";
+
+  private TaintSources() {}
+
+  /**
+   * Returns the arguments of an agent call, adding the trusted part if it is not the whole message.
+   */
+  public static JsonNode withTrustedPart(
+      DecisionContext context, TaskExecution caller, JsonNode with) {
+    if (!with.isObject()) {
+      return with;
+    }
+    // A caller must not declare its own text as trusted.
+    ObjectNode arguments = with.deepCopy();
+    arguments.remove(VOUCHED);
+    TrustedTextSplit message = message(context, caller, arguments);
+    return message.untrusted().isBlank() ? arguments : arguments.put(VOUCHED, message.trusted());
+  }
+
+  public static TaintContext taintContext(
+      DecisionContext context,
+      TaskExecution caller,
+      TaskState.Calling call,
+      List<ShownContent> recalled) {
+    return taintContext(
+        context.rules(),
+        context.state(),
+        caller,
+        call,
+        recalled,
+        message(context, caller, call.arguments()));
+  }
+
+  private static TaintContext taintContext(
+      TenantRules rules,
+      RunState state,
+      TaskExecution caller,
+      TaskState.Calling call,
+      List<ShownContent> recalled,
+      TrustedTextSplit message) {
+    AgentDefinition agent = rules.agents().get(call.target());
+    List<String> instructions =
+        agent == null ? List.of() : List.of(agent.role(), agent.goal(), agent.instructions());
+    List<ObservedContent> read = new ArrayList<>();
+    List<String> tasks = new ArrayList<>();
+    // A proxy passes its message on, so the remote agent's earlier answers cannot steer its call.
+    boolean isProxy =
+        agent != null
+            && agent.model().startsWith("a2a/")
+            && agent.abilities().fallbacks().isEmpty();
+    for (ShownContent it : recalled) {
+      boolean isAnswer =
+          it.kind() == ShownContent.Kind.REPLY
+              || it.call()
+                  .filter(made -> agent != null && agent.model().equals("a2a/" + made.tool()))
+                  .isPresent();
+      if (it.kind() == ShownContent.Kind.TASK) {
+        tasks.add(it.value().asText());
+      } else if ((!isProxy || !isAnswer || it.sensitive())
+          && (!it.value().isTextual() || !it.value().asText().isBlank())) {
+        earlierContent(rules, it).forEach(read::add);
+      }
+    }
+    tasks.add(message.trusted());
+    if (!message.untrusted().isBlank()) {
+      read.add(
+          content(
+              caller
+                  .asked()
+                  .map(it -> "message from agent " + it.session().agent())
+                  .orElse("message from the workflow"),
+              Json.tree(message.untrusted()),
+              false));
+    }
+    JsonNode data = call.arguments().path("data");
+    if (!data.isMissingNode() && !data.isNull() && !data.isEmpty()) {
+      read.add(content("data given with the message", data, false));
+    }
+    int number = 0;
+    for (RetainedAgentCall earlier : retainedCalls(state, caller)) {
+      number++;
+      if (!isGatewayRefusal(earlier.outcome())) {
+        boolean own = earlier.asked().session().agent().equals(call.target());
+        results(rules, earlier.asked(), earlier.outcome(), number)
+            .filter(it -> (own && !isProxy) || it.sensitive())
+            .forEach(read::add);
+      }
+    }
+    for (TaskExecution child : agentCalls(state, caller)) {
+      number++;
+      if (child.asked().isPresent()
+          && child.work() instanceof TaskState.Returned done
+          && !isGatewayRefusal(done.outcome())) {
+        boolean own = child.parent() == caller.id() && !AgentMessageTree.isOneWay(child);
+        // Data that another agent of the task has read may appear in any message.
+        results(rules, child.asked().get(), done.outcome(), number)
+            .filter(it -> (own && !isProxy) || it.sensitive())
+            .forEach(read::add);
+      }
+    }
+    return new TaintContext(
+        tasks, instructions, read, agent == null ? List.of() : rules.toolsOf(agent));
+  }
+
+  /** An earlier result has the trust of its tool, and stays sensitive if its tool has changed. */
+  private static Stream<ObservedContent> earlierContent(TenantRules rules, ShownContent shown) {
+    if (shown.call().isEmpty()) {
+      String source =
+          shown.kind() == ShownContent.Kind.REPLY
+              ? "the agent's own earlier words"
+              : "an earlier message of the conversation";
+      return Stream.of(content(source, shown.value(), shown.sensitive()));
+    }
+    Outcome outcome = new Outcome.Succeeded(shown.value(), Usage.NONE);
+    return results(rules, shown.call().get(), outcome, "an earlier turn")
+        .map(
+            it ->
+                new ObservedContent(
+                    it.source(),
+                    it.trust(),
+                    it.trustedFields(),
+                    it.sensitive() || shown.sensitive(),
+                    it.value(),
+                    it.call()));
+  }
+
+  /** Returns the context of a past call. Earlier messages of its session are not in the run. */
+  static TaintContext pastContext(
+      TenantRules rules, RunState state, TaskExecution caller, TaskState.Calling call) {
+    JsonNode arguments = call.arguments();
+    String untrusted = arguments.has(VOUCHED) ? arguments.path("message").asText() : "";
+    return taintContext(
+        rules,
+        state,
+        caller,
+        call,
+        List.of(),
+        new TrustedTextSplit(trustedText(arguments), untrusted));
+  }
+
+  /** Returns the results of the tools that any agent of the task has called. */
+  static Stream<ObservedContent> resultsInTask(
+      TenantRules rules, RunState state, TaskExecution caller) {
+    List<ObservedContent> read = new ArrayList<>();
+    int number = retainedCalls(state, caller).size();
+    for (TaskExecution child : agentCalls(state, caller)) {
+      number++;
+      if (child.work() instanceof TaskState.Returned(Outcome.Succeeded ok)
+          && !AgentMessageTree.isOneWay(child)) {
+        results(rules, child.asked().orElseThrow(), ok, number).forEach(read::add);
+      }
+    }
+    return read.stream();
+  }
+
+  private static List<RetainedAgentCall> retainedCalls(RunState state, TaskExecution caller) {
+    return AgentCallHistory.of(state, caller).stream()
+        .filter(it -> !PlanningCalls.isPlanning(it.asked()))
+        .toList();
+  }
+
+  private static List<TaskExecution> agentCalls(RunState state, TaskExecution caller) {
+    return AgentMessageTree.callsInTask(state, caller).stream()
+        .filter(it -> !PlanningCalls.isPlanning(it))
+        .toList();
+  }
+
+  /** Returns the part of the message that the workflow's author or the run's starter wrote. */
+  private static TrustedTextSplit message(
+      DecisionContext context, TaskExecution caller, JsonNode arguments) {
+    String message = arguments.path("message").asText();
+    if (arguments.has(VOUCHED)) {
+      return new TrustedTextSplit(arguments.path(VOUCHED).asText(), message);
+    }
+    return splitByTrust(context, caller, message);
+  }
+
+  /** Returns the trusted part of the message of a dispatched agent call. */
+  public static String trustedText(JsonNode arguments) {
+    return arguments.path(arguments.has(VOUCHED) ? VOUCHED : "message").asText();
+  }
+
+  /**
+   * Returns whether all of the text has a trusted author. An agent must quote trusted text in one
+   * piece and must have read nothing untrusted, because fragments can be combined to say anything.
+   */
+  public static boolean isFullyTrusted(
+      DecisionContext context, TaskExecution execution, String text) {
+    if (execution.asked().isEmpty()) {
+      return splitByTrust(context, execution, text).untrusted().isBlank();
+    }
+    return context.state().get(execution.parent()).work() instanceof TaskState.Calling call
+        && QuotedTextSplit.split(trustedText(call.arguments())).ownText().contains(text)
+        && taintContext(context, context.state().get(execution.parent()), call, List.of())
+            .contents()
+            .stream()
+            .allMatch(it -> it.trust() == Trust.TRUSTED);
+  }
+
+  /**
+   * Splits a task's text into the part that the workflow's author or the run's starter wrote, and
+   * the rest.
+   */
+  public static TrustedTextSplit splitByTrust(
+      DecisionContext context, TaskExecution caller, String message) {
+    List<String> trustedTexts = new ArrayList<>();
+    Optional.ofNullable(context.definition().steps().get(caller.task()))
+        .ifPresent(step -> collectTexts(step.source(), trustedTexts));
+    // The arguments that the author passes to enclosing functions are trusted too.
+    for (TaskExecution ancestor = context.state().live().get(caller.parent());
+        ancestor != null;
+        ancestor = context.state().live().get(ancestor.parent())) {
+      Optional.ofNullable(context.definition().steps().get(ancestor.task()))
+          .filter(step -> step.task() instanceof WorkflowTask.Do)
+          .ifPresent(step -> collectTexts(step.source().path("with"), trustedTexts));
+    }
+    context
+        .state()
+        .begun()
+        .filter(TaintSources::startedByPerson)
+        .ifPresent(
+            startInfo -> {
+              collectTexts(startInfo.input(), trustedTexts);
+              // In a built-in workflow, only the person who started the run answers a question.
+              if (startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+                  && caller.asked().isEmpty()) {
+                collectTexts(caller.input().path("reason"), trustedTexts);
+              }
+            });
+    return TrustedTextSplit.split(message, trustedTexts);
+  }
+
+  /** Input from events, other runs and other agents is untrusted. */
+  private static boolean startedByPerson(RunStartInfo startInfo) {
+    return startInfo.parent().isEmpty()
+        && !startInfo.labels().containsKey(MessageOrigin.UNTRUSTED_INPUT_LABEL)
+        && !startInfo.startedBy().startsWith("event");
+  }
+
+  private static void collectTexts(JsonNode node, List<String> into) {
+    if (node.isTextual()) {
+      into.add(node.textValue());
+    } else {
+      node.forEach(it -> collectTexts(it, into));
+    }
+  }
+
+  /** Returns whether the gateway itself refused the call, because of a rule or a limit. */
+  static boolean isGatewayRefusal(Outcome outcome) {
+    return outcome instanceof Outcome.Failed failure
+        && (failure.limited().isPresent()
+            || failure.error().flatMap(WorkflowError::rule).isPresent());
+  }
+
+  private static Stream<ObservedContent> results(
+      TenantRules rules, TaskExecution.ToolCallOrigin asked, Outcome outcome, int number) {
+    return results(
+        rules, new ShownContent.Call(asked.tool(), asked.arguments()), outcome, "call " + number);
+  }
+
+  /** Returns the content of a tool result. Each memory item carries its own trust label. */
+  private static Stream<ObservedContent> results(
+      TenantRules rules, ShownContent.Call asked, Outcome outcome, String when) {
+    if (!asked.tool().equals(InternalTools.SEARCH)
+        || rules.tools().containsKey(InternalTools.SEARCH)
+        || !(outcome instanceof Outcome.Succeeded ok)
+        || !ok.result().has("items")) {
+      return Stream.of(result(rules, asked, outcome, when));
+    }
+    return ok.result()
+        .path("items")
+        .valueStream()
+        .map(
+            hit ->
+                new ObservedContent(
+                    "memory %s of %s".formatted(hit.path("id"), hit.path("scope").asText()),
+                    hit.findValuesAsText("trust").stream().allMatch(MemoryNote.TRUSTED::equals)
+                            && hit.findValuesAsText("text").stream()
+                                .allMatch(it -> QuotedTextSplit.split(it).quoted().isEmpty())
+                        ? Trust.TRUSTED
+                        : Trust.UNTRUSTED,
+                    List.of(),
+                    false,
+                    Json.tree(hit.findValuesAsText("text")),
+                    asked.arguments()));
+  }
+
+  private static ObservedContent result(
+      TenantRules rules, ShownContent.Call asked, Outcome outcome, String when) {
+    ToolTaint declared =
+        Optional.ofNullable(rules.tools().get(asked.tool()))
+            .map(ToolDefinition::trust)
+            .orElse(ToolTaint.NONE);
+    JsonNode value =
+        switch (outcome) {
+          case Outcome.Succeeded ok -> ok.result();
+          case Outcome.Failed failure -> Json.tree(failure.detail());
+          case Outcome.Unknown unknown -> Json.tree(unknown.detail());
+          case Outcome.Absent _ -> NullNode.getInstance();
+        };
+    return new ObservedContent(
+        "tool %s (%s)".formatted(asked.tool(), when),
+        declared.trusted() ? Trust.TRUSTED : Trust.UNTRUSTED,
+        declared.trustedFields(),
+        declared.sensitive(),
+        value,
+        asked.arguments());
+  }
+
+  private static ObservedContent content(String source, JsonNode value, boolean sensitive) {
+    return new ObservedContent(
+        source, Trust.UNTRUSTED, List.of(), sensitive, value, NullNode.getInstance());
+  }
+}

@@ -1,0 +1,171 @@
+package io.signalbox.runtime.run.interpreter.authorization;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.approval.ApprovalPolicy;
+import io.signalbox.protocol.approval.ApprovalTerms;
+import io.signalbox.protocol.run.ApprovalView.Escalation;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.definition.JsonHashes;
+import io.signalbox.runtime.policy.PolicyCheckResult;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.TaskExecution;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Requests the approval of a task or a tool call, and determines who is asked. */
+public record ApprovalRequester(DecisionContext context) {
+  /** Starts a {@code call: approval} task. */
+  public void requestForTask(TaskExecution execution, JsonNode with) {
+
+    // A question grants no permission, so the principal that started the run may answer it.
+    boolean isQuestion = with.path("question").asBoolean(false);
+    List<Escalation> steps = new ArrayList<>();
+    for (JsonNode step : with.path("escalate")) {
+      steps.add(
+          new Escalation(
+              context.now().plus(context.durationFromNow(step.path("after"))),
+              texts(step.path("to")),
+              Optional.of(texts(step.path("notify")))));
+    }
+    context.record(
+        new RunEvent.ApprovalRequested(
+            execution.id(),
+            execution.task(),
+            context.keyOf(execution),
+            with.path("title").asText("Approval of " + execution.task()),
+            with.path("details").isMissingNode() ? Json.object() : with.path("details"),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            isQuestion ? "run:" + context.run().id() : context.requester(),
+            approvers(texts(with.path("approvers"))),
+            Math.max(1, with.path("quorum").asInt(1)),
+            with.hasNonNull("expires")
+                ? Optional.of(context.now().plus(context.durationFromNow(with.get("expires"))))
+                : Optional.empty(),
+            steps,
+            texts(with.path("notify")),
+            Optional.of(
+                new ApprovalTerms(
+                    List.of("workflow-definition"),
+                    List.of(),
+                    with.path("reasonRequired").asBoolean(isQuestion),
+                    isQuestion
+                        ? texts(with.path("neverBy"))
+                        : excludedApprovers(texts(with.path("neverBy"))),
+                    with.path("delegable").asBoolean(true),
+                    Optional.empty()))));
+  }
+
+  /**
+   * While teams are separated, a request that names nobody asks the team's leads and the
+   * administrators.
+   */
+  public List<String> approvers(List<String> named) {
+    Teams teams = context.rules().accessRules().roles().teams();
+    if (!named.isEmpty() || !teams.separated()) {
+      return named;
+    }
+    Stream<String> leads =
+        context.state().startInfo().owner().team().map(teams.defined()::get).stream()
+            .flatMap(it -> it.leads().stream().sorted());
+    return Stream.concat(leads, Stream.of("role:" + Role.ADMIN)).toList();
+  }
+
+  /**
+   * Returns the excluded approvers. A principal that the caller acts for counts as a requester too.
+   */
+  private List<String> excludedApprovers(List<String> others) {
+    return Stream.concat(
+            others.stream(),
+            context.state().begun().flatMap(RunStartInfo::caller).flatMap(Caller::behalf).stream()
+                .map(Caller.Behalf::id))
+        .distinct()
+        .toList();
+  }
+
+  private static List<String> texts(JsonNode array) {
+    List<String> texts = new ArrayList<>();
+    array.forEach(node -> texts.add(node.asText()));
+    return texts;
+  }
+
+  /** Requests one approval for these rules, and shows the further details with it. */
+  public void requestForCall(
+      TaskExecution execution,
+      ToolDefinition tool,
+      JsonNode arguments,
+      String agent,
+      List<PolicyCheckResult.RequireApproval> approvals,
+      Set<String> granted,
+      ObjectNode furtherDetails) {
+    ApprovalPolicy policy = tool.approval().orElse(ApprovalPolicy.PLAIN);
+    context.record(
+        new RunEvent.ApprovalRequested(
+            execution.id(),
+            execution.task(),
+            context.keyOf(execution),
+            "Call " + tool.name(),
+            details(tool, agent, approvals).setAll(furtherDetails),
+            Optional.of(tool.name()),
+            Optional.of(arguments),
+            Optional.of(JsonHashes.of(arguments)),
+            Optional.of(tool.risk().text()),
+            context.requester(),
+            approvers(approvals.getFirst().approvers()),
+            policy.quorum(),
+            policy.expires().map(context.now()::plus),
+            policy.escalate().stream()
+                .map(
+                    step ->
+                        new Escalation(
+                            context.now().plus(step.after()),
+                            step.to(),
+                            Optional.of(step.channels())))
+                .toList(),
+            policy.channels(),
+            Optional.of(
+                new ApprovalTerms(
+                    approvals.stream().map(PolicyCheckResult.RequireApproval::rule).toList(),
+                    List.copyOf(granted),
+                    policy.reasonRequired(),
+                    excludedApprovers(policy.excludeOwner() ? owners(agent) : List.of()),
+                    policy.delegable(),
+                    Optional.of(reasons(approvals))))));
+  }
+
+  private List<String> owners(String agent) {
+    List<String> owners = new ArrayList<>();
+    Optional.ofNullable(context.rules().agents().get(agent))
+        .flatMap(AgentDefinition::owner)
+        .ifPresent(owners::add);
+    return owners;
+  }
+
+  private static JsonNode reasons(List<PolicyCheckResult.RequireApproval> approvals) {
+    var reasons = Json.object();
+    approvals.forEach(it -> reasons.put(it.rule(), it.reason()));
+    return reasons;
+  }
+
+  private static ObjectNode details(
+      ToolDefinition tool, String agent, List<PolicyCheckResult.RequireApproval> approvals) {
+    var details = Json.object().put("description", tool.description());
+    details.set("reasons", PolicyDecision.reasons(approvals));
+    ApprovedTools.recordIn(details, tool);
+    return agent.isEmpty() ? details : details.put("agent", agent);
+  }
+}

@@ -1,0 +1,109 @@
+package io.signalbox.runtime.run.interpreter.authorization;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.ApprovalView.Claimed;
+import io.signalbox.protocol.run.ApprovalView.Delegation;
+import java.time.Instant;
+import java.util.Optional;
+
+/** The rules that determine who may decide an approval. All methods are pure. */
+public final class ApprovalRules {
+  private ApprovalRules() {}
+
+  /**
+   * Returns a refusal if the principal may not decide now. The single user of local mode holds
+   * every role and may decide their own requests; otherwise a single-user installation could never
+   * continue (decision 0003).
+   */
+  public static Optional<Refusal> checkMayDecide(
+      ApprovalView approval, Principal principal, Instant now) {
+    Optional<Refusal> ineligible = checkEligible(approval, principal);
+    if (ineligible.isPresent()) {
+      return ineligible;
+    }
+    Optional<Claimed> claim =
+        activeClaim(approval, now).filter(it -> !it.by().equals(principal.id()));
+    if (claim.isPresent()) {
+      return Optional.of(
+          new Refusal.Conflict(
+                  "%s has claimed %s until %s."
+                      .formatted(claim.get().by(), approval.id(), claim.get().until()))
+              .withCode(ErrorCode.APPROVAL_CONFLICT));
+    }
+    return checkNotVoted(approval, principal);
+  }
+
+  /** Returns a refusal if the principal is not eligible to decide at all. */
+  public static Optional<Refusal> checkEligible(ApprovalView approval, Principal principal) {
+    if (principal.localAdmin()) {
+      return Optional.empty();
+    }
+    if (principal.id().equals(approval.requestedBy())) {
+      return notAllowed("The requester may not decide on its own request.", "approval-four-eyes");
+    }
+    if (approval.termsOrDefault().neverBy().stream().anyMatch(principal::matches)) {
+      return notAllowed(
+          principal.id() + " is excluded from deciding on this request.", "approval-four-eyes");
+    }
+    if (approval.approvers().stream().noneMatch(principal::matches)
+        && delegator(approval, principal).isEmpty()) {
+      return notAllowed(
+          principal.id()
+              + " is not one of the approvers "
+              + String.join(", ", approval.approvers())
+              + ".",
+          "approval-approvers");
+    }
+    return Optional.empty();
+  }
+
+  /** Each person has one vote. An approver and their delegate share one vote. */
+  private static Optional<Refusal> checkNotVoted(ApprovalView approval, Principal principal) {
+    if (approval.decisions().stream()
+        .anyMatch(
+            vote -> vote.by().equals(principal.id()) && approval.appliesToCurrentArguments(vote))) {
+      return notAllowed(principal.id() + " has voted already.", "approval-one-voice");
+    }
+    for (Delegation it : approval.delegated()) {
+      if (it.by().equals(principal.id()) && !principal.localAdmin()) {
+        return notAllowed(
+            principal.id() + " has delegated the decision to " + it.to() + ".",
+            "approval-one-voice");
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the approver who delegated the decision to this principal, if any. */
+  public static Optional<String> delegator(ApprovalView approval, Principal principal) {
+    return approval.delegated().stream()
+        .filter(it -> it.to().equals(principal.id()))
+        .map(Delegation::by)
+        .findFirst();
+  }
+
+  /** Returns the unexpired claim on the approval, if any. */
+  public static Optional<Claimed> activeClaim(ApprovalView approval, Instant now) {
+    return approval.claim().filter(it -> it.until().isAfter(now));
+  }
+
+  private static Optional<Refusal> notAllowed(String reason, String rule) {
+    return Optional.of(new Refusal.NotAllowed(reason, rule));
+  }
+
+  /** An approval can expire after some votes, so only a rejection names a person. */
+  public static String rejectionReason(ApprovalView approval) {
+    return approval.decisions().stream()
+        .filter(it -> it.decision().equals("reject"))
+        .findFirst()
+        .map(
+            vote ->
+                vote.by()
+                    + " rejected it"
+                    + vote.reason().filter(it -> !it.isBlank()).map(it -> ": " + it).orElse(""))
+        .orElseGet(() -> "the approval " + approval.id() + " is " + approval.status());
+  }
+}

@@ -1,0 +1,303 @@
+package io.signalbox.runtime.run.interpreter.authorization;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.approval.ApprovalPolicy;
+import io.signalbox.protocol.approval.StandingGrant;
+import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.local.LocalCallDecision;
+import io.signalbox.protocol.local.LocalToolCall;
+import io.signalbox.protocol.policy.Policy;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.ReplayMode;
+import io.signalbox.runtime.policy.GrantFinder;
+import io.signalbox.runtime.policy.LocalTarget;
+import io.signalbox.runtime.policy.LocalToolCheck;
+import io.signalbox.runtime.policy.PolicyCheckResult;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.policy.PolicyEngine;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
+import io.signalbox.runtime.run.interpreter.decision.RunCallers;
+import io.signalbox.runtime.run.state.TaskExecution;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Decides single local calls of one model call by the policies, the freezes and the standing
+ * grants, and journals each decision.
+ */
+final class LocalCallAuthorizer {
+
+  /** The rule of a held call in its reply's decisions. A reader that does not wait must deny it. */
+  static final String PENDING_RULE = "approval-pending";
+
+  private static final String GATEWAY_RULE = "gateway-tool";
+  private static final String REPEATED =
+      "the same call was approved earlier in this job and may have been executed;"
+          + " an agent that has restarted asks for it again";
+
+  /** A client does not wait for ever, so its approvals must not stay open for ever. */
+  private static final Duration EXPIRY = Duration.ofHours(24);
+
+  private final DecisionContext context;
+  private final TaskExecution modelCall;
+  private final LocalCallRecorder recorder;
+  private final ToolCallAuthorizer policies;
+  private final ApprovalRequester approvalRequests;
+
+  LocalCallAuthorizer(
+      LocalCallRecorder recorder, ToolCallAuthorizer policies, ApprovalRequester approvalRequests) {
+    this.context = recorder.context();
+    this.modelCall = recorder.modelCall();
+    this.recorder = recorder;
+    this.policies = policies;
+    this.approvalRequests = approvalRequests;
+  }
+
+  /**
+   * A call to decide.
+   *
+   * @param index its position in the reply
+   * @param granted the rules whose approval it has
+   * @param edited whether an approver changed its arguments
+   */
+  record Candidate(int index, LocalToolCall call, Set<String> granted, boolean edited) {}
+
+  /**
+   * Decides a call, and holds it if it needs a person.
+   *
+   * @param hold the call's task execution, if it has been held
+   * @param mayHold false if the client cannot wait for a person
+   */
+  LocalReply.Entry decide(Candidate candidate, Optional<Long> hold, boolean mayHold) {
+    LocalToolCall call = candidate.call();
+    if (hold.isEmpty() && isDecidedElsewhere(call)) {
+      return allow(candidate, GATEWAY_RULE);
+    }
+    long id = hold.orElseGet(context::nextSeq);
+    PolicyDecision decision = evaluate(call, candidate.granted());
+    Optional<Freeze> freeze = findFreeze(call);
+    if (freeze.isPresent() && !(decision instanceof PolicyDecision.Refused)) {
+      // A freeze ends, so the call is kept and decided again if its reply is recalled.
+      LocalCallDecision denial = refuse(candidate, id, refusal(freeze.get(), decision)).decision();
+      return new LocalReply.Entry(
+          denial, Optional.of(call), candidate.granted(), candidate.edited());
+    }
+    return switch (decision) {
+      case PolicyDecision.Refused refusal -> refuse(candidate, id, refusal);
+      case PolicyDecision.Allowed allowed -> {
+        recorder.allowed(id, call, allowed);
+        yield allow(candidate, allowed.rule());
+      }
+      case PolicyDecision.Held held -> {
+        if (call.defect().isPresent()) {
+          // An approver would see only the beginning of what the client executes.
+          String reason = LocalToolCheck.reason(call.defect().get());
+          yield refuse(
+              candidate,
+              id,
+              new PolicyDecision.Refused(LocalToolCheck.UNREADABLE_RULE, reason, held.notes()));
+        }
+        if (context.isReplay()) {
+          // The client would execute the call for real, and an approval is good for one execution.
+          String reason = "the call needs an approval, which a replay cannot give to a local tool";
+          yield refuse(
+              candidate,
+              id,
+              new PolicyDecision.Refused(ReplayMode.LOCAL_APPROVAL_RULE, reason, held.notes()));
+        }
+        Optional<Candidate> covered = useGrant(candidate, held);
+        if (covered.isPresent()) {
+          yield decide(covered.get(), hold, mayHold);
+        }
+        if (!mayHold) {
+          String reason = "the call needs an approval, for which this request cannot wait";
+          yield refuse(
+              candidate, id, new PolicyDecision.Refused(held.rule(), reason, held.notes()));
+        }
+        if (hold.isEmpty()) {
+          recorder.held(id, candidate.index(), call, held);
+        }
+        yield requestApproval(context.state().get(id), candidate, held);
+      }
+    };
+  }
+
+  /** Decides a call beyond the limit of a reply. It has no event, and no person is asked. */
+  LocalReply.Entry decideSurplus(LocalToolCall call, int limit) {
+    PolicyDecision decision =
+        evaluate(call.withDefect("its reply has more than " + limit + " tool calls"), Set.of());
+    Optional<Freeze> freeze = findFreeze(call);
+    LocalCallDecision result =
+        switch (freeze.<PolicyDecision>map(it -> refusal(it, decision)).orElse(decision)) {
+          case PolicyDecision.Allowed it -> LocalCallDecision.allow(call.id(), it.rule());
+          case PolicyDecision.Refused it ->
+              LocalCallDecision.deny(call.id(), it.rule(), it.reason());
+          case PolicyDecision.Held it ->
+              LocalCallDecision.deny(call.id(), it.rule(), "its reply has too many tool calls");
+        };
+    return new LocalReply.Entry(
+        result,
+        Optional.of(call.withTaint(Optional.empty()).withSchema(Optional.empty()))
+            .filter(_ -> result.allowed()),
+        Set.of(),
+        false);
+  }
+
+  /** Returns whether the decision on a call that was allowed or frozen may be another one now. */
+  boolean isOutdated(LocalReply.Entry entry, long version) {
+    LocalToolCall call = entry.call().orElseThrow();
+    if (isDecidedElsewhere(call)) {
+      return !entry.decision().allowed();
+    }
+    boolean isFrozen = findFreeze(call).isPresent();
+    if (!entry.decision().allowed()) {
+      return !isFrozen;
+    }
+    return isFrozen
+        || (version != context.rules().version()
+            && !(evaluate(call, entry.granted()) instanceof PolicyDecision.Allowed));
+  }
+
+  /** Denies a call for good. */
+  LocalReply.Entry refuse(Candidate candidate, long id, PolicyDecision.Refused refusal) {
+    recorder.refused(id, candidate.index(), candidate.call(), refusal);
+    return new LocalReply.Entry(
+        LocalCallDecision.deny(candidate.call().id(), refusal.rule(), refusal.reason()),
+        Optional.empty(),
+        Set.of(),
+        false);
+  }
+
+  /** Returns the policy engine's decision, without recording it. */
+  PolicyDecision evaluate(LocalToolCall call, Set<String> granted) {
+    return PolicyEngine.decide(
+        policies
+            .policyRequest("", call.name(), call.arguments(), Optional.empty(), granted)
+            .withCaller(RunCallers.of(context, modelCall))
+            .asLocal(target(call)));
+  }
+
+  private LocalTarget target(LocalToolCall call) {
+    return LocalTarget.of(call, context.rules(), modelCall.asked().isPresent());
+  }
+
+  private boolean isDecidedElsewhere(LocalToolCall call) {
+    return target(call).isDecidedElsewhere(context.rules().accessRules().policies())
+        && !context.rules().taint().namesLocalTool(call.name());
+  }
+
+  /** The MCP endpoint holds a frozen gateway tool, and a shadow rule must not change that. */
+  private Optional<Freeze> findFreeze(LocalToolCall call) {
+    if (context.rules().limits().freezes().isEmpty()) {
+      return Optional.empty();
+    }
+    LocalTarget target = target(call);
+    if (target.isGatewayTool()
+        && context.rules().accessRules().policies().rules(true).noneMatch(target::isNamedBy)) {
+      return Optional.empty();
+    }
+    return FreezeRules.findFreeze(context.rules(), context.state().startInfo())
+        .or(() -> context.rules().limits().findToolFreeze(call::hasName));
+  }
+
+  private static PolicyDecision.Refused refusal(Freeze freeze, PolicyDecision decision) {
+    return new PolicyDecision.Refused(
+        freeze.rule(), freeze.scope() + " is frozen: " + freeze.reason(), decision.notes());
+  }
+
+  private static LocalReply.Entry allow(Candidate candidate, String rule) {
+    LocalToolCall call = candidate.call();
+    Optional<JsonNode> edited = Optional.of(call.arguments()).filter(_ -> candidate.edited());
+    // A job stores each allowed call, so only one that has needed an approval keeps its schema.
+    Optional<JsonNode> schema = call.schema().filter(_ -> !candidate.granted().isEmpty());
+    return new LocalReply.Entry(
+        new LocalCallDecision(call.id(), true, rule, "", edited),
+        Optional.of(call.withTaint(Optional.empty()).withSchema(schema)),
+        candidate.granted(),
+        candidate.edited());
+  }
+
+  private Optional<Candidate> useGrant(Candidate candidate, PolicyDecision.Held held) {
+    if (!GrantFinder.answers(held.rule(), true)) {
+      return Optional.empty();
+    }
+    LocalToolCall call = candidate.call();
+    Optional<StandingGrant> grant =
+        StandingGrantMatcher.finder(context)
+            .findLocal(RunCallers.of(context, modelCall).id(), call);
+    if (grant.isEmpty()) {
+      return Optional.empty();
+    }
+    StandingGrantMatcher.recordUse(
+        context, modelCall, grant.get(), held.tool(), call.arguments(), held.rule());
+    Set<String> granted = new TreeSet<>(candidate.granted());
+    granted.add(held.rule());
+    return Optional.of(new Candidate(candidate.index(), call, granted, candidate.edited()));
+  }
+
+  /** Rules with the same approvers and terms share one approval, and the others follow it. */
+  private LocalReply.Entry requestApproval(
+      TaskExecution hold, Candidate candidate, PolicyDecision.Held held) {
+    LocalToolCall call = candidate.call();
+    PolicyCheckResult.RequireApproval first = held.approvals().getFirst();
+    ApprovalPolicy terms = terms(first);
+    ObjectNode details =
+        Json.object()
+            .put(ApprovalView.LOCAL_FIELD, true)
+            .put("callId", LocalCallRecorder.printable(call.id()));
+    call.workingDirectory().ifPresent(it -> details.put("workingDirectory", it));
+    call.namespace().ifPresent(it -> details.put("toolNamespace", LocalCallRecorder.printable(it)));
+    List<PolicyCheckResult.RequireApproval> approvals =
+        held.approvals().stream()
+            .filter(it -> it.approvers().equals(first.approvers()) && terms(it).equals(terms))
+            .collect(Collectors.toCollection(ArrayList::new));
+    if (wasApprovedEarlierInJob(call)) {
+      String reason = first.reason().isBlank() ? REPEATED : first.reason() + " (" + REPEATED + ")";
+      approvals.set(
+          0,
+          new PolicyCheckResult.RequireApproval(
+              first.rule(), first.approvers(), reason, first.detail()));
+    }
+    approvalRequests.requestForCall(
+        hold,
+        LocalTarget.definition(LocalCallRecorder.printable(call.name()))
+            .withApproval(Optional.of(terms)),
+        call.arguments(),
+        "",
+        approvals,
+        candidate.granted(),
+        details);
+    return new LocalReply.Entry(
+        LocalCallDecision.deny(call.id(), PENDING_RULE, "the call has not been approved"),
+        Optional.of(call),
+        candidate.granted(),
+        candidate.edited());
+  }
+
+  private boolean wasApprovedEarlierInJob(LocalToolCall call) {
+    return modelCall.asked().isPresent()
+        && context.state().get(modelCall.parent()).children().stream()
+            .filter(it -> it != modelCall.id())
+            .flatMap(it -> LocalReply.result(context.state().get(it)).stream())
+            .anyMatch(it -> LocalReply.hasApproved(it, call));
+  }
+
+  private ApprovalPolicy terms(PolicyCheckResult.RequireApproval ask) {
+    return context
+        .rules()
+        .accessRules()
+        .policies()
+        .findRule(ask.rule())
+        .flatMap(Policy.Rule::approval)
+        .orElse(ApprovalPolicy.PLAIN)
+        .expiringByDefault(EXPIRY);
+  }
+}

@@ -1,0 +1,257 @@
+package io.signalbox.runtime.run.interpreter.authorization;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.local.LocalCallDecision;
+import io.signalbox.protocol.local.LocalCallFacts;
+import io.signalbox.protocol.local.LocalCallReport;
+import io.signalbox.protocol.local.LocalToolCall;
+import io.signalbox.protocol.local.LocalToolResult;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.thread.ModelCallReference;
+import io.signalbox.runtime.definition.ArgumentSchemaValidator;
+import io.signalbox.runtime.policy.LocalTarget;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.authorization.LocalCallAuthorizer.Candidate;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.JobEventApplier;
+import io.signalbox.runtime.run.state.LocalCallHolds;
+import io.signalbox.runtime.run.state.TaskExecution;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Decides the local tool calls of a model's reply in the batch that settles the model call, and
+ * withholds the result while any of them waits for a person (decision 34).
+ */
+public record LocalCallHandler(
+    DecisionContext context, ToolCallAuthorizer policies, ApprovalRequester approvalRequests) {
+  /** The number of calls in one reply, and of results in one request, that get events. */
+  static final int MAX_CALLS = 128;
+
+  /**
+   * Decides the calls that a model call's outcome reports, and returns the outcome to journal. Any
+   * other outcome is returned unchanged.
+   *
+   * @param arguments the arguments of the model call
+   */
+  public Outcome onReply(TaskExecution modelCall, JsonNode arguments, Outcome outcome) {
+    if (!(outcome instanceof Outcome.Succeeded ok) || !ok.result().has(LocalCallReport.FIELD)) {
+      return outcome;
+    }
+    boolean inJob = JobEventApplier.delivery(modelCall).isPresent();
+    // Without a reference the result is the provider's own body, whose fields mean nothing here.
+    Optional<ModelCallReference> reference = ModelCallReference.find(arguments.path("request"));
+    if (reference.isEmpty() || !(inJob || LocalCallHolds.isModelCallRun(context.state()))) {
+      return outcome;
+    }
+    LocalCallReport report = LocalCallReport.find(ok.result()).orElseThrow();
+    LocalCallRecorder recorder =
+        new LocalCallRecorder(context, modelCall, reference.get().keepResponse(), false);
+    recordResults(recorder, report.results(), inJob);
+    LocalReply reply = new LocalReply(context.rules().version(), decideAll(recorder, report));
+    Optional<LocalCallDecision> unenforceable =
+        reply.entries().stream()
+            .map(LocalReply.Entry::decision)
+            .filter(it -> it.changesReply() && !report.rewritable())
+            .findFirst();
+    if (unenforceable.isPresent()) {
+      return CallEventApplier.refusal(
+          "The reply is withheld, because one of its tool calls is denied: "
+              + unenforceable.get().reason(),
+          modelCall.task(),
+          unenforceable.get().rule());
+    }
+    return new Outcome.Succeeded(
+        reply.storeIn(ok.result(), inJob || isWithheld(modelCall)), ok.usage(), ok.note());
+  }
+
+  /** The job has its own record of the results of gateway tools. */
+  private void recordResults(LocalCallRecorder recorder, List<LocalToolResult> all, boolean inJob) {
+    List<LocalToolResult> results =
+        all.stream()
+            .filter(
+                it ->
+                    !inJob || !LocalTarget.namesGatewayTool(it.name().orElse(""), context.rules()))
+            .toList();
+    results.stream().limit(MAX_CALLS).forEach(recorder::result);
+    if (results.size() > MAX_CALLS) {
+      recorder.omitted(results.size() - MAX_CALLS, "results");
+    }
+  }
+
+  private List<LocalReply.Entry> decideAll(LocalCallRecorder recorder, LocalCallReport report) {
+    LocalCallAuthorizer authorizer = new LocalCallAuthorizer(recorder, policies, approvalRequests);
+    List<LocalReply.Entry> entries = new ArrayList<>();
+    for (LocalToolCall call : report.calls()) {
+      Candidate candidate = new Candidate(entries.size(), call, Set.of(), false);
+      entries.add(
+          entries.size() < MAX_CALLS
+              ? authorizer.decide(candidate, Optional.empty(), report.rewritable())
+              : authorizer.decideSurplus(call, MAX_CALLS));
+    }
+    if (entries.size() > MAX_CALLS) {
+      recorder.omitted(entries.size() - MAX_CALLS, "calls");
+    }
+    return entries;
+  }
+
+  /** Continues a held call whose approval is no longer open. */
+  public void onDecided(TaskExecution hold, ApprovalView approval) {
+    TaskExecution modelCall = context.state().get(hold.parent());
+    LocalReply reply = findReply(modelCall).orElseThrow();
+    Candidate candidate = candidate(hold, reply, approval);
+    LocalCallAuthorizer authorizer = reviewer(modelCall);
+    LocalReply.Entry entry =
+        approval.status().equals("approved")
+            ? authorizer.decide(candidate, Optional.of(hold.id()), true).withApproved(true)
+            : authorizer.refuse(
+                candidate,
+                hold.id(),
+                new PolicyDecision.Refused(
+                    approval.termsOrDefault().rules().getFirst(),
+                    ApprovalRules.rejectionReason(approval),
+                    List.of()));
+    LocalReply decided = reply.with(candidate.index(), entry);
+    store(modelCall, isWithheld(modelCall) ? decided : review(modelCall, decided));
+  }
+
+  private static Candidate candidate(TaskExecution hold, LocalReply reply, ApprovalView approval) {
+    int index = LocalCallHolds.index(hold);
+    LocalReply.Entry entry = reply.entries().get(index);
+    LocalToolCall call = entry.call().orElseThrow();
+    JsonNode approved = approval.arguments().orElseThrow();
+    boolean changed = !JsonDigest.of(approved).equals(JsonDigest.of(call.arguments()));
+    Set<String> granted = new TreeSet<>(approval.termsOrDefault().rules());
+    granted.addAll(approval.termsOrDefault().granted());
+    return new Candidate(
+        index, changed ? edited(call, approved) : call, granted, changed || entry.edited());
+  }
+
+  /** The evidence describes the arguments that the model wrote, so an edit drops it. */
+  private static LocalToolCall edited(LocalToolCall call, JsonNode arguments) {
+    return LocalToolCall.parse(call.id(), call.name(), arguments.toString())
+        .withWorkingDirectory(call.workingDirectory())
+        .withNamespace(call.namespace())
+        .withSchema(call.schema());
+  }
+
+  /** Returns why an approver may not give a held call these arguments, if there is a reason. */
+  public Optional<Refusal> checkEdit(TaskExecution hold, JsonNode arguments) {
+    TaskExecution modelCall = context.state().get(hold.parent());
+    LocalToolCall call =
+        findReply(modelCall)
+            .orElseThrow()
+            .entries()
+            .get(LocalCallHolds.index(hold))
+            .call()
+            .orElseThrow();
+    LocalToolCall edited = edited(call, arguments);
+    Optional<String> defect =
+        isTextOnly(call.arguments()) && !isTextOnly(arguments)
+            ? Optional.of("its only argument must be the text " + LocalToolCall.INPUT)
+            : edited.defect();
+    List<ValidationError> errors =
+        defect
+            .map(it -> List.of(new ValidationError("/arguments", it)))
+            .orElseGet(() -> schemaErrors(call, arguments));
+    if (!errors.isEmpty()) {
+      return Optional.of(
+          new Refusal.Invalid(
+                  "The changed arguments do not fit the tool " + call.name() + ".", errors)
+              .withCode(ErrorCode.ARGUMENTS_INVALID));
+    }
+    return reviewer(modelCall).evaluate(edited, Set.of()) instanceof PolicyDecision.Refused refusal
+        ? Optional.of(new Refusal.NotAllowed(refusal.reason(), refusal.rule()))
+        : Optional.empty();
+  }
+
+  /** The model's own arguments are no edit, so it is left to the client to check them. */
+  private static List<ValidationError> schemaErrors(LocalToolCall call, JsonNode arguments) {
+    return call.schema()
+        .filter(_ -> !arguments.equals(call.arguments()))
+        .map(it -> ArgumentSchemaValidator.validate(it, arguments, "/arguments"))
+        .orElse(List.of());
+  }
+
+  private static boolean isTextOnly(JsonNode arguments) {
+    return arguments.size() == 1 && arguments.path(LocalToolCall.INPUT).isTextual();
+  }
+
+  /**
+   * Applies today's rules to a reply that a job sends again, because its client acts on it again.
+   */
+  public void onRecalled(TaskExecution modelCall) {
+    Optional<LocalReply> undecided =
+        LocalReply.result(modelCall).flatMap(LocalReply::readUndecided);
+    if (undecided.isPresent()) {
+      store(modelCall, review(modelCall, undecided.get()));
+      return;
+    }
+    Optional<LocalReply> reply = findReply(modelCall).filter(_ -> !isWithheld(modelCall));
+    reply
+        .map(it -> review(modelCall, it))
+        .filter(it -> !it.equals(reply.orElseThrow()))
+        .ifPresent(it -> store(modelCall, it));
+  }
+
+  /** Decides the calls again that were allowed or frozen, if a rule or a freeze has changed. */
+  private LocalReply review(TaskExecution modelCall, LocalReply reply) {
+    LocalCallAuthorizer authorizer = reviewer(modelCall);
+    List<LocalReply.Entry> entries = new ArrayList<>();
+    for (LocalReply.Entry entry : reply.entries()) {
+      int index = entries.size();
+      if (entry.call().isEmpty() || !authorizer.isOutdated(entry, reply.version())) {
+        entries.add(entry);
+      } else if (index >= MAX_CALLS) {
+        entries.add(authorizer.decideSurplus(entry.call().get(), MAX_CALLS));
+      } else {
+        Candidate candidate =
+            new Candidate(index, entry.call().get(), entry.granted(), entry.edited());
+        entries.add(
+            authorizer
+                .decide(candidate, Optional.empty(), true)
+                .withApproved(entry.decision().approved()));
+      }
+    }
+    return new LocalReply(reply.version(), entries);
+  }
+
+  /** The first event has counted the call's usage, so this one has none. */
+  private void store(TaskExecution modelCall, LocalReply reply) {
+    boolean mayChange = modelCall.asked().isPresent() || isWithheld(modelCall);
+    JsonNode result = reply.storeIn(LocalReply.result(modelCall).orElseThrow(), mayChange);
+    context.record(
+        new RunEvent.CallSettled(
+            modelCall.id(),
+            modelCall.task(),
+            context.keyOf(modelCall),
+            new Outcome.Succeeded(result, Usage.NONE),
+            LocalCallFacts.SETTLED_BY));
+    context.schedule(modelCall.id());
+  }
+
+  /** A reply that can be decided again has been kept, whatever its caller asked. */
+  private LocalCallAuthorizer reviewer(TaskExecution modelCall) {
+    return new LocalCallAuthorizer(
+        new LocalCallRecorder(context, modelCall, true, true), policies, approvalRequests);
+  }
+
+  private boolean isWithheld(TaskExecution modelCall) {
+    return !LocalCallHolds.below(context.state(), context.state().get(modelCall.id())).isEmpty();
+  }
+
+  private static Optional<LocalReply> findReply(TaskExecution modelCall) {
+    return LocalReply.result(modelCall).flatMap(LocalReply::read);
+  }
+}

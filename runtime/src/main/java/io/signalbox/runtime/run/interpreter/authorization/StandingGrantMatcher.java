@@ -1,0 +1,41 @@
+package io.signalbox.runtime.run.interpreter.authorization;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.approval.StandingGrant;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.definition.JsonHashes;
+import io.signalbox.runtime.policy.GrantFinder;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.state.TaskExecution;
+
+/**
+ * Matches the calls of a run against standing grants, which are approvals given in advance. Each
+ * use is recorded before the call.
+ */
+public final class StandingGrantMatcher {
+  private StandingGrantMatcher() {}
+
+  public static GrantFinder finder(DecisionContext context) {
+    return new GrantFinder(context.rules(), context.now(), context.requester());
+  }
+
+  public static void recordUse(
+      DecisionContext context,
+      TaskExecution execution,
+      StandingGrant grant,
+      ToolDefinition tool,
+      JsonNode arguments,
+      String rule) {
+    context.record(
+        new RunEvent.GrantUsed(
+            execution.id(),
+            execution.task(),
+            grant.id(),
+            tool.name(),
+            JsonHashes.of(arguments),
+            rule,
+            grant.grantedBy(),
+            grant.until()));
+  }
+}

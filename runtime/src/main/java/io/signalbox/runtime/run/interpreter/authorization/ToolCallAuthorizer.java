@@ -1,0 +1,182 @@
+package io.signalbox.runtime.run.interpreter.authorization;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.analysis.taint.TaintContext;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.local.TaintEvidence;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.policy.ChangedEffectCheck;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.policy.PolicyEngine;
+import io.signalbox.runtime.policy.PolicyRequest;
+import io.signalbox.runtime.run.interpreter.agent.AgentTaskPlans;
+import io.signalbox.runtime.run.interpreter.agent.TaintSources;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunCallers;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.job.JobCall;
+import io.signalbox.runtime.run.job.JobHistory;
+import io.signalbox.runtime.run.job.JobRestartCheck;
+import io.signalbox.runtime.run.job.JobTaintFacts;
+import io.signalbox.runtime.run.state.JobEventApplier;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Submits a run's tool calls to the policy engine, together with the run's context. */
+public record ToolCallAuthorizer(DecisionContext context) {
+  private static final int MAX_EARLIER_CALLS = 5;
+
+  /**
+   * Returns the decision on a call.
+   *
+   * @param agent the requesting agent; empty for a workflow's own task
+   */
+  public PolicyDecision decide(String agent, String tool, JsonNode arguments) {
+    return PolicyEngine.decide(policyRequest(agent, tool, arguments, Optional.empty(), Set.of()));
+  }
+
+  /** Returns the decision on an agent's call, taking into account the content that it has read. */
+  public PolicyDecision decideAgentCall(
+      TaskExecution caller, TaskState.Calling call, RunInput.ToolRequested request) {
+    return PolicyEngine.decide(
+        new AgentTaskPlans(context.rules(), context.state(), caller)
+            .applyTo(agentRequest(caller, call, request)));
+  }
+
+  /** Builds the policy engine's request for an agent's call, with the content that it has read. */
+  public PolicyRequest agentRequest(
+      TaskExecution caller, TaskState.Calling call, RunInput.ToolRequested request) {
+    return policyRequest(
+        call.target(),
+        request.tool(),
+        request.arguments(),
+        Optional.of(TaintSources.taintContext(context, caller, call, request.shownContents())),
+        Set.of());
+  }
+
+  /** Records what the policies decided, and what shadow policies would have decided. */
+  public void recordDecision(
+      TaskExecution execution,
+      String agent,
+      String tool,
+      JsonNode arguments,
+      PolicyDecision decision) {
+    boolean workflowRefused = decision instanceof PolicyDecision.Refused && agent.isEmpty();
+    if (workflowRefused || decision.rule().startsWith("policy:") || !decision.notes().isEmpty()) {
+      String decisionName =
+          switch (decision) {
+            case PolicyDecision.Allowed _ -> "allowed";
+            case PolicyDecision.Held _ -> "held";
+            case PolicyDecision.Refused _ -> "refused";
+          };
+      context.record(
+          new RunEvent.CallJudged(
+              execution.id(),
+              execution.task(),
+              tool,
+              decisionName,
+              decision.rule(),
+              decision.notes().stream().map(it -> it.rule() + " " + it.text()).toList(),
+              workflowRefused ? Optional.of(arguments) : Optional.empty()));
+    }
+  }
+
+  /**
+   * Returns the decision on a held call after it was approved.
+   *
+   * @param granted the rules whose approval was given for exactly these arguments
+   */
+  public PolicyDecision decideAgain(
+      TaskExecution execution, String tool, JsonNode arguments, Set<String> granted) {
+    return JobEventApplier.delivery(execution)
+        .map(_ -> decideJobCallAgain(execution, tool, arguments, granted))
+        .orElseGet(
+            () ->
+                PolicyEngine.decide(
+                    policyRequest(agent(execution), tool, arguments, Optional.empty(), granted)));
+  }
+
+  /** Returns the requesting agent; empty for a workflow's own call. */
+  public String agent(TaskExecution execution) {
+    TaskExecution parent =
+        execution.asked().isPresent() ? context.state().live().get(execution.parent()) : null;
+    return parent != null
+            && parent.work() instanceof TaskState.Calling call
+            && call.kind() != CallKind.JOB
+        ? call.target()
+        : "";
+  }
+
+  /** Builds the policy engine's request for a call. */
+  PolicyRequest policyRequest(
+      String agent,
+      String tool,
+      JsonNode arguments,
+      Optional<TaintContext> taintContext,
+      Set<String> granted) {
+    RunStartInfo startInfo = context.state().begun().orElseThrow();
+    return new PolicyRequest(
+        context.rules(),
+        agent.isEmpty()
+            ? new PolicyRequest.Requester.Workflow()
+            : new PolicyRequest.Requester.Agent(agent),
+        new PolicyRequest.Run(
+                context.run().id(),
+                startInfo.workflow(),
+                RunCallers.starter(context),
+                startInfo.labels(),
+                context.state().usage())
+            .below(startInfo.ancestorNamespaces()),
+        tool,
+        arguments,
+        taintContext,
+        granted,
+        context.now(),
+        List.of());
+  }
+
+  /** Decides again on a call that was approved or released. */
+  private PolicyDecision decideJobCallAgain(
+      TaskExecution execution, String tool, JsonNode arguments, Set<String> granted) {
+    JsonNode details = JobEventApplier.delivery(execution).orElseThrow().about();
+    TaintEvidence evidence = JobTaintFacts.evidenceOf(context.state(), execution);
+    if (!details.has(JobCall.EARLIER)) {
+      return decideJobCall(tool, arguments, details, List.of(), granted, evidence);
+    }
+    JobHistory history = JobHistory.of(context.state());
+    JobCall call = history.get(execution.id());
+    return decideJobCall(
+        tool,
+        arguments,
+        details,
+        JobRestartCheck.of(history, call).remainingFor(call),
+        granted,
+        evidence);
+  }
+
+  /**
+   * Decides a job's call. If the tool is an agent or a workflow, its own run checks the calls that
+   * it makes. Starting it then needs approval only if it may repeat an earlier call.
+   */
+  public PolicyDecision decideJobCall(
+      String tool,
+      JsonNode arguments,
+      JsonNode details,
+      List<JobCall> earlier,
+      Set<String> granted,
+      TaintEvidence evidence) {
+    PolicyRequest request =
+        policyRequest("", tool, arguments, Optional.empty(), granted)
+            .withCaller(RunCallers.ofJobCall(context, details))
+            .withEvidence(evidence)
+            .withEarlierCalls(
+                earlier.stream().limit(MAX_EARLIER_CALLS).map(JobCall::arguments).toList());
+    return details.has(JobCall.CHILD)
+        ? ChangedEffectCheck.decideChildRun(request)
+        : PolicyEngine.decide(request);
+  }
+}

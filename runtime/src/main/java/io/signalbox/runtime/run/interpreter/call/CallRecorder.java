@@ -1,0 +1,218 @@
+package io.signalbox.runtime.run.interpreter.call;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.quota.LimitExceeded;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Journals the steps of a call between its authorization and its outcome: it is sent again, held,
+ * or referred to a person.
+ */
+public record CallRecorder(DecisionContext context) {
+  /**
+   * Prefixes the reason when a call waits or needs a person although its last attempt had no
+   * effect.
+   */
+  public static final String EARLIER_ATTEMPT_PREFIX =
+      "an earlier attempt may have taken effect; now: ";
+
+  /** The interval at which a call checks whether a budget that never resets has been raised. */
+  private static final Duration DEFAULT_DELAY = Duration.ofSeconds(60);
+
+  /** Sends the same call again under its key. */
+  public void resend(TaskExecution execution, TaskState.Calling call, String reason) {
+    resend(execution, call, reason, Optional.empty());
+  }
+
+  /** Sends the call again, and records the code of the reason. */
+  public void resend(
+      TaskExecution execution, TaskState.Calling call, String reason, Optional<String> code) {
+    context.record(
+        new RunEvent.CallDispatched(
+            execution.id(),
+            execution.task(),
+            call.key(),
+            call.attempt() + 1,
+            call.kind(),
+            call.target(),
+            call.arguments(),
+            unlessRecorded(call.tool()),
+            call.onUnknownOutcome(),
+            CallLeases.expiry(context, call.kind(), call.tool()),
+            Optional.of(reason),
+            call.tool().map(ToolDefinition::risk),
+            call.cleared(),
+            code));
+  }
+
+  /** Holds a tool call if a freeze covers it, and keeps the approvals that it already has. */
+  boolean holdIfFrozen(
+      TaskExecution execution, ToolDefinition tool, JsonNode arguments, Set<String> granted) {
+    return holdIfFrozen(
+        execution,
+        CallKind.TOOL,
+        tool.name(),
+        arguments,
+        Optional.of(tool),
+        tool.onUnknownOutcome(),
+        Optional.of(granted.stream().sorted().toList()),
+        Optional.empty());
+  }
+
+  /** Holds the call if a freeze covers it. */
+  boolean holdIfFrozen(
+      TaskExecution execution,
+      CallKind kind,
+      String target,
+      JsonNode arguments,
+      Optional<ToolDefinition> tool,
+      OnUnknownOutcome policy,
+      Optional<List<String>> granted,
+      Optional<String> cleared) {
+    Optional<Freeze> freeze =
+        FreezeRules.findFreeze(
+            context.rules(), kind, target, FreezeRules.requestingAgent(execution));
+    freeze.ifPresent(
+        it ->
+            context.record(
+                new RunEvent.CallHeld(
+                    execution.id(),
+                    execution.task(),
+                    context.keyOf(execution),
+                    0,
+                    kind,
+                    target,
+                    arguments,
+                    unlessRecorded(tool),
+                    policy,
+                    it.rule(),
+                    reason(it),
+                    Optional.empty(),
+                    granted,
+                    cleared)));
+    return freeze.isPresent();
+  }
+
+  /**
+   * Holds a call that reached a limit and should wait instead of failing. Returns whether it did.
+   */
+  public boolean holdIfLimited(
+      TaskExecution execution, TaskState.Calling call, Outcome.Failed failed) {
+    if (failed.limited().filter(LimitExceeded::waits).isEmpty()
+        || context
+            .state()
+            .startInfo()
+            .workflow()
+            .namespace()
+            .equals(MessageOrigin.SYSTEM_NAMESPACE)) {
+      return false;
+    }
+    Duration delay = failed.retryAfter().orElse(DEFAULT_DELAY);
+    hold(execution, call, failed.limited().get().rule(), failed.detail(), delay);
+    return true;
+  }
+
+  /** Holds a call with an unknown outcome until the service can be called again. */
+  void holdUnknown(TaskExecution execution, TaskState.Calling call, String reason, Duration delay) {
+    hold(execution, call, RunEvent.CallHeld.UNKNOWN_OUTCOME_RULE, reason, delay);
+  }
+
+  private void hold(
+      TaskExecution execution, TaskState.Calling call, String rule, String reason, Duration delay) {
+    context.record(
+        new RunEvent.CallHeld(
+            execution.id(),
+            execution.task(),
+            call.key(),
+            call.attempt(),
+            call.kind(),
+            call.target(),
+            call.arguments(),
+            unlessRecorded(call.tool()),
+            call.onUnknownOutcome(),
+            rule,
+            reason,
+            Optional.of(context.now().plus(delay)),
+            Optional.empty(),
+            call.cleared()));
+  }
+
+  /** Moves a call from waiting for a time to waiting for the end of a freeze. */
+  public void holdUntilThaw(TaskExecution execution, TaskState.Held call, Freeze freeze) {
+    context.record(
+        new RunEvent.CallHeld(
+            execution.id(),
+            execution.task(),
+            call.key(),
+            call.attempt(),
+            call.kind(),
+            call.target(),
+            call.arguments(),
+            unlessRecorded(call.tool()),
+            call.onUnknownOutcome(),
+            freeze.rule(),
+            reason(freeze),
+            Optional.empty(),
+            call.granted(),
+            call.cleared()));
+  }
+
+  private static String reason(Freeze freeze) {
+    return freeze.scope() + " is frozen: " + freeze.reason();
+  }
+
+  /** Omits a definition that the run has already recorded. */
+  Optional<ToolDefinition> unlessRecorded(Optional<ToolDefinition> tool) {
+    return tool.filter(current -> !current.equals(context.state().tools().get(current.name())));
+  }
+
+  /** Holds the same call in a fork of the run, under the given key. */
+  public void holdInFork(TaskExecution execution, TaskState.Held call, String key) {
+    context.record(
+        new RunEvent.CallHeld(
+            execution.id(),
+            execution.task(),
+            key,
+            0,
+            call.kind(),
+            call.target(),
+            call.kind() == CallKind.AGENT
+                ? AgentMessageBuilder.withResolvedSession(context, call.arguments())
+                : call.arguments(),
+            unlessRecorded(call.tool()),
+            call.onUnknownOutcome(),
+            call.rule(),
+            call.why(),
+            call.until(),
+            call.granted(),
+            call.cleared()));
+  }
+
+  /** Refers the call to a person, because a probe cannot determine its outcome. */
+  public void referToPerson(TaskExecution execution, String key, String reason) {
+    referToPerson(execution, key, reason, ErrorCode.OUTCOME_UNKNOWN);
+  }
+
+  /** Asks a person in the same way, and records a more specific code. */
+  public void referToPerson(TaskExecution execution, String key, String reason, ErrorCode code) {
+    context.record(
+        new RunEvent.CallUnknown(
+            execution.id(), execution.task(), key, OnUnknownOutcome.ASK, reason, code.asField()));
+  }
+}

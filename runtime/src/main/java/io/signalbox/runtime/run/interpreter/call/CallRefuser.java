@@ -1,0 +1,127 @@
+package io.signalbox.runtime.run.interpreter.call;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.runtime.delegation.MissingPermission;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunCallers;
+import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
+import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Refuses a call. An agent gets the refusal as the call's result, and a workflow's own task fails.
+ * If an earlier attempt may have taken effect, a person is asked instead.
+ */
+public record CallRefuser(DecisionContext context, TaskCompleter completer, CallRecorder recorder) {
+  /** Refuses a call, and names the rule in the reason. */
+  public void refuse(TaskExecution execution, PolicyDecision.Refused refusal) {
+    refuse(execution, refusal.reason() + " (rule " + refusal.rule() + ")", refusal.rule());
+  }
+
+  public void refuse(TaskExecution execution, String reason, String rule) {
+    Optional<TaskState.Calling> unknownCall =
+        execution.work() instanceof TaskState.Approving work
+            ? CallEventApplier.heldUnknownCall(context.state(), work.approval())
+            : Optional.empty();
+    if (unknownCall.isPresent()) {
+      recorder.referToPerson(
+          execution, unknownCall.get().key(), CallRecorder.EARLIER_ATTEMPT_PREFIX + reason);
+      return;
+    }
+    if (execution.asked().isPresent()) {
+      context.record(
+          new RunEvent.CallSettled(
+              execution.id(),
+              execution.task(),
+              context.keyOf(execution),
+              CallEventApplier.refusal(reason, execution.task(), rule),
+              "person"));
+      context.schedule(execution.id());
+    } else {
+      completer.fail(
+          execution,
+          WorkflowError.standard("authorization", 403, "Not allowed", reason, execution.task())
+              .withRule(rule));
+    }
+  }
+
+  /** Fails the task with an error of this kind that names the refusal's rule. */
+  public void fail(
+      TaskExecution execution, String kind, int status, PolicyDecision.Refused refusal) {
+    WorkflowError error =
+        WorkflowError.standard(
+            kind,
+            status,
+            kind.equals("authorization") ? "Not allowed" : "Not found",
+            refusal.reason(),
+            execution.task());
+    completer.fail(execution, error.withRule(refusal.rule()));
+  }
+
+  /**
+   * Refuses a task's call if the workflow's author could not have made it at deployment. This
+   * covers the names that expressions compute.
+   *
+   * @return whether the call was refused
+   */
+  public boolean refuseUndelegated(TaskExecution execution, CallKind kind, JsonNode with) {
+    Optional<MissingPermission> missing =
+        context
+            .definition()
+            .delegated()
+            .flatMap(
+                it ->
+                    context
+                        .rules()
+                        .delegationCheck(it, context.definition().ref())
+                        .findMissing(kind, with)
+                        .findFirst());
+    missing.ifPresent(
+        it ->
+            refuse(
+                execution,
+                new PolicyDecision.Refused(
+                    it.rule(),
+                    "the workflow's author did not have " + it.describe() + " at deployment",
+                    List.of())));
+    return missing.isPresent();
+  }
+
+  /**
+   * Refuses the message of a caller that started {@code ask-agent} itself and may not message the
+   * agent. For a child run, the parent has made this check.
+   *
+   * @return whether the message was refused
+   */
+  public boolean refuseDirectMessage(TaskExecution execution, String agent) {
+    RunStartInfo startInfo = context.state().startInfo();
+    if (!startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+        || startInfo.parent().isPresent()) {
+      return false;
+    }
+    String permission = "agent:" + agent + ":message";
+    boolean refused =
+        RunCallers.starter(context)
+            .rights(context.rules().accessRules().roles())
+            .filter(it -> !it.allowsInAnyNamespace(permission))
+            .isPresent();
+    if (refused) {
+      refuse(
+          execution,
+          new PolicyDecision.Refused(
+              "permission:" + permission,
+              startInfo.startedBy() + " lacks the permission " + permission,
+              List.of()));
+    }
+    return refused;
+  }
+}

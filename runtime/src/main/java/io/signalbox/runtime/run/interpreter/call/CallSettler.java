@@ -1,0 +1,115 @@
+package io.signalbox.runtime.run.interpreter.call;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
+import io.signalbox.runtime.run.interpreter.authorization.LocalCallHandler;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.task.TaskCanceller;
+import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.CallUsage;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Journals the outcome of a call. The answer of an agent also ends the calls that it still waits
+ * for, and its task ends once every message between its agents is answered.
+ */
+public record CallSettler(
+    DecisionContext context, TaskCanceller canceller, LocalCallHandler localCalls) {
+  public void settle(
+      TaskExecution execution, TaskState.Calling call, Outcome outcome, String settledBy) {
+    settle(execution, call.key(), outcome, settledBy);
+  }
+
+  public void settle(TaskExecution execution, String key, Outcome outcome, String settledBy) {
+    if (!execution.children().isEmpty()) {
+      onAgentAnswered(execution);
+    }
+    Outcome decided =
+        CallEventApplier.currentCall(context.state(), execution.id())
+            .filter(call -> call.kind() == CallKind.MODEL)
+            .map(call -> localCalls.onReply(execution, call.arguments(), outcome))
+            .orElse(outcome);
+    context.record(
+        new RunEvent.CallSettled(
+            execution.id(),
+            execution.task(),
+            key,
+            decided,
+            execution.work() instanceof TaskState.Calling work
+                    && work.kind() == CallKind.MODEL
+                    && settledBy.equals("answer")
+                ? work.kind().text()
+                : settledBy));
+    context.schedule(execution.id());
+  }
+
+  public void onTimeout(TaskExecution execution, TaskState.Calling call) {
+    settle(
+        execution,
+        call,
+        new Outcome.Failed(
+            "timeout",
+            408,
+            call.target() + " has not answered in time; its completed actions are not undone",
+            Optional.empty()),
+        "deadline");
+  }
+
+  /**
+   * Cleans up after an agent has answered. Its one-way messages continue. The content that it read
+   * stays until the task ends, because the receivers' calls are checked against it.
+   */
+  private void onAgentAnswered(TaskExecution execution) {
+    List<TaskExecution> descendants =
+        context.state().descendants(execution.id()).stream().map(context.state()::get).toList();
+    if (execution.asked().isEmpty()
+        && descendants.stream()
+            .flatMap(it -> it.asked().stream())
+            .noneMatch(
+                it ->
+                    InternalTools.isMessage(it.tool())
+                        || it.tool().startsWith(InternalTools.CREW))) {
+      canceller.cancelBelow(execution.id(), "the agent has answered");
+      return;
+    }
+    for (TaskExecution child : descendants) {
+      if (child.parent() == execution.id()
+          && AgentMessageTree.isOpen(child)
+          && !AgentMessageTree.isOneWay(child)) {
+        if (child.work() instanceof TaskState.Calling call && call.kind() == CallKind.AGENT) {
+          onTimeout(child, call);
+        } else {
+          canceller.cancelBelow(child.id(), "its result is no longer needed");
+          canceller.cancel(child, "its result is no longer needed");
+        }
+      }
+    }
+  }
+
+  /**
+   * Returns the task's outcome with the usage of all its agents, once every message is answered.
+   */
+  public Optional<Outcome> finalOutcome(TaskExecution rootTask, Outcome outcome) {
+    List<TaskExecution> all = AgentMessageTree.callsInTask(context.state(), rootTask);
+    if (all.stream().anyMatch(AgentMessageTree::isOpen)) {
+      return Optional.empty();
+    }
+    canceller.cancelBelow(rootTask.id(), "the agent has answered");
+    if (!(outcome instanceof Outcome.Succeeded ok) || !ok.result().has("usage")) {
+      return Optional.of(outcome);
+    }
+    Usage usage = all.stream().map(CallUsage::ofAnswer).reduce(ok.usage(), Usage::plus);
+    return Optional.of(
+        new Outcome.Succeeded(
+            ok.result().<ObjectNode>deepCopy().set("usage", Json.tree(usage)), usage));
+  }
+}

@@ -1,0 +1,180 @@
+package io.signalbox.runtime.run.interpreter.call;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.ParentRun;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.definition.JsonHashes;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
+import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunCallers;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.interpreter.decision.WorkflowErrors;
+import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
+import io.signalbox.runtime.run.state.ChildRunEventApplier;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Executes {@code run: workflow} tasks as child runs. The child's id is derived from this run's id
+ * and the task execution's number, so starting it twice is harmless.
+ */
+public record ChildRunHandler(
+    DecisionContext context,
+    TaskCompleter completer,
+    ToolCallAuthorizer policies,
+    CallRecorder recorder,
+    CallRefuser refuser,
+    CallSender calls) {
+  /** The maximum length of a run id that can be stored. */
+  private static final int MAX_ID_LENGTH = 120;
+
+  public void begin(TaskExecution execution, JsonNode with) {
+    int depth =
+        context.state().begun().flatMap(RunStartInfo::parent).map(ParentRun::depth).orElse(0);
+    if (depth >= context.bounds().nesting() && execution.asked().isPresent()) {
+      refuser.refuse(
+          execution,
+          new PolicyDecision.Refused(
+              "nesting", "crews are already nested " + depth + " deep", List.of()));
+      return;
+    }
+    if (depth >= context.bounds().nesting()) {
+      completer.fail(
+          execution,
+          WorkflowErrors.runtime(
+                  "Runs are already nested "
+                      + depth
+                      + " deep, which is the limit"
+                      + " (signalbox.runtime.runs.nesting).",
+                  execution.task())
+              .withCode(ErrorCode.LIMIT_EXCEEDED));
+      return;
+    }
+    calls.dispatch(
+        execution,
+        CallKind.WORKFLOW,
+        "%s/%s:%s"
+            .formatted(
+                with.path("namespace").asText(),
+                with.path("name").asText(),
+                with.path("version").asText()),
+        execution.asked().isPresent()
+            ? with
+            : AgentMessageBuilder.withCrewAttachments(context.state().startInfo(), with),
+        Optional.empty(),
+        OnUnknownOutcome.IDEMPOTENT);
+  }
+
+  public void onWorkflowFound(RunInput.ChildFound input) {
+    Optional<TaskExecution> found = CallFinder.find(context.state(), input.key());
+    if (found.isPresent()
+        && found.get().work() instanceof TaskState.Calling call
+        && call.kind() == CallKind.WORKFLOW
+        && !call.arguments().has("run")) {
+      TaskExecution execution = found.get();
+      input
+          .workflow()
+          .filter(it -> isReachable(execution, it, call.arguments().path("input")))
+          .ifPresentOrElse(
+              workflow ->
+                  context.record(
+                      new RunEvent.ChildPinned(
+                          execution.id(),
+                          execution.task(),
+                          input.key(),
+                          childRunId(call),
+                          workflow,
+                          input.digest(),
+                          input.hasAgents())),
+              () ->
+                  settle(
+                      execution,
+                      call,
+                      new Outcome.Failed(
+                              "configuration",
+                              400,
+                              "there is no workflow " + call.target(),
+                              Optional.empty())
+                          .withCode(ErrorCode.WORKFLOW_NOT_FOUND)));
+    }
+  }
+
+  /**
+   * The policies have already checked a crew that an agent calls as a tool. A built-in child has no
+   * owner, so its parent must reach the agent or tool that it calls.
+   */
+  private boolean isReachable(TaskExecution execution, WorkflowRef child, JsonNode input) {
+    if (!policies.agent(execution).isEmpty()) {
+      return true;
+    }
+    ResourceId workflow = ResourceId.workflow(child.namespace(), child.name());
+    ResourceId target =
+        switch (child.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE) ? child.name() : "") {
+          case "call-tool" -> context.rules().reach().idOfTool(input.path("tool").asText());
+          case "ask-agent" -> new ResourceId(ResourceId.AGENT, input.path("agent").asText());
+          default -> workflow;
+        };
+    return RunCallers.reaches(context, execution, target);
+  }
+
+  /** Handles the end of a child run, or its start if it is not awaited. */
+  public void onOutcome(TaskExecution execution, TaskState.Calling call, Outcome outcome) {
+    if (outcome instanceof Outcome.Absent) {
+      ObjectNode arguments = call.arguments().deepCopy();
+      arguments.remove(List.of("run", "digest"));
+      recorder.resend(execution, call.withArguments(arguments), "its child run cannot continue");
+    } else if (outcome instanceof Outcome.Succeeded ok) {
+      boolean awaited = call.arguments().path("await").asBoolean(true);
+      boolean returnsNothing = call.arguments().path("return").asText().equals("none");
+      JsonNode result =
+          returnsNothing ? NullNode.getInstance() : awaited ? ok.result() : execution.input();
+      settle(execution, call, new Outcome.Succeeded(result, Usage.NONE));
+    } else {
+      settle(execution, call, outcome);
+    }
+  }
+
+  private void settle(TaskExecution execution, TaskState.Calling call, Outcome outcome) {
+    context.record(
+        new RunEvent.CallSettled(
+            execution.id(),
+            execution.task(),
+            call.key(),
+            outcome,
+            ChildRunEventApplier.SETTLED_BY_CHILD));
+    context.schedule(execution.id());
+  }
+
+  public void onChildGone(RunInput.ChildStopped input) {
+    Optional<TaskExecution> found = CallFinder.find(context.state(), input.key());
+    if (found.isPresent() && found.get().work() instanceof TaskState.Leaving leaving) {
+      context.record(
+          new RunEvent.ChildReleased(
+              found.get().id(), found.get().task(), input.key(), leaving.run(), input.status()));
+    }
+  }
+
+  /** A child that replaces one that cannot continue needs a new id. */
+  private static String childRunId(TaskState.Calling call) {
+    String key = call.attempt() == 1 ? call.key() : call.key() + "." + call.attempt();
+    return key.length() <= MAX_ID_LENGTH
+        ? key
+        : "run-" + JsonHashes.of(TextNode.valueOf(key)).substring(7, 47);
+  }
+}

@@ -1,0 +1,127 @@
+package io.signalbox.runtime.run.interpreter.call;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.quota.ModelPayer;
+import io.signalbox.protocol.run.ParentRun;
+import io.signalbox.protocol.run.ReplayMode;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.transcript.TranscriptAnalyzer;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.delegation.ModelCallPermissionCheck;
+import io.signalbox.runtime.delegation.ModelCallPermissionCheck.Result;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
+import io.signalbox.runtime.run.interpreter.decision.RunCallers;
+import io.signalbox.runtime.run.job.JobTaintFacts;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Starts the model calls that a workflow or a job makes directly. A call that was in flight during
+ * a crash is made again.
+ */
+public record ModelCallHandler(DecisionContext context, CallRefuser refuser, CallSender calls) {
+  public void begin(TaskExecution execution, JsonNode with) {
+    RunStartInfo startInfo = context.state().startInfo();
+    String model = with.path("model").asText();
+    Result result =
+        directCallerRights(execution)
+            .map(
+                rights ->
+                    ModelCallPermissionCheck.check(
+                        rights,
+                        context.rules().modelRoutes().keySet(),
+                        model,
+                        with.path("request")))
+            .orElseGet(() -> new Result.Allowed(model));
+    switch (result) {
+      case Result.Allowed(String target) ->
+          calls.dispatch(
+              execution,
+              CallKind.MODEL,
+              target,
+              with,
+              Optional.empty(),
+              OnUnknownOutcome.IDEMPOTENT);
+      case Result.Denied(String permission) ->
+          refuser.refuse(
+              execution,
+              new PolicyDecision.Refused(
+                  "permission:" + permission,
+                  "%s lacks the permission %s, which this call of %s requires"
+                      .formatted(startInfo.startedBy(), permission, model),
+                  List.of()));
+    }
+  }
+
+  /**
+   * Returns the permissions that limit the call. In a tenant's workflow they are those of its
+   * author.
+   */
+  private Optional<Permissions> directCallerRights(TaskExecution execution) {
+    return context.state().startInfo().workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+        ? RunCallers.of(context, execution).rights(context.rules().accessRules().roles())
+        : context.definition().delegated();
+  }
+
+  /**
+   * Returns the arguments for the executor. The run sets the model and the payer, even if an
+   * approver edited the arguments.
+   */
+  public static JsonNode executorArguments(
+      RunEvent.CallDispatched call, RunState state, TenantRules rules) {
+    RunStartInfo startInfo = state.startInfo();
+    ObjectNode arguments = Json.object().put("model", call.target());
+    arguments.set("request", call.arguments().path("request"));
+    JobTaintFacts.forModelCall(state, rules)
+        .ifPresent(it -> arguments.set(TranscriptAnalyzer.JobFacts.FIELD, Json.tree(it)));
+    return arguments.set(
+        "origin",
+        Json.tree(
+            new MessageOrigin(
+                FreezeRules.namespaces(startInfo),
+                startInfo.startedBy(),
+                startInfo.parent().flatMap(ParentRun::root),
+                Optional.empty(),
+                startInfo.replay().map(ReplayMode::modelTarget),
+                Optional.of(payer(call, startInfo, rules)))));
+  }
+
+  /** A run can call the models of all of a person's teams, and each team pays for its own. */
+  private static Owner payer(
+      RunEvent.CallDispatched call, RunStartInfo startInfo, TenantRules rules) {
+    Owner owner = startInfo.owner();
+    Teams teams = rules.accessRules().roles().teams();
+    if (!owner.isPerson() || teams.defined().isEmpty()) {
+      return owner;
+    }
+    Set<String> memberOf = new HashSet<>(teams.of(owner.principal(), Set.of()));
+    startInfo
+        .caller()
+        .filter(it -> it.id().equals(owner.principal()))
+        .flatMap(Caller::roles)
+        .orElse(Set.of())
+        .forEach(role -> teams.findByRole(role).ifPresent(it -> memberOf.add(it.name())));
+    List<String> meanings =
+        ModelCallPermissionCheck.meanings(
+            rules.modelRoutes().keySet(), call.target(), call.arguments().path("request"));
+    return ModelPayer.findOtherTeam(teams, owner, memberOf, call.target(), meanings)
+        .map(team -> new Owner(owner.principal(), Optional.of(team), owner.endUser()))
+        .orElse(owner);
+  }
+}

@@ -1,0 +1,85 @@
+package io.signalbox.runtime.run.interpreter.call;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.analysis.plan.PlannerInput;
+import io.signalbox.analysis.plan.PlannerPrompt;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.transcript.PlannerModel;
+import io.signalbox.runtime.policy.PolicyRequest;
+import io.signalbox.runtime.run.interpreter.agent.AgentTaskPlans;
+import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.state.JobEventApplier;
+import io.signalbox.runtime.run.state.PlanningCalls;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.Optional;
+
+/**
+ * Has a model state the plan of an agent's task before its first effect is decided. The agent's
+ * request is not journalled meanwhile: its session sends it again when the plan has arrived. A node
+ * of an earlier version can therefore never release a call that has not been judged.
+ */
+public record PlanningCallHandler(
+    DecisionContext context, ToolCallAuthorizer policies, CallRecorder recorder) {
+  /** Starts the planning call if it is needed, and returns whether the request must wait for it. */
+  public boolean awaitsPlan(
+      TaskExecution caller, TaskState.Calling call, RunInput.ToolRequested wanted) {
+    if (!context.rules().taint().hasPlans()) {
+      return false;
+    }
+    AgentTaskPlans plans = new AgentTaskPlans(context.rules(), context.state(), caller);
+    PolicyRequest request = policies.agentRequest(caller, call, wanted);
+    Optional<String> model = plans.requiredPlanner(request);
+    if (model.isPresent() && plans.planningCall().isEmpty()) {
+      PlannerInput input = plans.plannerInput(request.taintContext().orElseThrow());
+      start(plans.rootTask(), model.get(), input);
+    }
+    return model.isPresent();
+  }
+
+  /** The call is not repeated if its answer is lost, because the task can go on without a plan. */
+  private void start(TaskExecution rootTask, String model, PlannerInput input) {
+    long id = context.nextSeq();
+    context.record(
+        new RunEvent.ToolRequested(
+            id,
+            rootTask.id(),
+            rootTask.task(),
+            JobEventApplier.NO_SESSION,
+            PlanningCalls.CALL_ID,
+            PlanningCalls.NAME,
+            Json.object().set(AgentTaskPlans.MESSAGES, Json.tree(input.messages())),
+            "taint-plan"));
+    JsonNode with = Json.object().put("model", model).set("request", PlannerPrompt.request(input));
+    if (recorder.holdIfFrozen(
+        context.state().get(id),
+        CallKind.MODEL,
+        model,
+        with,
+        Optional.empty(),
+        OnUnknownOutcome.FAIL,
+        Optional.empty(),
+        Optional.empty())) {
+      return;
+    }
+    context.record(
+        new RunEvent.CallDispatched(
+            id,
+            rootTask.task(),
+            context.run().id() + "-" + id,
+            1,
+            CallKind.MODEL,
+            model,
+            with,
+            Optional.empty(),
+            OnUnknownOutcome.FAIL,
+            context.now().plus(PlannerModel.LEASE),
+            Optional.empty(),
+            Optional.empty()));
+  }
+}

@@ -1,0 +1,261 @@
+package io.signalbox.runtime.run.interpreter.call;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.CallSideEffects;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import io.signalbox.runtime.run.state.TaskState.Stage;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Handles calls that were sent but whose effect is unknown. */
+public record UnknownOutcomeHandler(
+    DecisionContext context, CallRecorder recorder, CallSettler settler) {
+  /** Attempts that certainly had no effect may be made this many times more often. */
+  private static final int HARMLESS_ATTEMPTS_FACTOR = 10;
+
+  private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
+
+  /** Records an unknown outcome and applies the call's declared policy. */
+  public void applyPolicy(TaskExecution execution, TaskState.Calling call, String reason) {
+    applyPolicy(execution, call, reason, ErrorCode.OUTCOME_UNKNOWN, Duration.ZERO);
+  }
+
+  /**
+   * Handles a missing or inconclusive response. If that happens repeatedly, the next attempt backs
+   * off.
+   */
+  void onResponseLost(
+      TaskExecution execution, TaskState.Calling call, String reason, ErrorCode code) {
+    boolean repeated = call.doubts() > 0 && reliesOnKey(call);
+    applyPolicy(
+        execution, call, reason, code, repeated ? backoff(call, Optional.empty()) : Duration.ZERO);
+  }
+
+  private void applyPolicy(
+      TaskExecution execution,
+      TaskState.Calling call,
+      String reason,
+      ErrorCode code,
+      Duration delay) {
+    // Attempts that found the service unavailable had no effect and do not count.
+    int attempts = reliesOnKey(call) ? call.doubts() + 1 : call.attempt();
+    OnUnknownOutcome policy =
+        attempts < context.bounds().attempts() ? call.onUnknownOutcome() : OnUnknownOutcome.ASK;
+    context.record(
+        new RunEvent.CallUnknown(
+            execution.id(), execution.task(), call.key(), policy, reason, code.asField()));
+    switch (policy) {
+      case IDEMPOTENT -> {
+        if (delay.isZero()) {
+          recorder.resend(execution, call, "sending again under the same key is harmless");
+        } else {
+          recorder.holdUnknown(execution, call, reason, delay);
+        }
+      }
+      case PROBE -> probe(execution, call);
+      case ASK -> {}
+      case FAIL ->
+          settler.settle(
+              execution,
+              call,
+              new Outcome.Unknown("the outcome is unknown: " + reason).withCode(code),
+              "policy");
+    }
+  }
+
+  /** Retries later, because this failure shows nothing about the earlier attempts. */
+  void retryLater(TaskExecution execution, TaskState.Calling call, Outcome.Failed failed) {
+    String reason = CallRecorder.EARLIER_ATTEMPT_PREFIX + failed.detail();
+    boolean forbidden = failed.error().flatMap(WorkflowError::rule).isPresent();
+    if (!forbidden && call.attempt() < context.bounds().attempts() * HARMLESS_ATTEMPTS_FACTOR) {
+      recorder.holdUnknown(execution, call, reason, backoff(call, failed.retryAfter()));
+    } else {
+      recorder.referToPerson(execution, call.key(), reason);
+    }
+  }
+
+  /**
+   * Returns whether the service deduplicates the call by its key, so that another key could repeat
+   * its effect.
+   */
+  public static boolean reliesOnKey(TaskState.Calling call) {
+    return call.onUnknownOutcome() == OnUnknownOutcome.IDEMPOTENT
+        && call.kind() != CallKind.PROCESS
+        && CallSideEffects.hasSideEffects(call);
+  }
+
+  /**
+   * Returns a backoff that doubles up to one minute, plus up to 50% jitter derived from the call's
+   * key. The service may request a longer one, up to a fixed maximum.
+   */
+  private static Duration backoff(TaskState.Calling call, Optional<Duration> retryAfter) {
+    long minMillis = Math.min(60_000, 1_000L << Math.min(call.attempt(), 6));
+    Duration computed =
+        Duration.ofMillis(minMillis + Math.floorMod(call.key().hashCode(), minMillis / 2));
+    Duration asked = retryAfter.filter(it -> it.compareTo(computed) > 0).orElse(computed);
+    return asked.compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : asked;
+  }
+
+  /**
+   * Handles a probe that found nothing. The result is only trusted once the last request can no
+   * longer be in transit.
+   */
+  public void onProbeAbsent(TaskExecution execution, TaskState.Calling call) {
+    Duration remaining =
+        call.kind() == CallKind.TOOL
+            ? Duration.between(context.now(), call.sentUntil().orElse(context.now()))
+            : Duration.ZERO;
+    if (remaining.isPositive()) {
+      recorder.holdUnknown(
+          execution,
+          call,
+          "the probe found nothing yet, but the request may still be in transit",
+          remaining);
+    } else {
+      recorder.resend(execution, call, "the probe found no trace of it");
+    }
+  }
+
+  /**
+   * Applies the policy of a held call that may have taken effect. Returns false if the call may be
+   * sent again.
+   */
+  public boolean applyPolicyToHeld(TaskExecution execution, TaskState.Held held) {
+    if (held.doubts() == 0) {
+      return false;
+    }
+    switch (held.onUnknownOutcome()) {
+      case PROBE -> probe(execution, CallEventApplier.asCalling(held));
+      case ASK -> recorder.referToPerson(execution, held.key(), held.why());
+      case IDEMPOTENT, FAIL -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void probe(TaskExecution execution, TaskState.Calling call) {
+    long delay = Math.min(60, 5L << Math.min(call.attempt(), 6));
+    Instant until = context.now().plusSeconds(delay);
+    context.record(
+        new RunEvent.CallProbed(
+            execution.id(), execution.task(), call.key(), call.attempt() + 1, until));
+  }
+
+  public void onRecovered(Set<String> inFlight) {
+    for (TaskExecution execution : List.copyOf(context.state().live().values())) {
+      if (execution.work() instanceof TaskState.Calling call
+          && !call.kind().durable()
+          && !inFlight.contains(call.key())) {
+        onNoAnswer(
+            execution,
+            call,
+            "the gateway stopped while the call was in flight",
+            ErrorCode.NODE_LOST);
+      }
+    }
+    context.scheduleAll();
+  }
+
+  /** Handles a call whose lease expired or whose executor was lost. */
+  public void onNoAnswer(
+      TaskExecution execution, TaskState.Calling call, String reason, ErrorCode code) {
+    switch (call.stage()) {
+      case SENT -> applyPolicy(execution, call, reason, code, Duration.ZERO);
+      case PROBING ->
+          applyPolicy(execution, call, "no answer to the probe: " + reason, code, Duration.ZERO);
+      case ASKING, TOLD -> {}
+    }
+  }
+
+  public Optional<Refusal> onResolved(RunInput.Resolved resolution) {
+    SortedMap<String, TaskExecution> asked = awaitingResolution(resolution.task());
+    Optional<String> only = asked.size() == 1 ? Optional.of(asked.firstKey()) : Optional.empty();
+    Optional<TaskExecution> found =
+        resolution.call().or(() -> only).flatMap(key -> Optional.ofNullable(asked.get(key)));
+    if (found.isEmpty()) {
+      return Optional.of(
+          new Refusal.Conflict(resolutionError(resolution, asked.keySet()))
+              .withCode(ErrorCode.RUN_STATE_CONFLICT));
+    }
+    TaskExecution execution = found.get();
+    TaskState.Calling call = (TaskState.Calling) execution.work();
+    Optional<Outcome> outcome = outcome(resolution);
+    if (outcome.isEmpty() && !resolution.outcome().equals("retry")) {
+      return Optional.of(
+          new Refusal.Invalid(
+              "The outcome is not one of succeeded, failed, retry.",
+              List.of(new ValidationError("/outcome", "must be succeeded, failed or retry"))));
+    }
+    context.record(
+        new RunEvent.CallResolved(
+            execution.id(),
+            execution.task(),
+            call.key(),
+            resolution.outcome(),
+            resolution.by(),
+            resolution.reason()));
+    outcome.ifPresentOrElse(
+        result -> settler.settle(execution, call, result, "person"),
+        () -> recorder.resend(execution, call, "a person resolved it with a retry"));
+    return Optional.empty();
+  }
+
+  /** Returns a task's calls that wait for a person, by key. Parallel items share a task. */
+  private SortedMap<String, TaskExecution> awaitingResolution(String task) {
+    SortedMap<String, TaskExecution> asked = new TreeMap<>();
+    for (TaskExecution execution : context.state().live().values()) {
+      if (execution.task().equals(task)
+          && execution.work() instanceof TaskState.Calling calling
+          && calling.stage() == Stage.ASKING) {
+        asked.put(calling.key(), execution);
+      }
+    }
+    return asked;
+  }
+
+  private static String resolutionError(RunInput.Resolved resolution, Set<String> asked) {
+    if (asked.isEmpty()) {
+      return "No call of task " + resolution.task() + " has an unknown outcome.";
+    }
+    String problem =
+        resolution
+            .call()
+            .map(call -> "The outcome of call " + call + " is not in question")
+            .orElse("Several calls of task " + resolution.task() + " have an unknown outcome");
+    return problem + "; name one in 'call': " + String.join(", ", asked) + ".";
+  }
+
+  private static Optional<Outcome> outcome(RunInput.Resolved resolution) {
+    return switch (resolution.outcome()) {
+      case "succeeded" ->
+          Optional.of(new Outcome.Succeeded(resolution.result().orElse(Json.object()), Usage.NONE));
+      case "failed" ->
+          Optional.of(
+              new Outcome.Failed(
+                  "runtime",
+                  500,
+                  resolution.by() + " says it failed: " + resolution.reason(),
+                  Optional.empty()));
+      default -> Optional.empty();
+    };
+  }
+}

@@ -1,0 +1,224 @@
+package io.signalbox.runtime.run.interpreter.decision;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.jq.Expressions;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.blob.JsonMemoryEstimator;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.definition.DataSchemaValidator;
+import io.signalbox.runtime.definition.DslDurations;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Holds one decision in progress: its fixed inputs, the state after the events so far, and the
+ * tasks to advance. It knows no handler, and lives only as long as the decision.
+ */
+public final class DecisionContext {
+  private final RunId run;
+  private final WorkflowDefinition definition;
+  private final TenantRules rules;
+  private final RunBounds bounds;
+  private final Instant now;
+  private final BooleanSupplier shouldYield;
+
+  private final Predicate<String> secretExists;
+  private final List<RunEvent> events = new ArrayList<>();
+  private final Deque<Long> scheduled = new ArrayDeque<>();
+  private final JsonMemoryEstimator weight = new JsonMemoryEstimator();
+  private RunState state;
+  private long bytes;
+  private Optional<JobAnswer> jobAnswer = Optional.empty();
+
+  public DecisionContext(
+      RunId run,
+      WorkflowDefinition definition,
+      TenantRules rules,
+      RunBounds bounds,
+      Predicate<String> secretExists,
+      RunState state,
+      Instant now,
+      BooleanSupplier shouldYield) {
+    this.shouldYield = shouldYield;
+    this.run = run;
+    this.definition = definition;
+    this.rules = rules;
+    this.bounds = bounds;
+    this.secretExists = secretExists;
+    this.state = state;
+    this.now = now;
+  }
+
+  public RunId run() {
+    return run;
+  }
+
+  public WorkflowDefinition definition() {
+    return definition;
+  }
+
+  public TenantRules rules() {
+    return rules;
+  }
+
+  public RunBounds bounds() {
+    return bounds;
+  }
+
+  public Instant now() {
+    return now;
+  }
+
+  public RunState state() {
+    return state;
+  }
+
+  public boolean isReplay() {
+    return state.replay().isPresent();
+  }
+
+  public boolean hasSecret(String name) {
+    return secretExists.test(name) || rules.connections().secrets().containsKey(name);
+  }
+
+  /** Returns the id of the call, approval or subscription that a task execution creates. */
+  public String keyOf(TaskExecution execution) {
+    return run.id() + "-" + execution.id();
+  }
+
+  /** Returns the principal on whose behalf the run acts. */
+  public String requester() {
+    return state.begun().map(RunStartInfo::startedBy).orElse("unknown");
+  }
+
+  public long nextSeq() {
+    return state.nextSeq();
+  }
+
+  /** In a replay, any approval that no recording decides expires at once and notifies no one. */
+  public void record(RunEvent event) {
+    if (event instanceof RunEvent.ApprovalRequested it && isReplay()) {
+      append(withoutNotifications(it));
+      append(new RunEvent.ApprovalExpired(it.id(), it.task(), it.approvalId()));
+      schedule(it.id());
+    } else {
+      append(event);
+    }
+  }
+
+  private void append(RunEvent event) {
+    state = state.after(event, now);
+    events.add(event);
+    bytes = weight.add(event);
+  }
+
+  public List<RunEvent> events() {
+    return List.copyOf(events);
+  }
+
+  /** Sets the call with which a request to a job is answered. */
+  public void answer(JobAnswer answer) {
+    jobAnswer = Optional.of(answer);
+  }
+
+  public Optional<JobAnswer> jobAnswer() {
+    return jobAnswer;
+  }
+
+  public void schedule(long id) {
+    scheduled.add(id);
+  }
+
+  public void scheduleFirst(long id) {
+    scheduled.addFirst(id);
+  }
+
+  public boolean hasScheduled() {
+    return !scheduled.isEmpty();
+  }
+
+  public long takeScheduled() {
+    return scheduled.remove();
+  }
+
+  /** Returns whether the event batch is full. Remaining work continues in the next batch. */
+  public boolean isBatchFull() {
+    return events.size() >= bounds.eventsPerBatch()
+        || bytes >= bounds.limits().maxBatchBytes()
+        || shouldYield.getAsBoolean();
+  }
+
+  /**
+   * Schedules every execution that can continue without external input, for a run that continues
+   * after a stop.
+   */
+  public void scheduleAll() {
+    state.index().runnable().forEach(this::schedule);
+  }
+
+  /** Fails if a schema is declared for this section of the task and the value violates it. */
+  public void validateSchema(String pointer, String section, JsonNode value) {
+    DataSchemaValidator.of(definition)
+        .validate(pointer, section, value)
+        .ifPresent(
+            reason -> {
+              throw section.equals("output")
+                  ? new OutputSchemaException(reason)
+                  : new IllegalArgumentException(reason);
+            });
+  }
+
+  /** Returns the variables that the task's expressions see, in a map that the caller may change. */
+  public Map<String, JsonNode> variables(TaskExecution execution) {
+    return ExpressionVariables.of(run, definition, state, execution);
+  }
+
+  public Duration duration(JsonNode spec, JsonNode input, Map<String, JsonNode> variables) {
+    return durationFromNow(Expressions.evaluateTemplate(spec, input, variables));
+  }
+
+  /** Parses a duration relative to the current time. */
+  public Duration durationFromNow(JsonNode value) {
+    return DslDurations.parse(value, now)
+        .orElseThrow(() -> new IllegalArgumentException("not a duration: " + value));
+  }
+
+  /** Returns the request without the people and channels that it would notify. */
+  private static RunEvent.ApprovalRequested withoutNotifications(RunEvent.ApprovalRequested it) {
+    return new RunEvent.ApprovalRequested(
+        it.id(),
+        it.task(),
+        it.approvalId(),
+        it.title(),
+        it.details(),
+        it.tool(),
+        it.arguments(),
+        it.argumentsHash(),
+        it.risk(),
+        it.requestedBy(),
+        it.approvers(),
+        it.quorum(),
+        it.expires(),
+        List.of(),
+        List.of(),
+        it.terms());
+  }
+
+  public WorkflowStep step(String pointer) {
+    return definition.requireStep(pointer);
+  }
+}

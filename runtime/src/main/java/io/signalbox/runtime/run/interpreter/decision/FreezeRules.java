@@ -1,0 +1,102 @@
+package io.signalbox.runtime.run.interpreter.decision;
+
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Applies the kill switch to a run. A frozen run records incoming results but starts no work. A
+ * call to a frozen tool or agent, or from a frozen agent, waits.
+ */
+public final class FreezeRules {
+  private FreezeRules() {}
+
+  /** Freezes or thaws the run according to the current freezes. */
+  public static void applyFreezes(DecisionContext context) {
+    RunState state = context.state();
+    Optional<Freeze> freeze =
+        state.begun().flatMap(startInfo -> findFreeze(context.rules(), startInfo));
+    if (state.phase() instanceof RunPhase.Running && freeze.isPresent()) {
+      Freeze it = freeze.get();
+      context.record(new RunEvent.RunFrozen(it.rule(), it.scope(), it.reason(), it.by()));
+    } else if (state.phase() instanceof RunPhase.Frozen frozen && freeze.isEmpty()) {
+      context.record(new RunEvent.RunThawed(frozen.rule(), frozen.since()));
+      context.scheduleAll();
+    }
+  }
+
+  /** Returns the freeze on the run's owner, its namespace or the namespace of an ancestor run. */
+  public static Optional<Freeze> findFreeze(TenantRules rules, RunStartInfo startInfo) {
+    if (rules.limits().freezes().isEmpty()) {
+      return Optional.empty();
+    }
+    return namespaces(startInfo).stream()
+        .flatMap(it -> rules.limits().findFreeze(Freeze.NAMESPACE, it).stream())
+        .findFirst()
+        .or(() -> rules.limits().findFreeze(startInfo.starter()));
+  }
+
+  /** Returns the namespaces of the run and its ancestors. */
+  public static List<String> namespaces(RunStartInfo startInfo) {
+    List<String> all = new ArrayList<>();
+    all.add(startInfo.workflow().namespace());
+    startInfo.ancestorNamespaces().ifPresent(all::addAll);
+    return all;
+  }
+
+  /**
+   * Returns the freeze that holds this call.
+   *
+   * @param agent the requesting agent, or empty
+   */
+  public static Optional<Freeze> findFreeze(
+      TenantRules rules, CallKind kind, String target, String agent) {
+    if (rules.limits().freezes().isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<Freeze> targetFreeze =
+        switch (kind) {
+          case TOOL -> rules.limits().findFreeze(Freeze.TOOL, target);
+          case AGENT -> rules.limits().findFreeze(Freeze.AGENT, target);
+          case HTTP, OPENAPI, PROCESS, APPROVAL, WORKFLOW, MODEL, A2A, JOB -> Optional.empty();
+        };
+    return targetFreeze.or(
+        () -> agent.isEmpty() ? Optional.empty() : rules.limits().findFreeze(Freeze.AGENT, agent));
+  }
+
+  /** Returns the agent that requested this tool call; empty for a workflow's own call. */
+  public static String requestingAgent(TaskExecution execution) {
+    return execution.asked().map(it -> it.session().agent()).orElse("");
+  }
+
+  /** Returns whether the call's result must currently be withheld from the requesting agent. */
+  public static boolean withholdsResult(
+      TenantRules rules, RunState state, TaskExecution execution) {
+    return state.phase() instanceof RunPhase.Frozen
+        || findFreeze(rules, CallKind.AGENT, requestingAgent(execution), "").isPresent();
+  }
+
+  /** Returns whether some part of the run waits for a freeze to end. */
+  public static boolean waitsForThaw(TenantRules rules, RunState state) {
+    return state.phase() instanceof RunPhase.Frozen
+        || (!rules.limits().freezes().isEmpty()
+            && state.live().values().stream()
+                .anyMatch(execution -> waitsForThaw(rules, state, execution)));
+  }
+
+  private static boolean waitsForThaw(TenantRules rules, RunState state, TaskExecution execution) {
+    return (execution.work() instanceof TaskState.Held held && held.until().isEmpty())
+        || (execution.work() instanceof TaskState.Returned
+            && execution.asked().isPresent()
+            && withholdsResult(rules, state, execution));
+  }
+}

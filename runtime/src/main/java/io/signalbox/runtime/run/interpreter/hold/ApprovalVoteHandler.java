@@ -1,0 +1,310 @@
+package io.signalbox.runtime.run.interpreter.hold;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.ApprovalView.Vote;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.definition.ArgumentSchemaValidator;
+import io.signalbox.runtime.definition.JsonHashes;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.authorization.ApprovalRules;
+import io.signalbox.runtime.run.interpreter.authorization.LocalCallHandler;
+import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.LocalCallHolds;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import io.signalbox.text.credential.CredentialMasker;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Handles the actions of approvers: deciding, editing arguments, claiming and delegating. */
+public record ApprovalVoteHandler(
+    DecisionContext context, ToolCallAuthorizer policies, LocalCallHandler localCalls) {
+  /** An open approval and the task execution that waits for it. */
+  private record OpenApproval(TaskExecution execution, ApprovalView approval) {}
+
+  public Optional<Refusal> onDecision(RunInput.Decided sent) {
+    return withOpenApproval(
+        sent.approvalId(),
+        open -> {
+          ApprovalView approval = open.approval();
+          // The approver edited the arguments as they were shown, with their credentials masked.
+          Optional<JsonNode> edited =
+              sent.arguments()
+                  .flatMap(it -> CredentialMasker.restore(it, approval.arguments().orElse(it)));
+          if (sent.arguments().isPresent() && edited.isEmpty()) {
+            return Optional.of(
+                invalid(
+                    "A changed value still contains __masked__. Leave that value as it was shown, or write it in full.",
+                    "/arguments",
+                    "must not contain a mask in a changed value"));
+          }
+          RunInput.Decided vote = sent.withArguments(edited);
+          Optional<Refusal> refusal =
+              checkDecision(vote)
+                  .or(() -> ApprovalRules.checkMayDecide(approval, vote.by(), context.now()))
+                  .or(() -> checkArgumentsHash(approval, vote))
+                  .or(() -> checkReason(approval, vote))
+                  .or(() -> checkEditedArguments(open, vote));
+          if (refusal.isPresent()) {
+            return refusal;
+          }
+          vote(open, vote);
+          context.schedule(open.execution().id());
+          return Optional.empty();
+        });
+  }
+
+  public Optional<Refusal> onAction(RunInput.Handled action) {
+    return withOpenApproval(
+        action.approvalId(),
+        open ->
+            ApprovalRules.checkEligible(open.approval(), action.by())
+                .or(() -> handle(open, action)));
+  }
+
+  private Optional<Refusal> withOpenApproval(
+      String approvalId, Function<OpenApproval, Optional<Refusal>> handler) {
+    Optional<OpenApproval> found =
+        context.state().live().values().stream()
+            .filter(
+                execution ->
+                    execution.work() instanceof TaskState.Approving work
+                        && work.approval().id().equals(approvalId))
+            .map(
+                execution ->
+                    new OpenApproval(
+                        execution, ((TaskState.Approving) execution.work()).approval()))
+            .findFirst();
+    if (found.isEmpty()) {
+      return Optional.of(
+          wasRequested(approvalId)
+              ? new Refusal.Conflict("Approval " + approvalId + " has already been decided.")
+                  .withCode(ErrorCode.APPROVAL_CONFLICT)
+              : new Refusal.NotFound("There is no approval " + approvalId + ".")
+                  .withCode(ErrorCode.APPROVAL_NOT_FOUND));
+    }
+    ApprovalView approval = found.get().approval();
+    if (!approval.status().equals("open")) {
+      return conflict("Approval " + approvalId + " is " + approval.status() + " already.");
+    }
+    if (approval.expires().map(at -> !at.isAfter(context.now())).orElse(false)) {
+      return conflict("Approval " + approvalId + " has expired.");
+    }
+    return handler.apply(found.get());
+  }
+
+  /**
+   * An id contains the number of the requesting execution, so a smaller number belongs to the
+   * history.
+   */
+  private boolean wasRequested(String approvalId) {
+    String number = approvalId.substring(approvalId.lastIndexOf('-') + 1);
+    try {
+      return Long.parseLong(number) < context.nextSeq();
+    } catch (NumberFormatException e) {
+      return false;
+    }
+  }
+
+  // Deciding
+
+  private static Optional<Refusal> checkDecision(RunInput.Decided vote) {
+    return vote.decision().equals("approve") || vote.decision().equals("reject")
+        ? Optional.empty()
+        : Optional.of(
+            invalid(
+                "The decision is neither approve nor reject.",
+                "/decision",
+                "must be approve or reject"));
+  }
+
+  /** An approval only applies to the arguments that the approver saw. */
+  private static Optional<Refusal> checkArgumentsHash(
+      ApprovalView approval, RunInput.Decided vote) {
+    return vote.argumentsHash().isEmpty() || vote.argumentsHash().equals(approval.argumentsHash())
+        ? Optional.empty()
+        : Optional.of(
+            new Refusal.Conflict(
+                    "The arguments have been changed since this decision was requested. Review "
+                        + approval.id()
+                        + " again.")
+                .withCode(ErrorCode.APPROVAL_CONFLICT));
+  }
+
+  private static Optional<Refusal> checkReason(ApprovalView approval, RunInput.Decided vote) {
+    boolean reasonMissing = vote.reason().map(String::isBlank).orElse(true);
+    return approval.termsOrDefault().reasonRequired() && reasonMissing
+        ? Optional.of(
+            invalid("A decision on this approval needs a reason.", "/reason", "is required"))
+        : Optional.empty();
+  }
+
+  /** Edited arguments must match the tool's schema and pass the policies. */
+  private Optional<Refusal> checkEditedArguments(OpenApproval open, RunInput.Decided vote) {
+    if (vote.arguments().isEmpty()) {
+      return Optional.empty();
+    }
+    // Another call's target may equal a tool's name, and its arguments list the permitted secrets.
+    boolean isToolCall =
+        open.approval()
+            .details()
+            .path(CallEventApplier.HELD_FIELD)
+            .path("kind")
+            .asText(CallKind.TOOL.name())
+            .equals(CallKind.TOOL.name());
+    if (open.approval().tool().isEmpty() || !isToolCall || !vote.decision().equals("approve")) {
+      return Optional.of(
+          invalid(
+              "The arguments cannot be changed with this decision.",
+              "/arguments",
+              "only the approval of a tool call can change its arguments"));
+    }
+    if (LocalCallHolds.isHold(open.execution())) {
+      return localCalls.checkEdit(open.execution(), vote.arguments().get());
+    }
+    String name = open.approval().tool().get();
+    ToolDefinition tool = context.rules().tool(name).orElse(null);
+    if (tool == null) {
+      return Optional.of(
+          new Refusal.Conflict("There is no tool " + name + " any more.")
+              .withCode(ErrorCode.TOOL_NOT_FOUND));
+    }
+    List<ValidationError> errors =
+        ArgumentSchemaValidator.validate(tool.parameters(), vote.arguments().get(), "/arguments");
+    if (!errors.isEmpty()) {
+      return Optional.of(
+          new Refusal.Invalid("The changed arguments do not fit the tool " + name + ".", errors)
+              .withCode(ErrorCode.ARGUMENTS_INVALID));
+    }
+    // Further approvals that the edited arguments need are requested after this one is settled.
+    return policies.decideAgain(open.execution(), name, vote.arguments().get(), Set.of())
+            instanceof PolicyDecision.Refused refusal
+        ? Optional.of(new Refusal.NotAllowed(refusal.reason(), refusal.rule()))
+        : Optional.empty();
+  }
+
+  private void vote(OpenApproval open, RunInput.Decided decided) {
+    ApprovalView approval = open.approval();
+    // Identical arguments are not an edit, so earlier votes still count.
+    Optional<JsonNode> changed =
+        decided.arguments().filter(it -> !Optional.of(it).equals(approval.arguments()));
+    Optional<String> hash = changed.map(JsonHashes::of).or(approval::argumentsHash);
+    Vote vote =
+        new Vote(
+            decided.decision(),
+            decided.by().id(),
+            decided.reason(),
+            context.now(),
+            hash,
+            decided.via(),
+            approval.approvers().stream().anyMatch(decided.by()::matches)
+                ? Optional.empty()
+                : ApprovalRules.delegator(approval, decided.by()));
+    long before = changed.isPresent() ? 0 : approval.approvals();
+    boolean settled = vote.decision().equals("reject") || before + 1 >= approval.quorum();
+    context.record(
+        new RunEvent.ApprovalDecided(
+            open.execution().id(), open.execution().task(), approval.id(), vote, settled, changed));
+  }
+
+  // Claiming and delegating
+
+  private Optional<Refusal> handle(OpenApproval open, RunInput.Handled action) {
+    TaskExecution execution = open.execution();
+    ApprovalView approval = open.approval();
+    Optional<ApprovalView.Claimed> claim = ApprovalRules.activeClaim(approval, context.now());
+    boolean claimedByOther = claim.map(it -> !it.by().equals(action.by().id())).orElse(false);
+    switch (action.action()) {
+      case CLAIM -> {
+        if (claimedByOther) {
+          return conflict(
+              claim.get().by()
+                  + " has already claimed this approval until "
+                  + claim.get().until()
+                  + ".");
+        }
+        context.record(
+            new RunEvent.ApprovalClaimed(
+                execution.id(),
+                execution.task(),
+                approval.id(),
+                action.by().id(),
+                context.now().plus(context.bounds().limits().claim())));
+      }
+      case RELEASE -> {
+        if (claim.isEmpty() || claimedByOther) {
+          return conflict(
+              "Approval " + approval.id() + " is not claimed by " + action.by().id() + ".");
+        }
+        context.record(
+            new RunEvent.ApprovalReleased(
+                execution.id(), execution.task(), approval.id(), action.by().id()));
+      }
+      case DELEGATE -> {
+        Optional<Refusal> refusal = checkDelegation(approval, action);
+        if (refusal.isPresent()) {
+          return refusal;
+        }
+        context.record(
+            new RunEvent.ApprovalDelegated(
+                execution.id(),
+                execution.task(),
+                approval.id(),
+                action.by().id(),
+                action.to().orElseThrow(),
+                action.reason()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Refusal> checkDelegation(ApprovalView approval, RunInput.Handled action) {
+    String to = action.to().orElse("");
+    if (!approval.termsOrDefault().delegable()) {
+      return Optional.of(
+          new Refusal.NotAllowed("This approval cannot be delegated.", "approval-delegable"));
+    }
+    if (!to.matches("user:\\S{1,128}")) {
+      return Optional.of(invalid("The delegate is not a valid user.", "/to", "must be user:ID"));
+    }
+    if (approval.approvers().stream().noneMatch(action.by()::matches)
+        && !action.by().localAdmin()) {
+      return Optional.of(
+          new Refusal.NotAllowed(
+              "A delegate cannot delegate the approval again.", "approval-delegable"));
+    }
+    if (to.equals(approval.requestedBy())
+        || approval.termsOrDefault().neverBy().contains(to)
+        || to.equals(action.by().id())) {
+      return Optional.of(
+          new Refusal.NotAllowed(to + " may not decide on this request.", "approval-four-eyes"));
+    }
+    return ApprovalRules.checkMayDecide(approval, action.by(), context.now())
+        .or(
+            () ->
+                approval.delegated().size() >= context.bounds().limits().delegations()
+                    ? Optional.of(
+                        new Refusal.Conflict("This approval has been delegated too often.")
+                            .withCode(ErrorCode.LIMIT_EXCEEDED))
+                    : Optional.empty());
+  }
+
+  private static Optional<Refusal> conflict(String reason) {
+    return Optional.of(new Refusal.Conflict(reason).withCode(ErrorCode.APPROVAL_CONFLICT));
+  }
+
+  private static Refusal invalid(String reason, String pointer, String message) {
+    return new Refusal.Invalid(reason, List.of(new ValidationError(pointer, message)));
+  }
+}

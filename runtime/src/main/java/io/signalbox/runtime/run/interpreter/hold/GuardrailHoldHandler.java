@@ -1,0 +1,210 @@
+package io.signalbox.runtime.run.interpreter.hold;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.guardrail.GuardrailFinding;
+import io.signalbox.protocol.guardrail.GuardrailReport;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.definition.JsonHashes;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
+import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
+import io.signalbox.runtime.run.interpreter.authorization.LocalCallHandler;
+import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
+import io.signalbox.runtime.run.interpreter.call.CallFinder;
+import io.signalbox.runtime.run.interpreter.call.CallRecorder;
+import io.signalbox.runtime.run.interpreter.call.CallRefuser;
+import io.signalbox.runtime.run.interpreter.call.CallSender;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.interpreter.tool.BuiltInToolCalls;
+import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Records guardrail findings, and requests approval for content that a guardrail held. A call that
+ * was held before sending is sent after approval and marked as cleared. A held result is never
+ * fetched again.
+ */
+public record GuardrailHoldHandler(
+    DecisionContext context,
+    ToolCallAuthorizer policies,
+    ApprovalRequester approvalRequests,
+    LocalCallHandler localCalls,
+    CallRecorder recorder,
+    CallRefuser refuser,
+    CallSender calls,
+    BuiltInToolCalls builtInTools) {
+  /** Records the findings and returns whether the call now waits for approval. */
+  public boolean hold(
+      TaskExecution execution, TaskState.Calling call, GuardrailReport guarded, Outcome outcome) {
+    context.record(new RunEvent.CallGuarded(execution.id(), execution.task(), call.key(), guarded));
+    if (guarded.verdict() != GuardrailReport.Verdict.HELD) {
+      return false;
+    }
+    requestApproval(execution, call, guarded, outcome);
+    return true;
+  }
+
+  /** Records findings in a message that was allowed to continue. */
+  public void onFindings(RunInput.GuardrailFindings input) {
+    CallFinder.find(context.state(), input.key())
+        .filter(execution -> execution.work() instanceof TaskState.Calling)
+        .ifPresent(
+            execution ->
+                context.record(
+                    new RunEvent.CallGuarded(
+                        execution.id(), execution.task(), input.key(), input.guardrailReport())));
+  }
+
+  private void requestApproval(
+      TaskExecution execution, TaskState.Calling call, GuardrailReport guarded, Outcome outcome) {
+    ObjectNode held =
+        Json.object()
+            .put("kind", call.kind().name())
+            .put("target", call.target())
+            .put("onUnknownOutcome", call.onUnknownOutcome().name());
+    if (call.doubts() > 0) {
+      held.put("key", call.key()).put("attempt", call.attempt()).put("doubts", call.doubts());
+    }
+    if (outcome instanceof Outcome.Succeeded(JsonNode result, Usage usage, var _)) {
+      held.set("result", result);
+      held.set("usage", Json.tree(usage));
+    }
+    ObjectNode details = Json.object();
+    details.set("findings", Json.tree(guarded.findings()));
+    details.set(CallEventApplier.HELD_FIELD, held);
+    call.tool().ifPresent(it -> ApprovedTools.recordIn(details, it));
+    List<String> rules =
+        guarded.findings().stream().map(GuardrailFinding::guardrail).distinct().sorted().toList();
+    String prefix = outcome instanceof Outcome.Succeeded ? "the result of " : "";
+    context.record(
+        new RunEvent.ApprovalRequested(
+            execution.id(),
+            execution.task(),
+            context.keyOf(execution),
+            "Let " + prefix + call.target() + " pass guardrail " + String.join(", ", rules),
+            details,
+            Optional.of(call.target()),
+            Optional.of(call.arguments()),
+            Optional.of(JsonHashes.of(call.arguments())),
+            call.tool().map(it -> it.risk().text()),
+            context.requester(),
+            approvalRequests.approvers(guarded.approvers()),
+            1,
+            Optional.empty(),
+            List.of(),
+            List.of()));
+  }
+
+  static boolean isGuardrailHold(ApprovalView approval) {
+    return approval.details().path(CallEventApplier.HELD_FIELD).isObject();
+  }
+
+  /** Continues a held call after approval. */
+  void release(TaskExecution execution, ApprovalView approval) {
+    JsonNode held = approval.details().path(CallEventApplier.HELD_FIELD);
+    if (held.has("result")) {
+      Outcome outcome = new Outcome.Succeeded(held.get("result"), usage(held.path("usage")));
+      if (held.path("kind").asText().equals(CallKind.MODEL.name())) {
+        outcome =
+            localCalls.onReply(execution, approval.arguments().orElseGet(Json::object), outcome);
+      }
+      context.record(
+          new RunEvent.CallSettled(
+              execution.id(), execution.task(), context.keyOf(execution), outcome, "person"));
+      context.schedule(execution.id());
+      return;
+    }
+    CallKind kind = CallKind.valueOf(held.path("kind").asText());
+    String target = held.path("target").asText();
+    Optional<ToolDefinition> tool =
+        kind == CallKind.TOOL ? context.rules().tool(target) : Optional.empty();
+    if (kind == CallKind.TOOL && tool.isEmpty()) {
+      refuser.refuse(
+          execution,
+          new PolicyDecision.Refused(
+              "tool-known", "there is no tool named " + target + " any more", List.of()));
+      return;
+    }
+    // The rules may have changed while the approval was open.
+    if (kind == CallKind.TOOL
+        && policies.decideAgain(
+                execution,
+                target,
+                approval.arguments().orElseGet(Json::object),
+                Set.copyOf(approval.termsOrDefault().rules()))
+            instanceof PolicyDecision.Refused refusal) {
+      refuser.refuse(execution, refusal);
+      return;
+    }
+    Optional<TaskState.Calling> unknownCall =
+        CallEventApplier.heldUnknownCall(context.state(), approval);
+    Optional<ToolDefinition> toSend = unknownCall.flatMap(TaskState.Calling::tool).or(() -> tool);
+    if (toSend.filter(it -> ApprovedTools.hasChanged(approval, it)).isPresent()) {
+      refuser.refuse(execution, ApprovedTools.refusal(target));
+      return;
+    }
+    if (unknownCall.isPresent()) {
+      recorder.resend(execution, unknownCall.get(), "an approver released it");
+      return;
+    }
+    JsonNode arguments = approval.arguments().orElseGet(Json::object);
+    // An approver who edits the arguments must not be able to choose scopes or trust.
+    tool.filter(InternalTools::isInternal)
+        .map(it -> builtInTools.prepare(execution, it, arguments))
+        .orElse(Optional.of(arguments))
+        .ifPresent(
+            it ->
+                calls.dispatch(
+                    execution,
+                    kind,
+                    target,
+                    it,
+                    tool,
+                    OnUnknownOutcome.valueOf(held.path("onUnknownOutcome").asText()),
+                    Optional.of(approval.id())));
+  }
+
+  /**
+   * Withholds the rejected result of a call that has taken effect, and returns whether it did. The
+   * call is not reported as failed, because it would then be repeated.
+   */
+  boolean withholdResult(TaskExecution execution, ApprovalView approval, String reason) {
+    JsonNode held = approval.details().path(CallEventApplier.HELD_FIELD);
+    if (!held.has("result")
+        || CallKind.valueOf(held.path("kind").asText()).durable()
+        || held.path("kind").asText().equals(CallKind.MODEL.name())
+        || approval.risk().equals(Optional.of(ToolRisk.READ.text()))) {
+      return false;
+    }
+    Outcome outcome =
+        new Outcome.Succeeded(Json.object().put("withheld", reason), usage(held.path("usage")));
+    context.record(
+        new RunEvent.CallSettled(
+            execution.id(), execution.task(), context.keyOf(execution), outcome, "person"));
+    context.schedule(execution.id());
+    return true;
+  }
+
+  private static Usage usage(JsonNode it) {
+    return new Usage(
+        it.path("calls").asLong(),
+        it.path("inputTokens").asLong(),
+        it.path("outputTokens").asLong(),
+        it.path("costMicros").asLong());
+  }
+}

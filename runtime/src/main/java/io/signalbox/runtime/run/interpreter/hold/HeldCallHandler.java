@@ -1,0 +1,126 @@
+package io.signalbox.runtime.run.interpreter.hold;
+
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
+import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
+import io.signalbox.runtime.run.interpreter.call.CallRecorder;
+import io.signalbox.runtime.run.interpreter.call.CallRefuser;
+import io.signalbox.runtime.run.interpreter.call.UnknownOutcomeHandler;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
+import io.signalbox.runtime.run.interpreter.tool.JobToolCallHandler;
+import io.signalbox.runtime.run.interpreter.tool.ToolCallHandler;
+import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Releases a held call when its freeze has ended or its limit has capacity. */
+public record HeldCallHandler(
+    DecisionContext context,
+    ToolCallAuthorizer policies,
+    CallRecorder recorder,
+    CallRefuser refuser,
+    UnknownOutcomeHandler unknownOutcomes,
+    ToolCallHandler toolCalls,
+    JobToolCallHandler jobToolCalls) {
+  /**
+   * Checks the call again, because the rules may have changed while it was held. It may be refused
+   * or need approval.
+   */
+  private boolean stillAllowed(TaskExecution execution, TaskState.Held call) {
+    Set<String> granted = Set.copyOf(call.granted().orElse(List.of()));
+    PolicyDecision decision =
+        policies.decideAgain(execution, call.target(), call.arguments(), granted);
+    if (hasToolChanged(call) && mayBeApproved(execution, call, decision)) {
+      decision = ApprovedTools.refusal(call.target());
+    }
+    return switch (decision) {
+      case PolicyDecision.Allowed _ -> true;
+      case PolicyDecision.Refused refusal when call.doubts() > 0 -> {
+        recorder.referToPerson(
+            execution, call.key(), CallRecorder.EARLIER_ATTEMPT_PREFIX + refusal.reason());
+        yield false;
+      }
+      case PolicyDecision.Refused refusal -> {
+        refuser.refuse(execution, refusal);
+        yield false;
+      }
+      case PolicyDecision.Held heldAgain when call.granted().isPresent() -> {
+        toolCalls.hold(execution, heldAgain, call.arguments(), granted);
+        yield false;
+      }
+      case PolicyDecision.Held _ -> true; // It was already dispatched once and reached a limit.
+    };
+  }
+
+  /** A call that may have taken effect is sent with its old definition, so no change affects it. */
+  private boolean hasToolChanged(TaskState.Held call) {
+    return call.doubts() == 0
+        && call.tool()
+            .flatMap(
+                old ->
+                    context
+                        .rules()
+                        .tool(old.name())
+                        .filter(it -> ApprovedTools.hasChanged(old, it)))
+            .isPresent();
+  }
+
+  /**
+   * A call that reached a limit has no record of its approvals. An agent's call may have needed one
+   * because of what the agent had read, which the decision does not show.
+   */
+  private static boolean mayBeApproved(
+      TaskExecution execution, TaskState.Held call, PolicyDecision decision) {
+    return call.cleared().isPresent()
+        || call.granted()
+            .map(rules -> !rules.isEmpty())
+            .orElseGet(
+                () ->
+                    decision instanceof PolicyDecision.Held
+                        || execution.asked().isPresent()
+                        || call.tool().filter(it -> !it.approvers().isEmpty()).isPresent());
+  }
+
+  /** Sends the call if nothing holds it any more and the current rules allow it. */
+  public void releaseIfPossible(TaskExecution execution, TaskState.Held call) {
+    if (JobToolCallHandler.awaitsEvidence(execution)) {
+      jobToolCalls.review(execution);
+      return;
+    }
+    boolean early = call.until().map(at -> at.isAfter(context.now())).orElse(false);
+    String agent = FreezeRules.requestingAgent(execution);
+    if (early) {
+      return;
+    }
+    Optional<Freeze> freeze =
+        FreezeRules.findFreeze(context.rules(), call.kind(), call.target(), agent);
+    if (freeze.isPresent()) {
+      if (call.until().isPresent()) {
+        recorder.holdUntilThaw(execution, call, freeze.get());
+      }
+      return;
+    }
+    if (call.kind() == CallKind.TOOL && !stillAllowed(execution, call)) {
+      return;
+    }
+    if (unknownOutcomes.applyPolicyToHeld(execution, call)) {
+      return;
+    }
+    // A changed tool is called with its new definition, unless the old one may have taken effect.
+    Optional<ToolDefinition> tool =
+        call.doubts() > 0
+            ? call.tool()
+            : call.tool().map(it -> context.rules().tools().getOrDefault(it.name(), it));
+    recorder.resend(
+        execution,
+        CallEventApplier.asCalling(call).withTool(tool),
+        "it is no longer held by " + call.rule());
+  }
+}

@@ -1,0 +1,134 @@
+package io.signalbox.runtime.run.interpreter.task;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.jq.Expressions;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.definition.CatchClause;
+import io.signalbox.protocol.definition.WorkflowRetryPolicy;
+import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Evaluates whether a catch clause takes an error, and when its retry policy tries again. */
+public record CatchClauseEvaluator(DecisionContext context) {
+  /**
+   * Matches all URIs of the standard error types, because the DSL moved them and was itself
+   * renamed.
+   */
+  private static final Pattern STANDARD_TYPE =
+      Pattern.compile(
+          "https://(serverlessworkflow\\.io|open-workflow-specification\\.org)"
+              + "/(spec/[0-9.]+/errors|dsl/errors/types)/(.+)");
+
+  boolean catches(CatchClause spec, WorkflowError error, TaskExecution execution) {
+    JsonNode tree = Json.tree(error);
+    Map<String, JsonNode> variables = variables(execution, spec.as(), tree);
+    JsonNode with = Expressions.evaluateTemplate(spec.with(), execution.input(), variables);
+    for (Map.Entry<String, JsonNode> expected : with.properties()) {
+      // The DSL's schema says "details" where its errors have "detail".
+      String name = expected.getKey().equals("details") ? "detail" : expected.getKey();
+      if (!fieldMatches(name, expected.getValue(), tree.path(name))) {
+        return false;
+      }
+    }
+    return spec.when().map(condition -> Expressions.isTrue(condition, tree, variables)).orElse(true)
+        && !spec.exceptWhen()
+            .map(condition -> Expressions.isTrue(condition, tree, variables))
+            .orElse(false);
+  }
+
+  private static boolean fieldMatches(String name, JsonNode expected, JsonNode actual) {
+    if (name.equals("type")) {
+      return normalizeType(expected.asText()).equals(normalizeType(actual.asText()));
+    }
+    // Deployed workflows catch an error by the title of its type.
+    if (name.equals("title")
+        && WorkflowError.formerTitle(actual.asText()).equals(expected.textValue())) {
+      return true;
+    }
+    if (expected.isNumber() && actual.isNumber()) {
+      return expected.decimalValue().compareTo(actual.decimalValue()) == 0;
+    }
+    return expected.equals(actual);
+  }
+
+  /** Maps all spellings of a standard error type to the same value. */
+  private static String normalizeType(String type) {
+    Matcher standard = STANDARD_TYPE.matcher(type);
+    return standard.matches() ? "standard " + standard.group(3) : type;
+  }
+
+  private Map<String, JsonNode> variables(TaskExecution execution, String as, JsonNode error) {
+    Map<String, JsonNode> variables = context.variables(execution);
+    variables.put(as, error);
+    return variables;
+  }
+
+  Optional<Instant> nextRetryTime(
+      TaskExecution execution,
+      TaskState.Trying trying,
+      WorkflowRetryPolicy policy,
+      String as,
+      WorkflowError error,
+      Optional<Duration> after) {
+    JsonNode tree = Json.tree(error);
+    Map<String, JsonNode> variables = variables(execution, as, tree);
+    int attempt = trying.retries() + 1;
+    if (policy.maxAttempts().map(max -> attempt > max).orElse(false)
+        || !policy
+            .when()
+            .map(condition -> Expressions.isTrue(condition, tree, variables))
+            .orElse(true)
+        || policy
+            .exceptWhen()
+            .map(condition -> Expressions.isTrue(condition, tree, variables))
+            .orElse(false)) {
+      return Optional.empty();
+    }
+    Duration delay =
+        RetryDelays.delayBefore(
+            attempt, policy, declared -> context.duration(declared, execution.input(), variables));
+    Duration jittered = delay.plus(jitter(policy, execution, variables));
+    Duration requested = after.orElse(Duration.ZERO);
+    Instant at = context.now().plus(requested.compareTo(jittered) > 0 ? requested : jittered);
+    boolean exceedsLimit =
+        policy
+            .maxDuration()
+            .map(
+                declared ->
+                    at.isAfter(
+                        trying
+                            .since()
+                            .plus(context.duration(declared, execution.input(), variables))))
+            .orElse(false);
+    return exceedsLimit ? Optional.empty() : Optional.of(at);
+  }
+
+  /**
+   * Returns a random jitter. It is seeded from the history, so deciding the same batch again gives
+   * the same value.
+   */
+  private Duration jitter(
+      WorkflowRetryPolicy policy, TaskExecution execution, Map<String, JsonNode> variables) {
+    if (policy.jitterTo().isEmpty()) {
+      return Duration.ZERO;
+    }
+    long from =
+        policy
+            .jitterFrom()
+            .map(declared -> context.duration(declared, execution.input(), variables))
+            .orElse(Duration.ZERO)
+            .toMillis();
+    long to = context.duration(policy.jitterTo().get(), execution.input(), variables).toMillis();
+    long seed = context.run().hashCode() * 31L + context.nextSeq();
+    return Duration.ofMillis(to <= from ? from : new SplittableRandom(seed).nextLong(from, to + 1));
+  }
+}

@@ -1,0 +1,119 @@
+package io.signalbox.runtime.run.interpreter.task;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.ExpressionVariables;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Registers the compensations of tasks, switches a run that faults or is cancelled to compensating,
+ * and records the end of each compensation.
+ */
+public record CompensationHandler(DecisionContext context, TaskCanceller canceller) {
+  /** Fails if the run cannot register another compensation. */
+  void requireCapacity(WorkflowStep step) {
+    int max = context.bounds().beyond().compensations();
+    if (step.beyond().compensation().isPresent() && context.state().saga().kept().size() >= max) {
+      throw new IllegalArgumentException(
+          "The run already has %d tasks to undo, which is the limit".formatted(max)
+              + " (signalbox.runtime.runs.extensions.compensations).");
+    }
+  }
+
+  /** Returns the variables that the task's compensation will need; empty if it declares none. */
+  Optional<JsonNode> compensable(WorkflowStep step, TaskExecution execution) {
+    if (step.beyond().compensation().isEmpty()) {
+      return Optional.empty();
+    }
+    Map<String, JsonNode> variables = new HashMap<>();
+    ExpressionVariables.bind(context.definition(), context.state(), execution, variables);
+    ObjectNode bound = Json.object();
+    variables.forEach(bound::set);
+    return Optional.of(bound);
+  }
+
+  /** Returns whether the run must compensate before it ends, or has a compensation in progress. */
+  public boolean isRequired() {
+    RunState state = context.state();
+    return state.saga().cause().isEmpty()
+        && (!state.saga().kept().isEmpty()
+            || state.live().values().stream()
+                .anyMatch(execution -> execution.work() instanceof TaskState.Undo));
+  }
+
+  void fault(WorkflowError error) {
+    begin(
+        new RunEvent.RunCompensating(Optional.of(error), Optional.empty(), Optional.empty()),
+        "the run faulted");
+  }
+
+  public void cancel(String by, Optional<String> reason) {
+    begin(
+        new RunEvent.RunCompensating(Optional.empty(), Optional.of(by), reason),
+        "the run was cancelled");
+  }
+
+  /** Cancels everything except compensations that are already in progress. */
+  private void begin(RunEvent.RunCompensating event, String reason) {
+    List<TaskExecution> cancelled =
+        context.state().live().values().stream()
+            .filter(
+                execution ->
+                    execution.id() != RunState.ROOT
+                        && !(execution.work() instanceof TaskState.Leaving))
+            .filter(execution -> enclosingCompensation(execution) == null)
+            .sorted(Comparator.comparingLong(TaskExecution::id).reversed())
+            .toList();
+    List<TaskExecution> enclosing =
+        cancelled.stream().filter(execution -> !containsNoCompensation(execution)).toList();
+    cancelled.stream()
+        .filter(this::containsNoCompensation)
+        .forEach(execution -> canceller.cancel(execution, reason));
+    context.record(event);
+    enclosing.forEach(execution -> canceller.cancel(execution, reason));
+    context.schedule(RunState.ROOT);
+  }
+
+  /** A task that encloses a running compensation is only cancelled after that has been detached. */
+  private boolean containsNoCompensation(TaskExecution execution) {
+    return context.state().descendants(execution.id()).stream()
+        .noneMatch(id -> context.state().get(id).work() instanceof TaskState.Undo);
+  }
+
+  /** Returns the compensation that is or encloses the task execution. */
+  @Nullable TaskExecution enclosingCompensation(TaskExecution execution) {
+    for (TaskExecution current = execution;
+        current != null;
+        current = context.state().live().get(current.parent())) {
+      if (current.work() instanceof TaskState.Undo) {
+        return current;
+      }
+    }
+    return null;
+  }
+
+  /** Completes a compensation after its last task. */
+  void complete(TaskExecution execution) {
+    context.record(new RunEvent.CompensationCompleted(execution.id(), execution.task()));
+    context.schedule(execution.parent());
+  }
+
+  void fail(TaskExecution execution, WorkflowError error) {
+    canceller.cancelBelow(execution.id(), "the compensation failed");
+    context.record(new RunEvent.CompensationFaulted(execution.id(), execution.task(), error));
+    context.schedule(execution.parent());
+  }
+}

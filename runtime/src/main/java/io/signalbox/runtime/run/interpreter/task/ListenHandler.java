@@ -1,0 +1,281 @@
+package io.signalbox.runtime.run.interpreter.task;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.signalbox.jq.ExpressionException;
+import io.signalbox.jq.Expressions;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.definition.EventConsumption;
+import io.signalbox.protocol.definition.EventConsumption.Mode;
+import io.signalbox.protocol.definition.EventFilter;
+import io.signalbox.protocol.definition.EventReadMode;
+import io.signalbox.protocol.definition.SubscriptionIterator;
+import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.run.ListenMatch;
+import io.signalbox.protocol.run.ListenSpec;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.match.EventFilterResolver;
+import io.signalbox.runtime.match.EventMatcher;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunCallers;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.interpreter.decision.WorkflowErrors;
+import io.signalbox.runtime.run.state.ListenEventApplier;
+import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Executes listen tasks. It matches incoming events, runs the tasks for each event, and decides
+ * when listening ends.
+ */
+public record ListenHandler(
+    DecisionContext context, TaskCompleter completer, CompositeTaskHandler composites) {
+  public void begin(
+      TaskExecution execution, WorkflowTask.Listen task, Map<String, JsonNode> variables) {
+    EventConsumption to = EventFilterResolver.resolve(task.to(), execution.input(), variables);
+    context.record(
+        new RunEvent.ListenStarted(
+            execution.id(),
+            execution.task(),
+            context.keyOf(execution),
+            to.filters().getFirst(),
+            Optional.of(new ListenSpec(to, task.read(), task.foreach().isPresent()))));
+  }
+
+  public Optional<Refusal> onDelivered(RunInput.Delivered delivery) {
+    if (context.state().phase() instanceof RunPhase.Faulted
+        || (context.state().begun().isPresent()
+            && !RunCallers.audience(context).receives(delivery.event()))) {
+      return Optional.empty();
+    }
+    for (TaskExecution execution : List.copyOf(context.state().live().values())) {
+      switch (execution.work()) {
+        case TaskState.Listening work when work.subscription().equals(delivery.subscription()) -> {
+          context.record(
+              new RunEvent.EventReceived(
+                  execution.id(), execution.task(), delivery.event(), Optional.empty()));
+          context.schedule(execution.id());
+        }
+        case TaskState.Consuming work
+            when work.subscription().equals(delivery.subscription()) && !work.closed() -> {
+          if (work.queue().size() >= context.bounds().eventsQueued()) {
+            return Optional.of(
+                new Refusal.TooBusy(
+                        "Task " + execution.task() + " has too many events to process.",
+                        Duration.ofSeconds(1))
+                    .withCode(ErrorCode.OVERLOADED));
+          }
+          receive(execution, work, delivery.event());
+        }
+        default -> {} // This execution does not listen for the event.
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Delivers one of the run's own events to every listener that started before the emitting task
+   * and has not received it.
+   */
+  public void deliverOwnEvent(long emitter, CloudEvent event) {
+    for (long id : new TreeSet<>(context.state().live().keySet()).headSet(emitter)) {
+      TaskExecution execution = context.state().live().get(id);
+      if (execution != null
+          && execution.work() instanceof TaskState.Consuming work
+          && !work.closed()) {
+        receive(execution, work, event);
+      }
+    }
+  }
+
+  private void receive(TaskExecution execution, TaskState.Consuming work, CloudEvent event) {
+    if (work.seen().contains(ListenEventApplier.eventKey(event))) {
+      return;
+    }
+    Map<String, JsonNode> variables = context.variables(execution);
+    JsonNode envelope = event.toJson();
+    try {
+      Optional<ListenMatch> matched = match(work, event, envelope, variables);
+      if (matched.isPresent()) {
+        if (work.seen().size() >= context.bounds().eventsPerListen()) {
+          completer.fail(
+              execution,
+              WorkflowErrors.runtime(tooManyEventsMessage(), execution.task())
+                  .withCode(ErrorCode.LIMIT_EXCEEDED));
+          return;
+        }
+        context.record(
+            new RunEvent.EventReceived(execution.id(), execution.task(), event, matched));
+        context.schedule(execution.id());
+      }
+    } catch (ExpressionException e) {
+      completer.fail(execution, e);
+    }
+  }
+
+  private String tooManyEventsMessage() {
+    return "A listen task consumes at most %d events (signalbox.runtime.runs.events-per-listen). End it earlier and start it again."
+        .formatted(context.bounds().eventsPerListen());
+  }
+
+  /** Finds the filter that matches the event. Filters that end the listening take precedence. */
+  private Optional<ListenMatch> match(
+      TaskState.Consuming work,
+      CloudEvent event,
+      JsonNode envelope,
+      Map<String, JsonNode> variables) {
+    List<EventFilter> filters = ListenEventApplier.allFilters(work.listening());
+    int filterCount = work.listening().to().filters().size();
+    List<Integer> slots = new ArrayList<>();
+    for (int slot = filterCount; slot < filters.size(); slot++) {
+      slots.add(slot);
+    }
+    for (int slot = 0; slot < filterCount; slot++) {
+      slots.add(slot);
+    }
+    for (int slot : slots) {
+      if (acceptsMore(work, slot) && EventMatcher.matches(filters.get(slot), envelope, variables)) {
+        var correlated = EventMatcher.correlate(filters.get(slot), envelope, work.learnt());
+        if (correlated.isPresent()) {
+          Map<String, String> learnt = new HashMap<>(correlated.get());
+          learnt.keySet().removeAll(work.learnt().keySet());
+          EventReadMode as = work.listening().read();
+          return Optional.of(
+              new ListenMatch(
+                  slot,
+                  learnt,
+                  isLastEvent(work, slot, event, variables),
+                  as == EventReadMode.RAW && slot < filterCount
+                      ? Optional.of(ListenEventApplier.read(event, as))
+                      : Optional.empty()));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** In mode ALL, a filter that has matched one event accepts no other. */
+  private static boolean acceptsMore(TaskState.Consuming work, int slot) {
+    EventConsumption to = work.listening().to();
+    Mode mode =
+        slot < to.filters().size()
+            ? to.mode()
+            : to.untilHeard().map(EventConsumption::mode).orElse(Mode.ANY);
+    return mode != Mode.ALL || !work.heard().contains(slot);
+  }
+
+  private boolean isLastEvent(
+      TaskState.Consuming work, int slot, CloudEvent event, Map<String, JsonNode> variables) {
+    EventConsumption to = work.listening().to();
+    int filterCount = to.filters().size();
+    Set<Integer> matched = new HashSet<>(work.heard());
+    matched.add(slot);
+    if (slot >= filterCount) {
+      EventConsumption until = to.untilHeard().orElseThrow();
+      return until.mode() != Mode.ALL
+          || matched.stream().filter(it -> it >= filterCount).count() == until.filters().size();
+    }
+    return switch (to.mode()) {
+      case ONE -> true;
+      case ALL -> matched.stream().filter(it -> it < filterCount).count() == filterCount;
+      case ANY -> {
+        if (to.single()) {
+          yield true;
+        }
+        List<JsonNode> done = new ArrayList<>(work.done());
+        done.add(ListenEventApplier.read(event, work.listening().read()));
+        // With tasks for each event, an event only counts as consumed after they finish.
+        yield !work.listening().each() && untilHolds(work, done, variables);
+      }
+    };
+  }
+
+  private static boolean untilHolds(
+      TaskState.Consuming work, List<JsonNode> done, Map<String, JsonNode> variables) {
+    return work.listening()
+        .to()
+        .untilHolds()
+        .map(
+            until ->
+                Expressions.isTrue(
+                    until, JsonNodeFactory.instance.arrayNode().addAll(done), variables))
+        .orElse(false);
+  }
+
+  /** Continues with the current event, starts the next one, or completes the task. */
+  public void advance(TaskExecution execution, TaskState.Consuming work) {
+    if (!execution.children().isEmpty()) {
+      return;
+    }
+    if (work.index() >= 0) {
+      SubscriptionIterator each = foreach(execution);
+      if (each.body().isPresent()) {
+        composites.advanceList(
+            execution,
+            each.body().get(),
+            work.cursor(),
+            exited -> processed(execution, work, each, exited));
+      } else {
+        processed(execution, work, each, false);
+      }
+    } else if (!work.queue().isEmpty()) {
+      context.record(
+          new RunEvent.IterationStarted(execution.id(), execution.task(), work.done().size()));
+      context.schedule(execution.id());
+    } else if (work.closed()) {
+      completer.complete(execution, ListenEventApplier.output(work), true, Optional.empty());
+    }
+  }
+
+  private SubscriptionIterator foreach(TaskExecution execution) {
+    return ((WorkflowTask.Listen) context.step(execution.task()).task())
+        .foreach()
+        .orElseThrow(() -> new IllegalStateException(execution.task() + " has no 'foreach'"));
+  }
+
+  /**
+   * Finishes the processing of one event.
+   *
+   * @param exited whether its tasks ended with {@code exit}, which also ends the listening, as in a
+   *     loop
+   */
+  private void processed(
+      TaskExecution execution,
+      TaskState.Consuming work,
+      SubscriptionIterator each,
+      boolean exited) {
+    JsonNode raw = work.cursor().value();
+    Map<String, JsonNode> variables = context.variables(execution);
+    try {
+      variables.put("output", raw);
+      Optional<JsonNode> transformed =
+          each.outputAs().map(as -> Expressions.evaluateFilter(as, raw, variables));
+      JsonNode output = transformed.orElse(raw);
+      variables.put("output", output);
+      Optional<JsonNode> exported =
+          each.exportAs().map(as -> Expressions.evaluateFilter(as, output, variables));
+      exported.ifPresent(it -> variables.put("context", it));
+      List<JsonNode> done = new ArrayList<>(work.done());
+      done.add(output);
+      boolean last = exited || (!work.closed() && untilHolds(work, done, variables));
+      context.record(
+          new RunEvent.EventProcessed(
+              execution.id(), execution.task(), work.index(), transformed, exported, last));
+      context.schedule(execution.id());
+    } catch (ExpressionException e) {
+      completer.fail(execution, e);
+    }
+  }
+}

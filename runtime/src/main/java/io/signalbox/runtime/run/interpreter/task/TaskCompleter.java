@@ -1,0 +1,156 @@
+package io.signalbox.runtime.run.interpreter.task;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.jq.ExpressionException;
+import io.signalbox.jq.Expressions;
+import io.signalbox.protocol.definition.FlowDirective;
+import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.ExpressionVariables;
+import io.signalbox.runtime.run.interpreter.decision.WorkflowErrors;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Ends a task with an output or an error, and continues its parent. The two belong together,
+ * because a task fails if its output is invalid, and a try completes if it ignores an error.
+ */
+public record TaskCompleter(
+    DecisionContext context,
+    TaskCanceller canceller,
+    CompensationHandler compensations,
+    TaskErrorHandler faults) {
+  /** Completes the task with a raw output that is not in the journal yet. */
+  public void complete(TaskExecution execution, JsonNode raw) {
+    complete(execution, raw, false, Optional.empty());
+  }
+
+  /**
+   * Completes the task with this raw output.
+   *
+   * @param alreadyStored whether the output is the call's result, which need not be stored again
+   */
+  public void complete(
+      TaskExecution execution, JsonNode raw, boolean alreadyStored, Optional<FlowDirective> then) {
+    if (execution.id() == RunState.ROOT) {
+      finish(raw);
+    } else if (execution.work() instanceof TaskState.Item item) {
+      context.record(new RunEvent.ItemCompleted(execution.id(), execution.task(), item.index()));
+      context.schedule(execution.parent());
+    } else if (execution.work() instanceof TaskState.Undo) {
+      compensations.complete(execution);
+    } else if (ExtensionSelector.hasAfterTasks(context.definition(), execution)) {
+      Optional<JsonNode> result = alreadyStored ? Optional.empty() : Optional.of(raw);
+      context.record(new RunEvent.TaskReturned(execution.id(), execution.task(), result, then));
+      context.schedule(execution.id());
+    } else {
+      settle(execution, raw, alreadyStored, then);
+    }
+  }
+
+  /** Finishes the task. The output and then the context are transformed and validated. */
+  void settle(
+      TaskExecution execution, JsonNode raw, boolean alreadyStored, Optional<FlowDirective> then) {
+    WorkflowStep step = context.step(execution.task());
+    Map<String, JsonNode> variables =
+        ExpressionVariables.withOutput(
+            context.run(), context.definition(), context.state(), execution, raw);
+    try {
+      Optional<JsonNode> shaped =
+          step.outputAs().map(as -> Expressions.evaluateFilter(as, raw, variables));
+      JsonNode output = shaped.orElse(raw);
+      context.validateSchema(execution.task(), "output", output);
+      variables.put("output", output);
+      Optional<JsonNode> exported =
+          step.exportAs().map(as -> Expressions.evaluateFilter(as, output, variables));
+      context.validateSchema(
+          execution.task(), "export", exported.orElse(context.state().context()));
+      Optional<JsonNode> stored = alreadyStored ? shaped : Optional.of(output);
+      RunLabelEvaluator.evaluate(context, step, output, variables).ifPresent(context::record);
+      Optional<JsonNode> compensable = compensations.compensable(step, execution);
+      context.record(
+          new RunEvent.TaskCompleted(
+              execution.id(), execution.task(), stored, exported, then, compensable));
+      continueParent(execution.parent(), then.orElse(step.then()), output);
+    } catch (ExpressionException | IllegalArgumentException e) {
+      fail(execution, e);
+    }
+  }
+
+  /**
+   * Continues after a step. A fork is advanced at once, so that only one branch can finish first.
+   */
+  void continueParent(long parent, FlowDirective flow, JsonNode value) {
+    TaskExecution execution = context.state().live().get(parent);
+    if (execution == null || !(execution.work() instanceof TaskState.Forking)) {
+      context.schedule(parent);
+    } else if (flow instanceof FlowDirective.End) {
+      end(execution, value);
+    } else {
+      context.scheduleFirst(parent);
+    }
+  }
+
+  /**
+   * Handles {@code end}, which finishes the workflow with this value, or the enclosing
+   * compensation.
+   */
+  void end(TaskExecution execution, JsonNode value) {
+    TaskExecution compensation = compensations.enclosingCompensation(execution);
+    if (compensation != null) {
+      canceller.cancelBelow(compensation.id(), "the compensation ended");
+      compensations.complete(compensation);
+      return;
+    }
+    canceller.cancelBelow(RunState.ROOT, "the workflow ended");
+    finish(value);
+  }
+
+  private void finish(JsonNode value) {
+    try {
+      Map<String, JsonNode> variables = context.variables(context.state().get(RunState.ROOT));
+      variables.put("output", value);
+      JsonNode output =
+          context
+              .definition()
+              .outputAs()
+              .map(as -> Expressions.evaluateFilter(as, value, variables))
+              .orElse(value);
+      context.validateSchema("", "output", output);
+      context.record(new RunEvent.RunCompleted(output));
+    } catch (ExpressionException e) {
+      faults.faultRun(WorkflowErrors.of(e, "/output/as"));
+    } catch (IllegalArgumentException e) {
+      faults.faultRun(WorkflowErrors.of(e, "/output/schema"));
+    }
+  }
+
+  /** Fails the task because an expression or a value of it is invalid. */
+  public void fail(TaskExecution execution, RuntimeException cause) {
+    fail(execution, WorkflowErrors.of(cause, execution.task()));
+  }
+
+  public void fail(TaskExecution execution, WorkflowError error) {
+    fail(execution, error, Optional.empty());
+  }
+
+  /**
+   * Fails the task.
+   *
+   * @param retryAfter the minimum delay before a retry, as the remote side requested
+   */
+  public void fail(TaskExecution execution, WorkflowError error, Optional<Duration> retryAfter) {
+    faults.raise(execution, error, retryAfter).ifPresent(this::completeTry);
+  }
+
+  /** Completes a try that {@link TaskErrorHandler} returned because it ignores its error. */
+  public void completeTry(TaskExecution trying) {
+    complete(trying, trying.input());
+  }
+}

@@ -1,0 +1,277 @@
+package io.signalbox.runtime.run.interpreter.tool;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.GlobPattern;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.definition.ArgumentSchemaValidator;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
+import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
+import io.signalbox.runtime.run.interpreter.agent.TaintSources;
+import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
+import io.signalbox.runtime.run.interpreter.call.CallRefuser;
+import io.signalbox.runtime.run.interpreter.call.CallSender;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.state.DueTimes;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Sends messages between agents. Each is an agent call within the sender's run, so it is
+ * journalled, counted and traced like any other call (decision 27).
+ */
+public record AgentMessageHandler(
+    DecisionContext context, ToolCallAuthorizer policies, CallRefuser refuser, CallSender calls) {
+  private static final int DEFAULT_HOPS = 8;
+  private static final int DEFAULT_TIMEOUT_SECONDS = 600;
+
+  /** The limit on the calls of all agents within one task. */
+  private static final int MAX_CALLS = 2_000;
+
+  /** Returns a refusal if the agent may not send this message. */
+  Optional<PolicyDecision.Refused> checkMessage(
+      TaskExecution sender, TaskState.Calling call, ToolDefinition tool, JsonNode arguments) {
+    List<ValidationError> errors =
+        ArgumentSchemaValidator.validate(tool.parameters(), arguments, "");
+    if (!errors.isEmpty()) {
+      return refuse(
+          "message-form", errors.getFirst().pointer() + " " + errors.getFirst().message());
+    }
+    boolean handoff = tool.name().equals(InternalTools.HANDOFF);
+    List<String> allowed =
+        handoff
+            ? AgentMessageBuilder.handoffTargets(context.rules(), call)
+            : AgentMessageBuilder.receivers(context.rules(), call);
+    String to = arguments.path("to").asText();
+    if (allowed.isEmpty() || (arguments.has("to") && !allowed.contains(to))) {
+      return refuse(
+          "agent-messages",
+          "agent %s may %s %s"
+              .formatted(
+                  call.target(),
+                  handoff ? "hand off to" : "message",
+                  allowed.isEmpty() ? "no agent" : "only " + String.join(", ", allowed)));
+    }
+    int max =
+        Optional.ofNullable(context.rules().agents().get(call.target()))
+            .flatMap(it -> it.limits().hops())
+            .orElse(DEFAULT_HOPS);
+    boolean handsBack =
+        handoff && AgentMessageTree.findPredecessor(context.state(), sender, to).isPresent();
+    // Otherwise every agent of a chain would build the rest of it again after each failure.
+    long failed = handsBack ? AgentMessageTree.countFailedHandoffs(context.state(), sender) : 0;
+    if (depth(call) + failed >= max) {
+      return refuse(
+          "message-hops",
+          "agent %s cannot send another message, because the chain of messages between agents has reached its limit of %d (limits.hops)"
+              .formatted(call.target(), max));
+    }
+    if (AgentMessageTree.callsInTask(context.state(), sender).size() >= MAX_CALLS) {
+      return refuse(
+          "message-count", "the agents have made " + MAX_CALLS + " calls within one task");
+    }
+    boolean waits =
+        tool.name().equals(InternalTools.ASK)
+            || (handoff && !handsBack && !call.arguments().has("handoffs"));
+    return waits && AgentMessageTree.wouldDeadlock(context.state(), call.target(), to)
+        ? refuse(
+            "message-circle",
+            "agent %s is waiting for an answer from agent %s, so waiting for it in turn would deadlock"
+                .formatted(to, call.target()))
+        : Optional.empty();
+  }
+
+  private static int depth(TaskState.Calling call) {
+    return call.arguments().path(DueTimes.HOP).path("depth").asInt();
+  }
+
+  private static Optional<PolicyDecision.Refused> refuse(String rule, String reason) {
+    return Optional.of(new PolicyDecision.Refused(rule, reason, List.of()));
+  }
+
+  /** Sends an allowed message. It is validated again, because an approver may have edited it. */
+  void send(TaskExecution execution, ToolDefinition tool, JsonNode arguments) {
+    TaskExecution sender = context.state().get(execution.parent());
+    if (execution.asked().isEmpty() || !(sender.work() instanceof TaskState.Calling call)) {
+      refuser.refuse(
+          execution,
+          new PolicyDecision.Refused(
+              "agent-messages", "a workflow sends messages with 'call: agent'", List.of()));
+      return;
+    }
+    Optional<PolicyDecision.Refused> refusal =
+        checkMessage(sender, call, tool, arguments)
+            .or(
+                () ->
+                    context
+                        .rules()
+                        .limits()
+                        .findFreeze(Freeze.TOOL, tool.name())
+                        .flatMap(
+                            it -> refuse(it.rule(), it.scope() + " is frozen: " + it.reason())));
+    if (refusal.isPresent()) {
+      refuser.refuse(execution, refusal.get());
+      return;
+    }
+    String to = arguments.path("to").asText();
+    switch (tool.name()) {
+      case InternalTools.ASK -> deliver(execution, call, "ask", arguments);
+      case InternalTools.HANDOFF -> {
+        if (call.arguments().has("handoffs")) {
+          // The workflow decides which agent continues.
+          acknowledge(execution, Json.object().put("handedTo", to));
+        } else {
+          deliver(execution, call, "handoff", arguments);
+        }
+      }
+      case InternalTools.TELL -> tell(execution, call, List.of(to), arguments, true);
+      default ->
+          tell(
+              execution,
+              call,
+              AgentMessageBuilder.receivers(context.rules(), call).stream()
+                  .filter(
+                      it ->
+                          tool.name().equals(InternalTools.BROADCAST)
+                              || subscribesTo(it, arguments.path("topic").asText()))
+                  .toList(),
+              arguments,
+              false);
+    }
+  }
+
+  private boolean subscribesTo(String agent, String topic) {
+    return Stream.ofNullable(context.rules().agents().get(agent))
+        .flatMap(it -> it.abilities().topics().stream())
+        .anyMatch(it -> GlobPattern.matches(it, topic));
+  }
+
+  /**
+   * Sends a one-way message. A message to several agents is checked for each as if it were sent to
+   * that one alone.
+   */
+  private void tell(
+      TaskExecution execution,
+      TaskState.Calling call,
+      List<String> receivers,
+      JsonNode arguments,
+      boolean alreadyChecked) {
+    TaskExecution.ToolCallOrigin asked = execution.asked().orElseThrow();
+    ObjectNode result = Json.object();
+    result.putArray("told");
+    for (String to : receivers) {
+      ObjectNode message = arguments.<ObjectNode>deepCopy().put("to", to);
+      String callId = asked.callId() + AgentMessageTree.RECEIVER_SEPARATOR + to;
+      long id = context.nextSeq();
+      Optional<PolicyDecision> refusal =
+          alreadyChecked
+              ? Optional.empty()
+              : Optional.of(policies.decide(call.target(), InternalTools.TELL, message))
+                  .filter(it -> !(it instanceof PolicyDecision.Allowed));
+      if (refusal.isPresent()) {
+        String reason =
+            refusal.get() instanceof PolicyDecision.Refused it
+                ? it.reason()
+                : "this message needs approval; send it to this agent alone";
+        context.record(
+            new RunEvent.ToolRefused(
+                id,
+                execution.parent(),
+                execution.task(),
+                asked.session(),
+                callId,
+                InternalTools.TELL,
+                message,
+                refusal.get().rule(),
+                reason));
+        result.withObjectProperty("refused").put(to, reason);
+      } else {
+        context.record(
+            new RunEvent.ToolRequested(
+                id,
+                execution.parent(),
+                execution.task(),
+                asked.session(),
+                callId,
+                InternalTools.TELL,
+                message,
+                "agent-messages"));
+        deliver(context.state().get(id), call, "tell", message);
+        result.withArrayProperty("told").add(to);
+      }
+    }
+    acknowledge(execution, result);
+  }
+
+  private void acknowledge(TaskExecution execution, JsonNode result) {
+    context.record(
+        new RunEvent.CallSettled(
+            execution.id(),
+            execution.task(),
+            context.keyOf(execution),
+            new Outcome.Succeeded(result, Usage.NONE),
+            "answer"));
+  }
+
+  /**
+   * Delivers a message. The receiver trusts only the trusted part of the sender's own task, never
+   * the sender's text.
+   */
+  private void deliver(
+      TaskExecution execution, TaskState.Calling call, String kind, JsonNode arguments) {
+    String to = arguments.path("to").asText();
+    ObjectNode with = Json.object().put("agent", to).put("session", context.run().id());
+    with.set("message", arguments.path("message"));
+    with.put(TaintSources.VOUCHED, TaintSources.trustedText(call.arguments()));
+    Stream.of("conversation", "hears", "members")
+        .filter(call.arguments()::has)
+        .forEach(it -> with.set(it, call.arguments().get(it)));
+    if (arguments.has("topic")) {
+      with.putObject("data").set("topic", arguments.get("topic"));
+    }
+    ObjectNode hop =
+        with.putObject(DueTimes.HOP)
+            .put("kind", kind)
+            .put("from", call.target())
+            .put("depth", depth(call) + 1);
+    if (kind.equals("ask")) {
+      hop.put(
+          "until",
+          context
+              .now()
+              .plusSeconds(arguments.path("seconds").asInt(DEFAULT_TIMEOUT_SECONDS))
+              .toString());
+    }
+    if (kind.equals("handoff") && call.arguments().has("reply")) {
+      with.set("reply", call.arguments().get("reply"));
+    }
+    if (kind.equals("handoff")) {
+      TaskExecution sender = context.state().get(execution.parent());
+      AgentMessageTree.findPredecessor(context.state(), sender, to)
+          .ifPresent(
+              earlier -> {
+                // The receiver's session still waits for the reply to its own handoff.
+                with.put("session", context.run().id() + "-" + execution.id());
+                hop.put(AgentMessageTree.HAND_BACK, true);
+                // The receiver's instructions may have placeholders for its data.
+                Optional.ofNullable(earlier.arguments().get("data"))
+                    .ifPresent(it -> with.set("data", it));
+              });
+    }
+    calls.dispatch(
+        execution, CallKind.AGENT, to, with, Optional.empty(), OnUnknownOutcome.IDEMPOTENT);
+  }
+}

@@ -1,0 +1,124 @@
+package io.signalbox.runtime.run.interpreter.tool;
+
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.agent.AgentLoopDetector;
+import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
+import io.signalbox.runtime.run.interpreter.agent.AgentRetryHandler;
+import io.signalbox.runtime.run.interpreter.agent.GuardrailSelector;
+import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
+import io.signalbox.runtime.run.interpreter.call.CallFinder;
+import io.signalbox.runtime.run.interpreter.call.PlanningCallHandler;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides and journals the tool calls that the gateway's own agents request. */
+public record AgentToolCallHandler(
+    DecisionContext context,
+    AgentRetryHandler agentRetries,
+    ToolCallAuthorizer policies,
+    PlanningCallHandler planning,
+    AgentMessageHandler messages,
+    ToolCallHandler toolCalls) {
+  public Optional<Refusal> onToolRequest(RunInput.ToolRequested request) {
+    Optional<TaskExecution> requester = CallFinder.find(context.state(), request.agentKey());
+    if (requester.isEmpty()
+        || !(requester.get().work() instanceof TaskState.Calling call)
+        || call.kind() != CallKind.AGENT) {
+      return Optional.of(
+          new Refusal.NotFound("No agent call " + request.agentKey() + " is in progress."));
+    }
+    TaskExecution agent = requester.get();
+    boolean duplicate =
+        agent.children().stream()
+            .map(context.state()::get)
+            .flatMap(child -> child.asked().stream())
+            .anyMatch(asked -> asked.callId().equals(request.callId()));
+    if (duplicate || planning.awaitsPlan(agent, call, request)) {
+      return Optional.empty();
+    }
+    PolicyDecision decision =
+        checkLoopGuardrail(agent, call, request)
+            .or(() -> AgentLoopDetector.refusal(context, agent, call, request))
+            .or(
+                () ->
+                    context
+                        .rules()
+                        .tool(request.tool())
+                        .filter(InternalTools::sendsMessage)
+                        .flatMap(it -> messages.checkMessage(agent, call, it, request.arguments())))
+            .orElseGet(() -> decide(agent, call, request));
+    long id = context.nextSeq();
+    if (decision instanceof PolicyDecision.Refused refusal) {
+      if (!refusal.notes().isEmpty()) {
+        policies.recordDecision(agent, call.target(), request.tool(), request.arguments(), refusal);
+        id = context.nextSeq();
+      }
+      context.record(
+          new RunEvent.ToolRefused(
+              id,
+              agent.id(),
+              agent.task(),
+              request.session(),
+              request.callId(),
+              request.tool(),
+              request.arguments(),
+              refusal.rule(),
+              refusal.reason()));
+    } else {
+      context.record(
+          new RunEvent.ToolRequested(
+              id,
+              agent.id(),
+              agent.task(),
+              request.session(),
+              request.callId(),
+              request.tool(),
+              request.arguments(),
+              decision.rule()));
+      if (!decision.notes().isEmpty()) {
+        policies.recordDecision(
+            context.state().get(id), call.target(), request.tool(), request.arguments(), decision);
+      }
+      if (!agentRetries.tryAnswer(context.state().get(id))) {
+        toolCalls.applyPolicy(context.state().get(id), decision, request.arguments());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A guardrail may limit how often an agent repeats the same call for one message. */
+  private Optional<PolicyDecision> checkLoopGuardrail(
+      TaskExecution agent, TaskState.Calling call, RunInput.ToolRequested request) {
+    var toolCall =
+        new GuardrailSelector.ToolCall(call.target(), request.tool(), request.arguments());
+    return GuardrailSelector.findLoopViolation(context.rules(), context.state(), agent, toolCall)
+        .map(
+            guardrail ->
+                new PolicyDecision.Refused(
+                    "guardrail:" + guardrail,
+                    "the same call was made too often for one message",
+                    List.of()));
+  }
+
+  private PolicyDecision decide(
+      TaskExecution agent, TaskState.Calling call, RunInput.ToolRequested request) {
+    return agent.children().stream()
+                .map(context.state()::get)
+                .filter(it -> !AgentMessageTree.isOneWay(it))
+                .count()
+            >= context.bounds().toolCallsPerMessage()
+        ? new PolicyDecision.Refused(
+            "tool-calls-per-message",
+            "more than " + context.bounds().toolCallsPerMessage() + " tool calls for one message",
+            List.of())
+        : policies.decideAgentCall(agent, call, request);
+  }
+}

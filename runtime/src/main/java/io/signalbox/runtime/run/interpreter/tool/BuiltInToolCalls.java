@@ -1,0 +1,78 @@
+package io.signalbox.runtime.run.interpreter.tool;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.memory.MemoryNote;
+import io.signalbox.protocol.memory.MemoryScope;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.agent.MemoryScopeResolver;
+import io.signalbox.runtime.run.interpreter.agent.TaintSources;
+import io.signalbox.runtime.run.interpreter.call.CallRefuser;
+import io.signalbox.runtime.run.interpreter.call.ChildRunHandler;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.state.TaskExecution;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Prepares calls of the gateway's built-in tools. The run, never the caller, sets the values that
+ * their executors rely on, such as scopes and trust.
+ */
+public record BuiltInToolCalls(
+    DecisionContext context,
+    CallRefuser refuser,
+    ChildRunHandler children,
+    AgentMessageHandler messages) {
+  /** Returns the arguments for the executor; empty if the run has handled the call itself. */
+  public Optional<JsonNode> prepare(
+      TaskExecution execution, ToolDefinition tool, JsonNode arguments) {
+    if (InternalTools.sendsMessage(tool)) {
+      messages.send(execution, tool, arguments);
+      return Optional.empty();
+    }
+    if (tool.name().startsWith(InternalTools.CREW)) {
+      ObjectNode with =
+          Json.object()
+              .put("namespace", InternalTools.CREWS)
+              .put("name", tool.name().substring(InternalTools.CREW.length()))
+              .put("version", "latest");
+      children.begin(execution, with.set("input", arguments));
+      return Optional.empty();
+    }
+    ObjectNode with = arguments instanceof ObjectNode it ? it.deepCopy() : Json.object();
+    if (tool.name().equals(InternalTools.SAY)) {
+      with.put(
+          TaintSources.VOUCHED,
+          TaintSources.splitByTrust(context, execution, with.path("text").asText()).trusted());
+    }
+    if (tool.name().equals(InternalTools.SEARCH) || tool.name().equals(InternalTools.ADD)) {
+      boolean writes = tool.name().equals(InternalTools.ADD);
+      List<String> scopes = MemoryScopeResolver.allowedScopes(context, execution, with, writes);
+      if (scopes.isEmpty()) {
+        refuser.refuse(
+            execution,
+            new PolicyDecision.Refused(
+                "memory-scope",
+                MemoryScopeResolver.describeRefusal(context, execution, with, writes),
+                List.of()));
+        return Optional.empty();
+      }
+      with.set("scopes", Json.tree(scopes));
+      with.remove(InternalTools.IN_REPLAY);
+      if (writes) {
+        with.put(
+            "by", execution.asked().map(it -> it.session().agent()).orElseGet(context::requester));
+        with.put(
+            "trust",
+            (execution.asked().isEmpty() || MemoryScope.isPersonal(scopes.getFirst()))
+                    && TaintSources.isFullyTrusted(context, execution, with.path("text").asText())
+                ? MemoryNote.TRUSTED
+                : MemoryNote.UNTRUSTED);
+      }
+    }
+    return Optional.of(with);
+  }
+}

@@ -1,0 +1,205 @@
+package io.signalbox.runtime.run.interpreter.tool;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.job.JobRequestFacts;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.policy.ChangedEffectCheck;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
+import io.signalbox.runtime.run.interpreter.call.CallRefuser;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunCallers;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.job.JobCall;
+import io.signalbox.runtime.run.job.JobCallMatch;
+import io.signalbox.runtime.run.job.JobHistory;
+import io.signalbox.runtime.run.job.JobRestartCheck;
+import io.signalbox.runtime.run.job.JobTaintFacts;
+import io.signalbox.runtime.run.state.JobEventApplier;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Authorizes and starts a job's tool calls. A call that may repeat an earlier one first waits for
+ * the earlier call's conversation to go on, which shows that the agent was not restarted. A person
+ * is asked only if that conversation stays silent.
+ */
+public record JobToolCallHandler(
+    DecisionContext context,
+    ToolCallAuthorizer policies,
+    CallRefuser refuser,
+    ToolCallHandler toolCalls) {
+  /** The rule of a call that waits while the other conversation waits for the job. */
+  private static final String OTHER_CALL_RULE = RunEvent.CallHeld.JOB_RULE_PREFIX + "other-call";
+
+  /** The rule of a call that waits for the other conversation's next request. */
+  private static final String NEXT_REQUEST_RULE =
+      RunEvent.CallHeld.JOB_RULE_PREFIX + "next-request";
+
+  /** This is longer than the interval at which clients poll by default. */
+  private static final Duration NEXT_REQUEST_TIMEOUT = Duration.ofSeconds(5);
+
+  /** Journals a new call, and returns its number. */
+  long start(
+      RunInput.JobRequested input,
+      TaskExecution job,
+      JobRequest.Tool request,
+      JobCallMatch.Started match,
+      JobRequestFacts facts) {
+    JsonNode details = RunCallers.recordIn(context, input, match.details());
+    boolean mayRepeat = details.has(JobCall.EARLIER);
+    PolicyDecision decision =
+        policies.decideJobCall(
+            request.tool(),
+            request.arguments(),
+            details,
+            List.of(),
+            Set.of(),
+            JobTaintFacts.evidenceOf(context.state(), request.tool(), match.slots()));
+    long id = context.nextSeq();
+    context.record(
+        decision instanceof PolicyDecision.Refused refusal && !mayRepeat
+            ? new RunEvent.ToolRefused(
+                id,
+                job.id(),
+                job.task(),
+                JobEventApplier.NO_SESSION,
+                match.name(),
+                request.tool(),
+                request.arguments(),
+                refusal.rule(),
+                refusal.reason())
+            : new RunEvent.ToolRequested(
+                id,
+                job.id(),
+                job.task(),
+                JobEventApplier.NO_SESSION,
+                match.name(),
+                request.tool(),
+                request.arguments(),
+                mayRepeat ? ChangedEffectCheck.RULE : decision.rule()));
+    context.record(
+        new RunEvent.JobAsked(
+            id,
+            job.id(),
+            job.task(),
+            input.ticket(),
+            input.process(),
+            match.name(),
+            request.tool(),
+            details,
+            Optional.of(facts)));
+    if (mayRepeat) {
+      review(context.state().get(id));
+      return id;
+    }
+    if (!decision.notes().isEmpty()) {
+      policies.recordDecision(
+          context.state().get(id), "", request.tool(), request.arguments(), decision);
+    }
+    if (!(decision instanceof PolicyDecision.Refused)) {
+      new JobNoticeRecorder(context, JobHistory.of(context.state())).onRelease(id);
+      toolCalls.applyPolicy(context.state().get(id), decision, request.arguments());
+    }
+    return id;
+  }
+
+  /** Returns whether the call waits for evidence that it repeats no earlier call. */
+  public static boolean awaitsEvidence(TaskExecution execution) {
+    return execution.work() instanceof TaskState.Held held
+        && held.rule().startsWith(RunEvent.CallHeld.JOB_RULE_PREFIX);
+  }
+
+  /** Checks the calls that wait for evidence again. */
+  void reviewAll(TaskExecution job) {
+    if (context.state().index().externalWaits() > 0) {
+      job.children().stream()
+          .map(context.state()::get)
+          .filter(JobToolCallHandler::awaitsEvidence)
+          .toList()
+          .forEach(this::review);
+    }
+  }
+
+  /** Applies the policy to a call that may repeat an earlier one, or lets it wait for evidence. */
+  public void review(TaskExecution execution) {
+    JobHistory history = JobHistory.of(context.state());
+    JobCall call = history.get(execution.id());
+    JsonNode details = call.received().about();
+    JobRestartCheck check = JobRestartCheck.of(history, call);
+    List<JobCall> earlier = check.remainingFor(call);
+    PolicyDecision decision =
+        policies.decideJobCall(
+            call.target(),
+            call.arguments(),
+            details,
+            earlier,
+            Set.of(),
+            JobTaintFacts.evidenceOf(context.state(), execution));
+    if (!earlier.isEmpty()
+        && !(decision instanceof PolicyDecision.Allowed)
+        && check.canBeExplained(details, earlier)
+        && keepWaiting(call, earlier.stream().anyMatch(check::isWaitingForJob))) {
+      return;
+    }
+    policies.recordDecision(execution, "", call.target(), call.arguments(), decision);
+    if (decision instanceof PolicyDecision.Refused refusal) {
+      refuser.refuse(execution, refusal);
+    } else {
+      // A person who is asked about the earlier calls needs no notice of them.
+      if (earlier.isEmpty() || decision instanceof PolicyDecision.Allowed) {
+        new JobNoticeRecorder(context, history).onRelease(call.id());
+      }
+      toolCalls.applyPolicy(context.state().get(call.id()), decision, call.arguments());
+    }
+  }
+
+  private boolean keepWaiting(JobCall call, boolean otherIsBusy) {
+    String rule = otherIsBusy ? OTHER_CALL_RULE : NEXT_REQUEST_RULE;
+    if (call.execution().work() instanceof TaskState.Held held && held.rule().equals(rule)) {
+      if (held.until().filter(context.now()::isBefore).isPresent()) {
+        return true;
+      }
+      if (!otherIsBusy) {
+        return false;
+      }
+    }
+    // Each interval doubles the time waited, so a long wait adds few events.
+    Duration waited = Duration.between(call.execution().startedAt(), context.now());
+    context.record(
+        new RunEvent.CallHeld(
+            call.id(),
+            call.execution().task(),
+            context.run().id() + "-" + call.id(),
+            0,
+            CallKind.TOOL,
+            call.target(),
+            call.arguments(),
+            context
+                .rules()
+                .tool(call.target())
+                .filter(it -> !it.equals(context.state().tools().get(it.name()))),
+            context
+                .rules()
+                .tool(call.target())
+                .map(it -> it.onUnknownOutcome())
+                .orElse(OnUnknownOutcome.ASK),
+            rule,
+            "it may repeat an earlier call, so it waits for that call's conversation to continue",
+            Optional.of(
+                context
+                    .now()
+                    .plus(NEXT_REQUEST_TIMEOUT)
+                    .plus(otherIsBusy ? waited : Duration.ZERO)),
+            Optional.empty(),
+            Optional.empty()));
+    return true;
+  }
+}

@@ -1,0 +1,122 @@
+package io.signalbox.runtime.run.interpreter.tool;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RecordedApproval;
+import io.signalbox.protocol.run.ReplayMode;
+import io.signalbox.protocol.run.ReplayNote;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.replay.RecordedToolMatcher;
+import io.signalbox.runtime.policy.ChangedEffectCheck;
+import io.signalbox.runtime.policy.PolicyCheckResult;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.call.CallSender;
+import io.signalbox.runtime.run.interpreter.call.CallSettler;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.WorkflowErrors;
+import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.Optional;
+
+/**
+ * Takes the decisions in which a replay differs from a real run. Policies decide its calls as
+ * usual, but no approval is ever left open, and the recording supplies the decisions.
+ */
+public record ReplayHandler(
+    DecisionContext context,
+    TaskCompleter completer,
+    CallSender calls,
+    CallSettler settler,
+    BuiltInToolCalls builtInTools) {
+  /** Dispatches a call that needs an approval, with the rule that requires it. */
+  void dispatchHeld(TaskExecution execution, PolicyDecision.Held held, JsonNode arguments) {
+    ToolDefinition tool = held.tool();
+    Optional<String> rule =
+        held.approvals().stream()
+            .map(PolicyCheckResult.RequireApproval::rule)
+            .filter(it -> !it.equals(ChangedEffectCheck.RULE))
+            .findFirst();
+    (InternalTools.isInternal(tool) && !startsAgents(tool)
+            ? builtInTools.prepare(execution, tool, arguments)
+            : Optional.of(arguments))
+        .ifPresent(
+            it ->
+                calls.dispatch(
+                    execution,
+                    CallKind.TOOL,
+                    tool.name(),
+                    it,
+                    Optional.of(tool),
+                    OnUnknownOutcome.IDEMPOTENT,
+                    rule.map(ReplayMode.APPROVAL_PREFIX::concat)));
+  }
+
+  /** The agents that such a tool starts work within the replay, once the call is approved. */
+  private static boolean startsAgents(ToolDefinition tool) {
+    return InternalTools.sendsMessage(tool)
+        || (InternalTools.isInternal(tool) && tool.name().startsWith(InternalTools.CREW));
+  }
+
+  /** Dispatches a {@code call: approval} task, whose recorded decision becomes its result. */
+  public void dispatchApprovalTask(TaskExecution execution, JsonNode with) {
+    ObjectNode arguments =
+        Json.object().put("title", with.path("title").asText("Approval of " + execution.task()));
+    arguments.set("details", with.has("details") ? with.get("details") : Json.object());
+    calls.dispatch(
+        execution,
+        CallKind.APPROVAL,
+        "approval",
+        arguments,
+        Optional.empty(),
+        OnUnknownOutcome.IDEMPOTENT,
+        Optional.of(ReplayMode.APPROVAL_PREFIX + "workflow-definition"));
+  }
+
+  /** Dispatches a job's model request to an agent as a call of that agent's tool. */
+  void dispatchAgentRequest(TaskExecution execution, JsonNode input) {
+    calls.dispatch(
+        execution,
+        CallKind.TOOL,
+        "agent." + input.path("agent").asText(),
+        Json.object().set("message", input.get("message")),
+        Optional.empty(),
+        OnUnknownOutcome.IDEMPOTENT);
+  }
+
+  /** A subscription would take real events, and a recording has none. */
+  public void refuseToListen(TaskExecution execution) {
+    completer.fail(
+        execution,
+        WorkflowErrors.standard(
+            execution, RecordedToolMatcher.notRecorded("A replay cannot wait for events.")));
+  }
+
+  /**
+   * Settles a call with a recorded outcome, which is final even if it is unknown. A message or a
+   * call of a crew takes only the decision from the recording, and goes ahead unless that stops it.
+   */
+  public void onAnswer(
+      TaskExecution execution, TaskState.Calling call, Outcome outcome, ReplayNote note) {
+    if (call.kind() == CallKind.AGENT || call.kind() == CallKind.WORKFLOW) {
+      return; // The call has gone ahead, and this is a second copy of its decision.
+    }
+    context.record(new RunEvent.CallReplayed(execution.id(), execution.task(), note));
+    TaskExecution current = context.state().get(execution.id());
+    Optional<ToolDefinition> approved =
+        call.tool().filter(it -> startsAgents(it) && note.letsCallThrough());
+    if (approved.isPresent()) {
+      JsonNode arguments =
+          note.approval().flatMap(RecordedApproval::edited).orElse(call.arguments());
+      var _ = builtInTools.prepare(current, approved.get(), arguments);
+    } else {
+      settler.settle(current, call, outcome, "replay");
+    }
+  }
+}
