@@ -1,5 +1,6 @@
 package io.signalbox.boot;
 
+import io.signalbox.protocol.Sha256;
 import io.signalbox.runtime.access.AccessActor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,11 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,13 +81,7 @@ record AdminKey(String text, boolean created, boolean generated) {
 
   /** Returns the hexadecimal SHA-256 of the key. The modules see only this digest. */
   String digest() {
-    try {
-      return HexFormat.of()
-          .formatHex(
-              MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
-    }
+    return Sha256.hex(text);
   }
 
   /** Returns the key's holder. Only a generated key is known to belong to a single person. */

@@ -1,9 +1,6 @@
 package io.signalbox.protocol;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Map;
 
@@ -17,16 +14,7 @@ public final class JsonDigest {
   public static String of(JsonNode value) {
     StringBuilder text = new StringBuilder();
     write(value, text);
-    try {
-      return HexFormat.of()
-          .formatHex(
-              MessageDigest.getInstance("SHA-256")
-                  .digest(text.toString().getBytes(StandardCharsets.UTF_8)),
-              0,
-              BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
-    }
+    return HexFormat.of().formatHex(Sha256.of(text.toString()), 0, BYTES);
   }
 
   private static void write(JsonNode value, StringBuilder out) {

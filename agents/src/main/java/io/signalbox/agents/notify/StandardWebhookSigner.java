@@ -2,14 +2,12 @@ package io.signalbox.agents.notify;
 
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Map;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /** Signs webhooks with a symmetric key according to the Standard Webhooks specification. */
 final class StandardWebhookSigner {
@@ -30,7 +28,7 @@ final class StandardWebhookSigner {
         "webhook-timestamp",
         timestamp,
         "webhook-signature",
-        "v1," + Base64.getEncoder().encodeToString(mac(key(secret), signed.toByteArray())));
+        "v1," + Base64.getEncoder().encodeToString(Sha256.hmac(key(secret), signed.toByteArray())));
   }
 
   private static byte[] key(String secret) throws CallException {
@@ -42,17 +40,6 @@ final class StandardWebhookSigner {
       throw CallException.failed(
               "configuration", 424, "The webhook's secret begins with whsec_ but is not Base64.")
           .withCode(ErrorCode.SECRET_INVALID);
-    }
-  }
-
-  private static byte[] mac(byte[] key, byte[] message) {
-    try {
-      Mac mac = Mac.getInstance("HmacSHA256");
-      mac.init(new SecretKeySpec(key, "HmacSHA256"));
-      return mac.doFinal(message);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(
-          "HmacSHA256 is unavailable, although every Java platform must provide it.", e);
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.signalbox.agents.session;
 
-import com.google.common.hash.Hashing;
-import java.nio.charset.StandardCharsets;
+import io.signalbox.protocol.Sha256;
 import java.util.regex.Pattern;
 
 /**
@@ -30,11 +29,7 @@ final class UntrustedText {
    */
   static String enclose(String scope, String text) {
     String content = TAG_START.matcher(text).replaceAll("&lt;");
-    String id =
-        Hashing.sha256()
-            .hashString(scope + "\n" + content, StandardCharsets.UTF_8)
-            .toString()
-            .substring(0, ID_LENGTH);
+    String id = Sha256.hex(scope + "\n" + content).substring(0, ID_LENGTH);
     return "<outside-" + id + ">\n" + content + "\n</outside-" + id + ">";
   }
 }

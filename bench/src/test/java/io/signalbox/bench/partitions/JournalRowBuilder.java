@@ -2,7 +2,7 @@ package io.signalbox.bench.partitions;
 
 import io.signalbox.bench.partitions.PartitionTestHistory.EntityJournal;
 import io.signalbox.bench.partitions.PartitionTestHistory.StoredRow;
-import io.signalbox.runtime.view.EntityChainCheck;
+import io.signalbox.protocol.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ final class JournalRowBuilder {
         "{\"previous\":\"%s\",\"status\":\"%s\",\"facts\":[%s]}"
             .formatted(previous, status, String.join(",", facts))
             .getBytes(StandardCharsets.UTF_8);
-    previous = EntityChainCheck.digest(bytes);
+    previous = Sha256.hex(bytes);
     rows.add(new StoredRow(rows.size() + 1, writer, bytes));
     return this;
   }

@@ -5,15 +5,12 @@ import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.config.BuildInfo;
 import io.signalbox.boot.config.ClusterSettings;
 import io.signalbox.boot.config.DiscoverySettings;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -103,14 +100,7 @@ public final class ClusterFormation {
    * is never sent.
    */
   private static String secretPath(String secret) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256")
-              .digest(("signalbox contact point " + secret).getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(digest);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    return Sha256.hex("signalbox contact point " + secret);
   }
 
   /** Joins an existing cluster or forms a new one. */

@@ -3,12 +3,10 @@ package io.signalbox.boot.connector;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.tool.ToolDefinition;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -82,8 +80,8 @@ final class ConnectorToolAllowlist {
       // Convert to maps so that the order of fields does not matter.
       byte[] bytes =
           Json.MAPPER.writeValueAsBytes(Json.MAPPER.convertValue(effective, Object.class));
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-    } catch (JsonProcessingException | NoSuchAlgorithmException e) {
+      return Sha256.hex(bytes);
+    } catch (JsonProcessingException e) {
       throw new IllegalStateException(
           "Could not compute the SHA-256 digest of a tool definition.", e);
     }

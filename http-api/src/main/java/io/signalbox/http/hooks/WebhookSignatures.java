@@ -1,15 +1,13 @@
 package io.signalbox.http.hooks;
 
+import io.signalbox.protocol.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Verifies webhook signatures over the raw body in constant time. A missing signature never
@@ -22,7 +20,7 @@ public final class WebhookSignatures {
 
   /** Verifies a GitHub signature, which is {@code sha256=} followed by the hex HMAC of the body. */
   public static boolean verifyGitHub(String secret, byte[] body, String signature) {
-    return constantTimeEquals("sha256=" + hex(mac(utf8(secret), body)), signature);
+    return constantTimeEquals("sha256=" + hex(Sha256.hmac(utf8(secret), body)), signature);
   }
 
   /**
@@ -33,7 +31,7 @@ public final class WebhookSignatures {
       String secret, byte[] body, String timestamp, String signature, Instant now) {
     byte[] signed = concat("v0:" + timestamp + ":", body);
     return isRecent(timestamp, now)
-        && constantTimeEquals("v0=" + hex(mac(utf8(secret), signed)), signature);
+        && constantTimeEquals("v0=" + hex(Sha256.hmac(utf8(secret), signed)), signature);
   }
 
   /**
@@ -47,7 +45,7 @@ public final class WebhookSignatures {
             ? Base64.getDecoder().decode(secret.substring("whsec_".length()))
             : utf8(secret);
     byte[] signed = concat(id + "." + timestamp + ".", body);
-    String expected = "v1," + Base64.getEncoder().encodeToString(mac(key, signed));
+    String expected = "v1," + Base64.getEncoder().encodeToString(Sha256.hmac(key, signed));
     boolean found = false;
     for (String signature : signatures.split(" ", -1)) {
       found |= constantTimeEquals(expected, signature);
@@ -67,16 +65,6 @@ public final class WebhookSignatures {
 
   private static boolean constantTimeEquals(String expected, String actual) {
     return MessageDigest.isEqual(utf8(expected), utf8(actual));
-  }
-
-  private static byte[] mac(byte[] key, byte[] message) {
-    try {
-      Mac mac = Mac.getInstance("HmacSHA256");
-      mac.init(new SecretKeySpec(key, "HmacSHA256"));
-      return mac.doFinal(message);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("HmacSHA256 is not available in this JVM.", e);
-    }
   }
 
   private static byte[] concat(String prefix, byte[] body) {

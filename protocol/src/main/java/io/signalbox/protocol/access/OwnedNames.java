@@ -1,7 +1,6 @@
 package io.signalbox.protocol.access;
 
-import com.google.common.hash.Hashing;
-import java.nio.charset.StandardCharsets;
+import io.signalbox.protocol.Sha256;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -59,10 +58,6 @@ public final class OwnedNames {
   private static String abbreviate(String endUser) {
     return PLAIN_END_USER.matcher(endUser).matches()
         ? endUser
-        : "="
-            + Hashing.sha256()
-                .hashString(endUser, StandardCharsets.UTF_8)
-                .toString()
-                .substring(0, HASH_LENGTH);
+        : "=" + Sha256.hex(endUser).substring(0, HASH_LENGTH);
   }
 }

@@ -3,11 +3,11 @@ package io.signalbox.protocol.blob;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Sha256;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** A large value together with its blob reference. The {@code value} must not be modified. */
@@ -15,11 +15,9 @@ public record JsonBlob(BlobReference claim, JsonNode value) {
   /** Creates a blob by computing the value's digest. */
   public static JsonBlob of(JsonNode value) {
     try {
-      DigestingStream stream = new DigestingStream(MessageDigest.getInstance("SHA-256"));
+      DigestingStream stream = new DigestingStream(Sha256.newDigest());
       Json.MAPPER.writeValue(stream, value);
       return new JsonBlob(stream.toReference(), value);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.encryption;
 
+import io.signalbox.protocol.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -7,7 +8,6 @@ import java.util.Arrays;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import javax.crypto.Cipher;
-import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -18,7 +18,7 @@ import javax.crypto.spec.SecretKeySpec;
 public final class ContentCipher {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final String CIPHER = "AES/GCM/NoPadding";
-  private static final String MAC_ALGORITHM = "HmacSHA256";
+
   private static final int KEY_BYTES = 32;
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BYTES = 16;
@@ -88,13 +88,7 @@ public final class ContentCipher {
 
   /** Returns a deterministic keyed hash, which reveals nothing about the text without the key. */
   public byte[] hmac(String text) {
-    try {
-      Mac mac = Mac.getInstance(MAC_ALGORITHM);
-      mac.init(new SecretKeySpec(key.getEncoded(), MAC_ALGORITHM));
-      return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(MAC_ALGORITHM + " is not available in this Java runtime.", e);
-    }
+    return Sha256.hmac(key.getEncoded(), text.getBytes(StandardCharsets.UTF_8));
   }
 
   private Cipher borrowCipher(int mode, byte[] nonce) throws GeneralSecurityException {

@@ -1,6 +1,7 @@
 package io.signalbox.protocol.journal;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.Stored;
 import io.signalbox.protocol.blob.StorageJson;
 import io.signalbox.protocol.encryption.ContentCipher;
@@ -8,10 +9,7 @@ import io.signalbox.protocol.encryption.ContentExtractor;
 import io.signalbox.protocol.encryption.ContentRestorer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -162,10 +160,6 @@ public final class JournalRow<T extends Stored> {
    * previous}.
    */
   public String digest() {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
-    }
+    return Sha256.hex(bytes);
   }
 }

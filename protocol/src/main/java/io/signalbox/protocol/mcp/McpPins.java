@@ -6,12 +6,9 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.mcp.McpServerStatus.Change;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,10 +55,8 @@ public final class McpPins {
   /** Returns a digest of the item that does not depend on key order. */
   public static String digest(JsonNode item) {
     try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      String text = CANONICAL.writeValueAsString(pinned(item));
-      return HexFormat.of().formatHex(digest.digest(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException | JsonProcessingException e) {
+      return Sha256.hex(CANONICAL.writeValueAsString(pinned(item)));
+    } catch (JsonProcessingException e) {
       throw new IllegalStateException("Could not compute the SHA-256 digest of an MCP item.", e);
     }
   }

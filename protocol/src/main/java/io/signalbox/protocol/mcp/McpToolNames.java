@@ -1,9 +1,6 @@
 package io.signalbox.protocol.mcp;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
+import io.signalbox.protocol.Sha256;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -37,12 +34,6 @@ public final class McpToolNames {
 
   /** Returns eight hexadecimal digits of the name's digest. */
   public static String shortDigest(String name) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(digest, 0, 4);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
-    }
+    return Sha256.hex(name).substring(0, 8);
   }
 }

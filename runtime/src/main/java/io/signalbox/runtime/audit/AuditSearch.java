@@ -10,19 +10,18 @@ import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
+import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Searches the audit entries. */
@@ -33,6 +32,8 @@ final class AuditSearch {
 
   /** The fetch size is small because a row can be several MiB. */
   private static final int FETCH_SIZE = 20;
+
+  private static final Pattern ENTRY_ID = Pattern.compile("(?s)(.*)#([^#]++)#([^#]++)");
 
   private final Connection connection;
   private final DecryptingRowReader rows;
@@ -55,12 +56,8 @@ final class AuditSearch {
     found.stream().limit(search.limit()).forEach(items::add);
     if (hasMore) {
       ObjectNode last = found.get(search.limit() - 1);
-      String plain = last.path("at").asText() + " " + last.path("id").asText();
-      page.put(
-          "nextCursor",
-          Base64.getUrlEncoder()
-              .withoutPadding()
-              .encodeToString(plain.getBytes(StandardCharsets.UTF_8)));
+      Instant at = Instant.parse(last.path("at").asText());
+      page.put("nextCursor", new PageCursor(at, last.path("id").asText()).encodeWithIsoTime());
     }
     return page;
   }
@@ -194,23 +191,15 @@ final class AuditSearch {
    * malformed.
    */
   private static void addCursor(String cursor, List<String> conditions, List<Object> values) {
-    String plain = new String(Base64.getUrlDecoder().decode(cursor), StandardCharsets.UTF_8);
-    int space = plain.indexOf(' ');
-    if (space < 1) {
+    Optional<PageCursor> last = PageCursor.parse(cursor);
+    Matcher id = ENTRY_ID.matcher(last.map(PageCursor::id).orElse(""));
+    if (!id.matches()) {
       throw new IllegalArgumentException("not a cursor of this list");
     }
-    try {
-      Instant index = Instant.parse(plain.substring(0, space));
-      String id = plain.substring(space + 1);
-      int place = id.lastIndexOf('#');
-      int seq = id.lastIndexOf('#', place - 1);
-      conditions.add("(e.at, e.persistence_id, e.seq_nr, e.place) < (?, ?, ?, ?)");
-      values.add(index.atOffset(ZoneOffset.UTC));
-      values.add(id.substring(0, seq));
-      values.add(Long.parseLong(id.substring(seq + 1, place)));
-      values.add(Integer.parseInt(id.substring(place + 1)));
-    } catch (DateTimeException | NumberFormatException | StringIndexOutOfBoundsException e) {
-      throw new IllegalArgumentException("not a cursor of this list", e);
-    }
+    conditions.add("(e.at, e.persistence_id, e.seq_nr, e.place) < (?, ?, ?, ?)");
+    values.add(last.orElseThrow().at());
+    values.add(id.group(1));
+    values.add(Long.parseLong(id.group(2)));
+    values.add(Integer.parseInt(id.group(3)));
   }
 }

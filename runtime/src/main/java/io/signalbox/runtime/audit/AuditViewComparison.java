@@ -1,5 +1,6 @@
 package io.signalbox.runtime.audit;
 
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -87,7 +88,7 @@ final class AuditViewComparison {
 
   private void add(String id, String text, int sign) {
     long[] sum = sums.computeIfAbsent(id, _ -> new long[3]);
-    String hash = MerkleTree.hash(text);
+    String hash = Sha256.hex(text);
     sum[0] += sign;
     sum[1] += sign * Long.parseUnsignedLong(hash.substring(0, 16), 16);
     sum[2] += sign * Long.parseUnsignedLong(hash.substring(16, 32), 16);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Sha256;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -21,7 +22,7 @@ public record ChainLink(String digest, Optional<String> previous, JsonNode batch
     JsonNode batch = parse(payload);
     JsonNode claimed = batch.path("previous");
     return new ChainLink(
-        MerkleTree.digest(payload),
+        Sha256.hex(payload),
         claimed.isTextual() ? Optional.of(claimed.textValue()) : Optional.empty(),
         batch);
   }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.audit;
 
+import io.signalbox.protocol.Sha256;
 import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -83,7 +84,7 @@ public final class CheckpointSigner {
     return Sql.first(
             connection,
             "select number, statement from audit_checkpoint order by number desc limit 1",
-            row -> new Latest(row.getLong("number"), MerkleTree.hash(row.getString("statement"))))
+            row -> new Latest(row.getLong("number"), Sha256.hex(row.getString("statement"))))
         .orElse(new Latest(0, ""));
   }
 

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.audit;
 
+import io.signalbox.protocol.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -57,6 +58,6 @@ final class Ed25519Signatures {
 
   /** Returns a key's id, which is a prefix of its hash. */
   static String keyId(String publicKey) {
-    return MerkleTree.hash(publicKey).substring(0, 16);
+    return Sha256.hex(publicKey).substring(0, 16);
   }
 }

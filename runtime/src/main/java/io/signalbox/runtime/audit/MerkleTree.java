@@ -1,10 +1,7 @@
 package io.signalbox.runtime.audit;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.signalbox.protocol.Sha256;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -20,7 +17,7 @@ final class MerkleTree {
 
   /** Returns the leaf hash of an entity's last row. */
   static String leaf(ChainHead head) {
-    return hash(
+    return Sha256.hex(
         "leaf\n"
             + head.ordinal()
             + "\n"
@@ -34,11 +31,11 @@ final class MerkleTree {
 
   /** Returns the hash of the node with these children, in order. */
   static String node(List<String> children) {
-    return hash("node\n" + String.join("\n", children) + "\n");
+    return Sha256.hex("node\n" + String.join("\n", children) + "\n");
   }
 
   static String root(long leaves, String top) {
-    return hash("root\n" + leaves + "\n" + top + "\n");
+    return Sha256.hex("root\n" + leaves + "\n" + top + "\n");
   }
 
   /** Computes the root from all leaves, as a verifier does. */
@@ -52,18 +49,5 @@ final class MerkleTree {
       level = parents;
     }
     return root(leaves.size(), level.isEmpty() ? "" : level.getFirst());
-  }
-
-  /** Returns the hexadecimal SHA-256 of the text. */
-  static String hash(String text) {
-    return digest(text.getBytes(StandardCharsets.UTF_8));
-  }
-
-  static String digest(byte[] bytes) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
-    }
   }
 }

@@ -1,10 +1,10 @@
 package io.signalbox.runtime.conversation;
 
-import com.google.common.hash.Hashing;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.conversation.ConversationEventBatch;
 import io.signalbox.protocol.conversation.ConversationId;
 import io.signalbox.protocol.conversation.ConversationStore;
@@ -63,11 +63,7 @@ public record ConversationService(ClusterSharding sharding, Database database, C
   static String digest(Remark remark, String evidence) {
     String normalized =
         (remark.text() + " ").toLowerCase(Locale.ROOT).replaceAll("[.,!?]{0,9}\\s+", " ").strip();
-    return Hashing.sha256()
-        .hashString(
-            String.join("\n", remark.by(), remark.to().orElse(""), normalized, evidence),
-            StandardCharsets.UTF_8)
-        .toString()
+    return Sha256.hex(String.join("\n", remark.by(), remark.to().orElse(""), normalized, evidence))
         .substring(0, 24);
   }
 

@@ -7,10 +7,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.signalbox.protocol.ExactDecimalNodes;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Sha256;
 import java.io.UncheckedIOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.TreeMap;
 
 /** Computes hashes of JSON that do not depend on the order of properties. */
@@ -27,12 +25,9 @@ public final class JsonHashes {
     try {
       Object plain = SORTED.treeToValue(ExactDecimalNodes.asDoubles(node), Object.class);
       byte[] bytes = SORTED.writeValueAsBytes(plain == null ? new TreeMap<>() : plain);
-      return "sha256:"
-          + HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+      return "sha256:" + Sha256.hex(bytes);
     } catch (JsonProcessingException e) {
       throw new UncheckedIOException(e);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("This JVM does not provide SHA-256.", e);
     }
   }
 }

@@ -2,14 +2,13 @@ package io.signalbox.runtime.encryption;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.encryption.ContentCipher;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -100,11 +99,6 @@ final class MasterKeys {
   }
 
   private static String id(byte[] key) {
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(key);
-      return HexFormat.of().formatHex(digest, 0, 6);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
-    }
+    return Sha256.hex(key).substring(0, 12);
   }
 }

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.guardrail;
 
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -8,8 +9,6 @@ import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.thread.ThreadPseudonyms;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
@@ -78,7 +77,7 @@ public final class PostgresPseudonymStore implements PseudonymStore {
     Optional<ContentCipher> cipher = keys.of(connection, "run|" + run.text());
     HexFormat hex = HexFormat.of();
     Function<SensitiveValue, String> digest =
-        it -> hex.formatHex(cipher.map(key -> key.hmac(it.value())).orElse(digest(it.value())));
+        it -> hex.formatHex(cipher.map(key -> key.hmac(it.value())).orElse(Sha256.of(it.value())));
     Function<SensitiveValue, String> encrypted =
         it -> cipher.filter(_ -> keepValues).map(key -> hex.formatHex(encrypt(key, it))).orElse("");
     List<SensitiveValue> rows = List.copyOf(values);
@@ -136,13 +135,5 @@ public final class PostgresPseudonymStore implements PseudonymStore {
 
   private static byte[] encrypt(ContentCipher key, SensitiveValue value) {
     return key.encrypt(value.value().getBytes(StandardCharsets.UTF_8));
-  }
-
-  private static byte[] digest(String value) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(value.getBytes(StandardCharsets.UTF_8));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e); // Every JDK provides SHA-256.
-    }
   }
 }

@@ -2,10 +2,10 @@ package io.signalbox.runtime.match;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.jq.Expressions;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.definition.EventFilter;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -92,16 +92,12 @@ public record EventRoutingKey(String type, String shape, List<String> extractors
     if (parts.isEmpty()) {
       return "";
     }
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      for (String part : parts) {
-        byte[] bytes = part.getBytes(StandardCharsets.UTF_8);
-        digest.update((bytes.length + ":").getBytes(StandardCharsets.UTF_8));
-        digest.update(bytes);
-      }
-      return HexFormat.of().formatHex(digest.digest(), 0, 16);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("This JVM does not provide SHA-256.", e);
+    MessageDigest digest = Sha256.newDigest();
+    for (String part : parts) {
+      byte[] bytes = part.getBytes(StandardCharsets.UTF_8);
+      digest.update((bytes.length + ":").getBytes(StandardCharsets.UTF_8));
+      digest.update(bytes);
     }
+    return HexFormat.of().formatHex(digest.digest(), 0, 16);
   }
 }

@@ -1,12 +1,12 @@
 package io.signalbox.runtime.notify;
 
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.approval.NotificationChannel.Person;
 import io.signalbox.protocol.notify.ApprovalLinkCommand.Reply;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.runtime.access.PersonTable;
 import io.signalbox.runtime.storage.Sql;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.sql.Connection;
@@ -15,8 +15,6 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Creates and verifies links with which a person decides an approval. A token consists of the
@@ -161,13 +159,8 @@ final class ApprovalLinks {
   }
 
   private String mac(Connection connection, String text) throws SQLException {
-    try {
-      Mac mac = Mac.getInstance("HmacSHA256");
-      mac.init(new SecretKeySpec(key(connection), "HmacSHA256"));
-      return Base64.getUrlEncoder().withoutPadding().encodeToString(mac.doFinal(utf8(text)));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("HmacSHA256 is not available in this Java runtime.", e);
-    }
+    byte[] mac = Sha256.hmac(key(connection), utf8(text));
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(mac);
   }
 
   private byte[] key(Connection connection) throws SQLException {

@@ -3,6 +3,7 @@ package io.signalbox.runtime.oidc;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.KeySourceException;
 import com.nimbusds.jwt.SignedJWT;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.support.net.OutboundProxy;
 import io.signalbox.runtime.oidc.OidcIssuer.Client;
@@ -13,7 +14,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.text.ParseException;
 import java.time.InstantSource;
 import java.util.Base64;
@@ -134,15 +134,7 @@ final class OidcClient {
   }
 
   private static String challenge(String verifier) {
-    try {
-      return Base64.getUrlEncoder()
-          .withoutPadding()
-          .encodeToString(
-              MessageDigest.getInstance("SHA-256")
-                  .digest(verifier.getBytes(StandardCharsets.US_ASCII)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
-    }
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(Sha256.of(verifier));
   }
 
   private static boolean constantTimeEquals(String one, String other) {

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.thread;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Sha256;
 import java.security.MessageDigest;
 import java.util.Map;
 import java.util.Set;
@@ -17,7 +18,7 @@ final class BlockFingerprint {
   private BlockFingerprint() {}
 
   static UUID of(RequestBlock block) {
-    MessageDigest hash = ThreadDigests.sha256();
+    MessageDigest hash = Sha256.newDigest();
     add(hash, block.parse());
     return ThreadDigests.finish(hash);
   }

@@ -5,6 +5,7 @@ import com.google.common.collect.Maps;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -45,8 +46,8 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
                 model.isPresent()
                     ? ModelCallRows.newestOfModel(connection, it, model.get(), page.limit() + 1)
                     : ModelCallRows.newest(connection, it, page.limit() + 1),
-            CallLogCursor::of);
-    return CallLogCursor.page(
+            CallLogPages::cursorOf);
+    return CallLogPages.page(
         calls,
         page.limit(),
         it -> {
@@ -56,7 +57,7 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
           }
           return item;
         },
-        CallLogCursor::of);
+        CallLogPages::cursorOf);
   }
 
   /** A thread matches the conditions on its owner itself, and the others by one of its calls. */
@@ -89,7 +90,7 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
                 where.and(
                     "(created_at, id) < (?, ?)",
                     it.at(),
-                    ThreadDigests.parse(it.id()).orElseThrow(CallLogCursor::invalid)));
+                    ThreadDigests.parse(it.id()).orElseThrow(CallLogPages::invalidCursor)));
     String sql =
         ThreadRow.SELECT + " order by created_at desc, id desc limit " + (page.limit() + 1);
     List<Map.Entry<ThreadRow, ObjectNode>> threads = new ArrayList<>();
@@ -100,7 +101,7 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
       threads.add(
           Map.entry(thread, owners.listsContentOf(thread.owner()) ? item : item.without("name")));
     }
-    return CallLogCursor.page(
+    return CallLogPages.page(
         threads, page.limit(), Map.Entry::getValue, it -> it.getKey().cursor());
   }
 
@@ -133,7 +134,7 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
       SqlConditions where,
       CallLog.CallFilter filter,
       Query<T> query,
-      Function<T, CallLogCursor> position)
+      Function<T, PageCursor> position)
       throws SQLException {
     List<UnaryOperator<SqlConditions>> parts =
         CallOwnerColumns.indexedParts(reader.owners(), filter.value("team"));
@@ -145,8 +146,8 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
     for (UnaryOperator<SqlConditions> part : parts) {
       rows.addAll(query.execute(part.apply(where.copy())));
     }
-    Comparator<CallLogCursor> order =
-        Comparator.comparing(CallLogCursor::at).thenComparing(CallLogCursor::id);
+    Comparator<PageCursor> order =
+        Comparator.comparing(PageCursor::at).thenComparing(PageCursor::id);
     rows.sort(Comparator.comparing(position, order.reversed()));
     return rows.subList(0, Math.min(rows.size(), page.limit() + 1));
   }
@@ -155,7 +156,7 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
     return new CallDimensionSql(reader.tenant(), reader.owners());
   }
 
-  private Optional<CallLogCursor> cursor() {
-    return page.cursor().map(CallLogCursor::parse);
+  private Optional<PageCursor> cursor() {
+    return page.cursor().map(CallLogPages::parseCursor);
   }
 }

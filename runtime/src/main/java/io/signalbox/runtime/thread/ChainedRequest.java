@@ -1,5 +1,6 @@
 package io.signalbox.runtime.thread;
 
+import io.signalbox.protocol.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -20,7 +21,7 @@ record ChainedRequest(
     SplitRequest request, boolean kept, Map<RequestPart, List<UUID>> chains, UUID digest) {
 
   static ChainedRequest of(UUID thread, SplitRequest request, boolean kept) {
-    MessageDigest hash = ThreadDigests.sha256();
+    MessageDigest hash = Sha256.newDigest();
     Map<RequestPart, List<UUID>> chains = new EnumMap<>(RequestPart.class);
     ByteArrayOutputStream ends = new ByteArrayOutputStream();
     for (RequestPart part : RequestPart.values()) {

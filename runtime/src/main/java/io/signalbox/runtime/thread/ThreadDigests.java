@@ -1,9 +1,9 @@
 package io.signalbox.runtime.thread;
 
+import io.signalbox.protocol.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -18,17 +18,9 @@ final class ThreadDigests {
 
   private ThreadDigests() {}
 
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
-    }
-  }
-
   /** Returns a digest that differs for any other sequence of texts. */
   static UUID of(String... texts) {
-    MessageDigest hash = sha256();
+    MessageDigest hash = Sha256.newDigest();
     for (String text : texts) {
       add(hash, text);
     }

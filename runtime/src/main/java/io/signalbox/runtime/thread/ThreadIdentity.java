@@ -1,5 +1,6 @@
 package io.signalbox.runtime.thread;
 
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.Owner;
 import java.security.MessageDigest;
 import java.util.List;
@@ -43,7 +44,7 @@ record ThreadIdentity(
 
   static ThreadIdentity unnamed(String tenant, Owner owner, SplitRequest request) {
     String caller = scopeOf(owner);
-    MessageDigest hash = ThreadDigests.sha256();
+    MessageDigest hash = Sha256.newDigest();
     List.of("unnamed", tenant, caller).forEach(it -> ThreadDigests.add(hash, it));
     List<RequestBlock> messages = request.blocks(RequestPart.MESSAGES);
     if (messages.isEmpty()) {

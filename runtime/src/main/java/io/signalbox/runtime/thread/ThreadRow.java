@@ -6,6 +6,7 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
@@ -31,8 +32,8 @@ record ThreadRow(UUID id, Optional<String> name, Owner owner, Instant createdAt)
         Sql.instant(row, "created_at"));
   }
 
-  CallLogCursor cursor() {
-    return new CallLogCursor(createdAt, ThreadDigests.format(id));
+  PageCursor cursor() {
+    return new PageCursor(createdAt, ThreadDigests.format(id));
   }
 
   /**

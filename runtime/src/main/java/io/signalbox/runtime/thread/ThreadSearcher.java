@@ -3,6 +3,7 @@ package io.signalbox.runtime.thread;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -29,7 +30,7 @@ public final class ThreadSearcher {
   private final Scope scope;
   private final Function<String, Optional<String>> find;
   private final Map<UUID, Segment> segments = new HashMap<>();
-  private Optional<CallLogCursor> last = Optional.empty();
+  private Optional<PageCursor> last = Optional.empty();
   private boolean atEnd;
   private long bytes;
 
@@ -98,7 +99,7 @@ public final class ThreadSearcher {
     List<SearchedCall> searched = new ArrayList<>();
     for (ModelCallRecord call : calls) {
       searched.add(searchReadable(connection, thread, call));
-      last = Optional.of(CallLogCursor.of(call));
+      last = Optional.of(CallLogPages.cursorOf(call));
       if (searched.getLast().match().isPresent()) {
         return searched;
       }

@@ -2,6 +2,7 @@ package io.signalbox.runtime.thread;
 
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -31,8 +32,8 @@ record ThreadSeeker(Connection connection, String tenant, UUID thread) {
             connection,
             lastSkipped,
             row -> {
-              CallLogCursor cursor =
-                  new CallLogCursor(Sql.instant(row, "started_at"), row.getString("id"));
+              PageCursor cursor =
+                  new PageCursor(Sql.instant(row, "started_at"), row.getString("id"));
               return new CallLog.ThreadPosition(row.getLong("count"), Optional.of(cursor.encode()));
             },
             tenant,

@@ -6,6 +6,7 @@ import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.runtime.storage.PageCursor;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
@@ -46,7 +47,7 @@ final class TranscriptReader {
   CallLog.Page read(String tenant, UUID thread, CallLog.PageRequest page) throws SQLException {
     SqlConditions where = new SqlConditions(tenant).and("thread = ?", thread);
     if (page.cursor().isPresent()) {
-      CallLogCursor after = CallLogCursor.parse(page.cursor().get());
+      PageCursor after = CallLogPages.parseCursor(page.cursor().get());
       where.and("(started_at, id) > (?, ?)", after.at(), after.id());
       SqlConditions before =
           new SqlConditions(tenant)
@@ -65,7 +66,7 @@ final class TranscriptReader {
     return new CallLog.Page(
         items,
         items.size() < calls.size()
-            ? Optional.of(CallLogCursor.of(calls.get(items.size() - 1)).encode())
+            ? Optional.of(CallLogPages.cursorOf(calls.get(items.size() - 1)).encode())
             : Optional.empty());
   }
 

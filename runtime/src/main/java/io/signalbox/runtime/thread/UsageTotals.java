@@ -129,7 +129,7 @@ final class UsageTotals {
       CallLog.PageRequest page)
       throws SQLException {
     if (page.cursor().filter(it -> !it.matches("\\d{1,9}")).isPresent()) {
-      throw CallLogCursor.invalid();
+      throw CallLogPages.invalidCursor();
     }
     long offset = page.cursor().map(Long::parseLong).orElse(0L);
     List<Object> parameters = new ArrayList<>();

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.audit.ChainHead;
@@ -111,7 +112,7 @@ final class ChainHeadTracker {
    */
   record Advance(String id, long seq, String digest, String previous, String startedBy) {
     static Advance to(StoredJournalRow row, String previous, String startedBy) {
-      String digest = EntityChainCheck.digest(row.payload());
+      String digest = Sha256.hex(row.payload());
       return new Advance(row.persistenceId(), row.sequenceNumber(), digest, previous, startedBy);
     }
   }

@@ -7,6 +7,7 @@ import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.view.ViewQuery.ListDecidable;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRules;
+import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -41,7 +42,7 @@ final class DecidableApprovalQuery {
     List<ApprovalView> found = new ArrayList<>();
     List<String> unreadable = new ArrayList<>();
     PageCursor cursor =
-        query.cursor().map(PageCursor::parse).orElse(new PageCursor(Instant.EPOCH, ""));
+        query.cursor().map(PageQuery::parseCursor).orElse(new PageCursor(Instant.EPOCH, ""));
     for (int read = 0; read < MAX_SCANNED; read += BATCH_SIZE) {
       List<Candidate> batch = readAfter(connection, query, cursor);
       for (Candidate it : batch) {

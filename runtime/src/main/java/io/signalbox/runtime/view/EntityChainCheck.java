@@ -2,10 +2,8 @@ package io.signalbox.runtime.view;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Sha256;
 import java.io.IOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -73,7 +71,7 @@ public final class EntityChainCheck {
                 ? "the first row refers to a row before it"
                 : "the row does not carry the hash of row " + (expected - 1));
       }
-      previous = digest(row.bytes());
+      previous = Sha256.hex(row.bytes());
       expected++;
     }
     if (head.isPresent() && !head.get().equals(previous)) {
@@ -81,15 +79,6 @@ public final class EntityChainCheck {
           expected - 1, "the last row does not match the entity's recorded head");
     }
     return deleted.<Result>map(it -> it).orElse(new Result.Intact(rows.size(), previous));
-  }
-
-  /** Returns the hexadecimal SHA-256 that the next row carries. */
-  public static String digest(byte[] bytes) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
-    }
   }
 
   private static Optional<Result.Deleted> asDeletion(Row row) {

@@ -19,12 +19,6 @@ final class InvalidQueryException extends RuntimeException {
     return new InvalidQueryException(new ValidationError(pointer, message));
   }
 
-  static InvalidQueryException of(String pointer, String message, Exception cause) {
-    InvalidQueryException exception = of(pointer, message);
-    exception.initCause(cause);
-    return exception;
-  }
-
   Refusal refusal() {
     return new Refusal.Invalid("The list query is invalid.", List.of(error));
   }

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
@@ -35,6 +36,11 @@ final class PageQuery {
     where(condition.sql(), condition.parameters().toArray());
   }
 
+  static PageCursor parseCursor(String text) {
+    String advice = "is not a cursor of this list; leave it out to start at the newest";
+    return PageCursor.parse(text).orElseThrow(() -> InvalidQueryException.of("/cursor", advice));
+  }
+
   /** Builds the reply from the readable rows, the next cursor and the ids of the other rows. */
   @FunctionalInterface
   interface PageBuilder<T, R> {
@@ -50,7 +56,7 @@ final class PageQuery {
       PageBuilder<T, R> reply)
       throws SQLException {
     cursor
-        .map(PageCursor::parse)
+        .map(PageQuery::parseCursor)
         .ifPresent(from -> where("(" + timeColumn + ", id) < (?, ?)", from.at(), from.id()));
     int size = Math.clamp(limit, 1, MAX_SIZE);
     String sql =

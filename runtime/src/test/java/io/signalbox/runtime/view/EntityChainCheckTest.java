@@ -3,6 +3,7 @@ package io.signalbox.runtime.view;
 import static io.signalbox.runtime.view.RunEventBatchBuilder.started;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -79,7 +80,7 @@ class EntityChainCheckTest {
     Row last = deletion(head);
     assertThat(EntityChainCheck.check(List.of(last), Optional.empty())).isEqualTo(told);
     List<Row> partly = List.of(rows.get(2), rows.get(3), last);
-    assertThat(EntityChainCheck.check(partly, Optional.of(EntityChainCheck.digest(last.bytes()))))
+    assertThat(EntityChainCheck.check(partly, Optional.of(Sha256.hex(last.bytes()))))
         .isEqualTo(told);
     assertThat(EntityChainCheck.check(List.of(rows.get(2), last), Optional.empty()))
         .isInstanceOf(Result.Broken.class);

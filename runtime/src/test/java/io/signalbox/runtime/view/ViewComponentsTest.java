@@ -47,18 +47,10 @@ class ViewComponentsTest {
     assertThat(gaps).containsExactly(new ChainHeadTracker.Gap(new RunId("t", "a"), 0, 2));
   }
 
-  @Test
-  void aCursorComesBackAsItWas() {
-    PageCursor cursor =
-        new PageCursor(Instant.parse("2026-01-01T00:00:00.123456Z"), "id with | and ü");
-    assertThat(PageCursor.parse(cursor.encode())).isEqualTo(cursor);
-    assertThat(cursor.encode()).matches("[A-Za-z0-9_-]+");
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"", "?", "abc", "MTIz", "OTk5OTk5OTk5OTk5OTk5OTk5OTk5OSBh", "IGE"})
   void whatIsNoCursorIsRefused(String text) {
-    assertThatThrownBy(() -> PageCursor.parse(text))
+    assertThatThrownBy(() -> PageQuery.parseCursor(text))
         .isInstanceOfSatisfying(
             InvalidQueryException.class,
             bad -> assertThat(bad.refusal()).isInstanceOf(Refusal.Invalid.class));

@@ -8,6 +8,7 @@ import io.signalbox.agents.guardrail.content.MessageContent;
 import io.signalbox.agents.guardrail.content.ModelDocument;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailCheck;
@@ -20,7 +21,6 @@ import io.signalbox.protocol.guardrail.PseudonymStore.SensitiveValue;
 import io.signalbox.protocol.llm.wire.RawJson;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
@@ -282,12 +282,8 @@ public final class MessageInspector {
   }
 
   private static String digest(String prefix, JsonNode value) {
-    try {
-      MessageDigest hash = MessageDigest.getInstance("SHA-256");
-      hash.update((prefix + "\n").getBytes(StandardCharsets.UTF_8));
-      return Base64.getEncoder().encodeToString(hash.digest(RawJson.serialize(value)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e); // Every JDK provides SHA-256.
-    }
+    MessageDigest hash = Sha256.newDigest();
+    hash.update((prefix + "\n").getBytes(StandardCharsets.UTF_8));
+    return Base64.getEncoder().encodeToString(hash.digest(RawJson.serialize(value)));
   }
 }

@@ -4,14 +4,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.HashCode;
-import com.google.common.hash.Hashing;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.transcript.PlannerModel;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -61,7 +60,7 @@ final class PlanningCallCache {
               parent.tenant(),
               parent.origin().owner(),
               model,
-              Hashing.sha256().hashString(request.toString(), StandardCharsets.UTF_8));
+              HashCode.fromBytes(Sha256.of(request.toString())));
       Entry known = entries.getIfPresent(key);
       if (known != null && !hasExpired(known)) {
         return known.outcome();

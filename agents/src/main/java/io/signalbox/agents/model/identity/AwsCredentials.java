@@ -2,6 +2,7 @@ package io.signalbox.agents.model.identity;
 
 import com.google.common.hash.Hashing;
 import io.signalbox.agents.tool.support.ConfiguredSecret;
+import io.signalbox.protocol.Sha256;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -42,7 +43,13 @@ public record AwsCredentials(String keyId, ConfiguredSecret key, ConfiguredSecre
     // All AWS services except S3 require the path to be encoded twice.
     String canonicalRequest =
         String.join(
-            "\n", "POST", target.getRawPath().replace("%", "%25"), "", lines, names, hash(body));
+            "\n",
+            "POST",
+            target.getRawPath().replace("%", "%25"),
+            "",
+            lines,
+            names,
+            Sha256.hex(body));
     List<String> scope = List.of(time.substring(0, 8), region, service, "aws4_request");
     byte[] signingKey = ("AWS4" + key.value()).getBytes(StandardCharsets.UTF_8);
     for (String part : scope) {
@@ -50,12 +57,7 @@ public record AwsCredentials(String keyId, ConfiguredSecret key, ConfiguredSecre
           Hashing.hmacSha256(signingKey).hashString(part, StandardCharsets.UTF_8).asBytes();
     }
     String stringToSign =
-        String.join(
-            "\n",
-            ALGORITHM,
-            time,
-            String.join("/", scope),
-            hash(canonicalRequest.getBytes(StandardCharsets.UTF_8)));
+        String.join("\n", ALGORITHM, time, String.join("/", scope), Sha256.hex(canonicalRequest));
     headers.remove("host");
     headers.put(
         "Authorization",
@@ -67,9 +69,5 @@ public record AwsCredentials(String keyId, ConfiguredSecret key, ConfiguredSecre
                 names,
                 Hashing.hmacSha256(signingKey).hashString(stringToSign, StandardCharsets.UTF_8)));
     return headers;
-  }
-
-  private static String hash(byte[] bytes) {
-    return Hashing.sha256().hashBytes(bytes).toString();
   }
 }

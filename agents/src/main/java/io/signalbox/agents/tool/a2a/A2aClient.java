@@ -3,14 +3,13 @@ package io.signalbox.agents.tool.a2a;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.signalbox.agents.sse.SseEvent;
-import io.signalbox.agents.sse.SseParser;
 import io.signalbox.agents.tool.outcome.CallEnding;
 import io.signalbox.agents.tool.outcome.OutcomeClassifier;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.agents.tool.support.ErrorExcerpt;
 import io.signalbox.agents.tool.support.IdempotencyMarker;
 import io.signalbox.agents.tool.support.ToolExecutor;
+import io.signalbox.formats.wire.ServerSentEvents;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.a2a.A2a;
 import io.signalbox.protocol.a2a.A2aLegacyTranslator;
@@ -167,9 +166,7 @@ record A2aClient(ToolExecutor http, Perform call, ObjectNode options, boolean le
         .set("params", useLegacy ? A2aLegacyTranslator.writeParams(method, params) : params);
     JsonNode content = send(request);
     List<JsonNode> events =
-        SseParser.parseAll(content.asText()).stream()
-            .map(SseEvent::data)
-            .filter(it -> !it.isBlank())
+        ServerSentEvents.readData(content.asText()).stream()
             .map(it -> ChatFormat.arguments(TextNode.valueOf(it)))
             .toList();
     return events.isEmpty() ? List.of(content) : events;

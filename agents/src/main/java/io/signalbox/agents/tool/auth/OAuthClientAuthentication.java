@@ -4,16 +4,13 @@ import io.signalbox.agents.tool.auth.OAuthTokenRequest.FormField;
 import io.signalbox.agents.tool.http.HttpRequestEncoder;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.InvalidKeyException;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /** Authenticates a client at the token endpoint (OpenID Connect Core 1.0, section 9). */
 final class OAuthClientAuthentication {
@@ -79,14 +76,11 @@ final class OAuthClientAuthentication {
             .put("exp", now.getEpochSecond() + JWT_LIFETIME_SECONDS);
     var body = encode(header.toString()) + "." + encode(claims.toString());
     try {
-      var mac = Mac.getInstance("HmacSHA256");
-      mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
-      return body
-          + "."
-          + Base64.getUrlEncoder()
-              .withoutPadding()
-              .encodeToString(mac.doFinal(body.getBytes(StandardCharsets.US_ASCII)));
-    } catch (NoSuchAlgorithmException | InvalidKeyException | IllegalArgumentException e) {
+      byte[] mac =
+          Sha256.hmac(
+              secret.getBytes(StandardCharsets.UTF_8), body.getBytes(StandardCharsets.US_ASCII));
+      return body + "." + Base64.getUrlEncoder().withoutPadding().encodeToString(mac);
+    } catch (IllegalArgumentException e) {
       throw OAuthTokenRequest.invalid("The client secret cannot sign a JWT: " + e.getMessage());
     }
   }

@@ -3,11 +3,8 @@ package io.signalbox.agents.tool.auth;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.signalbox.protocol.Sha256;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,16 +33,7 @@ record OAuthTokenRequest(JsonNode options, boolean usesDiscovery) {
 
   /** Returns the cache key of the token. The key is a hash and does not reveal the credentials. */
   String cacheKey(String tenant) {
-    try {
-      var digest = MessageDigest.getInstance("SHA-256");
-      digest.update(tenant.getBytes(StandardCharsets.UTF_8));
-      digest.update((byte) 0);
-      digest.update((byte) (usesDiscovery ? 1 : 0));
-      digest.update(options.toString().getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(digest.digest());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    return Sha256.hex(tenant + (usesDiscovery ? "\0\1" : "\0\0") + options);
   }
 
   /** Returns the URL of the issuer's metadata (OpenID Connect Discovery 1.0, section 4). */

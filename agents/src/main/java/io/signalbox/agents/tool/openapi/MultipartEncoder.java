@@ -2,8 +2,7 @@ package io.signalbox.agents.tool.openapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.tool.openapi.OpenApiOperation.BodyFormat;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.signalbox.protocol.Sha256;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -75,12 +74,8 @@ record MultipartEncoder(OperationSchemas schemas, BodyFormat media) {
    * boundary.
    */
   private static String digest(List<ByteString> parts) {
-    try {
-      var digest = MessageDigest.getInstance("SHA-256");
-      parts.forEach(it -> digest.update(it.toArray()));
-      return HexFormat.of().formatHex(digest.digest(), 0, 16);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    var digest = Sha256.newDigest();
+    parts.forEach(it -> digest.update(it.toArray()));
+    return HexFormat.of().formatHex(digest.digest(), 0, 16);
   }
 }

@@ -26,7 +26,9 @@ import org.yaml.snakeyaml.events.SequenceStartEvent;
 
 /**
  * Converts YAML to JSON event by event. Scalars follow YAML 1.2, so {@code on}, {@code no}, dates,
- * times and numbers with leading zeros are strings.
+ * times and numbers with leading zeros are strings. Unlike the converter of workflow definitions,
+ * it builds no tree, because an API's document can be very large, and it accepts merge keys and
+ * repeated keys.
  */
 final class YamlToJsonConverter {
   /** Matches numbers that JSON writes identically, which are therefore unambiguous. */

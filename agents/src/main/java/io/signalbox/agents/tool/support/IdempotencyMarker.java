@@ -1,9 +1,8 @@
 package io.signalbox.agents.tool.support;
 
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.run.Perform;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
@@ -37,7 +36,7 @@ public record IdempotencyMarker(String text) {
     return "signalbox-"
         + safe.substring(0, Math.min(safe.length(), LABEL_LENGTH))
         + "-"
-        + digest().substring(0, 12);
+        + Sha256.hex(text).substring(0, 12);
   }
 
   /** Percent-encodes every character that could end a comment or be escaped in transit. */
@@ -59,14 +58,5 @@ public record IdempotencyMarker(String text) {
         || (c >= 'A' && c <= 'Z')
         || (c >= '0' && c <= '9')
         || "-._|:@/".indexOf(c) >= 0;
-  }
-
-  private String digest() {
-    try {
-      var sha = MessageDigest.getInstance("SHA-256");
-      return HexFormat.of().formatHex(sha.digest(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
   }
 }

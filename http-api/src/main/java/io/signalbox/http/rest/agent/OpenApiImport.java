@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.openapi.ImportedDocument;
@@ -16,11 +17,7 @@ import io.signalbox.protocol.openapi.OpenApiService;
 import io.signalbox.protocol.openapi.OpenApiToolMapper;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -149,13 +146,7 @@ record OpenApiImport(
   }
 
   private static String digest(JsonNode document) {
-    try {
-      byte[] bytes = text(document).getBytes(StandardCharsets.UTF_8);
-      return "sha256:"
-          + HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this Java runtime.", e);
-    }
+    return "sha256:" + Sha256.hex(text(document));
   }
 
   private static ProblemException invalid(String field, String message) {

@@ -1,8 +1,6 @@
 package io.signalbox.formats.gemini;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.signalbox.protocol.Sha256;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -74,12 +72,6 @@ final class GeminiCallIds {
   }
 
   private static String makeUp(String source) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256").digest(source.getBytes(StandardCharsets.UTF_8));
-      return MADE_UP_PREFIX + HexFormat.of().formatHex(digest, 0, MADE_UP_BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    return MADE_UP_PREFIX + HexFormat.of().formatHex(Sha256.of(source), 0, MADE_UP_BYTES);
   }
 }

@@ -6,13 +6,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.support.json.UntrustedJson;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -63,20 +60,9 @@ final class ResponsesJson {
     }
   }
 
-  /** Returns the SHA-256 digest of the text as 64 hexadecimal digits. */
-  static String digest(String text) {
-    try {
-      return HexFormat.of()
-          .formatHex(
-              MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
   /** Returns an identifier unchanged if the API accepts its length, and otherwise its digest. */
   static String fitIdentifier(String identifier) {
-    return identifier.length() <= MAX_IDENTIFIER_LENGTH ? identifier : digest(identifier);
+    return identifier.length() <= MAX_IDENTIFIER_LENGTH ? identifier : Sha256.hex(identifier);
   }
 
   /** Quotes a client's value for an error message, and shortens it if it is long. */

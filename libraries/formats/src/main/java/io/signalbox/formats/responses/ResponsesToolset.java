@@ -1,7 +1,6 @@
 package io.signalbox.formats.responses;
 
 import static io.signalbox.formats.responses.ResponsesJson.MAX_IDENTIFIER_LENGTH;
-import static io.signalbox.formats.responses.ResponsesJson.digest;
 import static io.signalbox.formats.responses.ResponsesJson.invalid;
 import static io.signalbox.formats.responses.ResponsesJson.objects;
 import static io.signalbox.formats.responses.ResponsesJson.optionalString;
@@ -15,6 +14,7 @@ import io.signalbox.formats.Prompt;
 import io.signalbox.formats.PromptTool;
 import io.signalbox.formats.TranslationLosses;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.llm.ModelApi;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -175,7 +175,7 @@ final class ResponsesToolset {
       name =
           stem
               + "_"
-              + digest(address.namespace() + "\n" + address.name() + "\n" + name)
+              + Sha256.hex(address.namespace() + "\n" + address.name() + "\n" + name)
                   .substring(0, DIGEST_LENGTH);
     }
     return name;

@@ -10,12 +10,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Formats and reads Server-Sent Events. */
+/** Formats Server-Sent Events, and reads complete ones as a conforming client does. */
 public final class ServerSentEvents {
   /** A comment, which keeps a stream open and which a conforming client ignores. */
   public static final String COMMENT = ": still here\n\n";
 
-  private static final Pattern AFTER_EVENT = Pattern.compile("(?<=\n\n|\n\r\n|\r\r)");
+  private static final Pattern AFTER_EVENT =
+      Pattern.compile("(?<=\n\n|\n\r\n|\r\r)|(?<=\n\r)(?!\n)");
 
   private ServerSentEvents() {}
 
@@ -51,12 +52,22 @@ public final class ServerSentEvents {
     return parse(new String(events, StandardCharsets.UTF_8));
   }
 
+  /** Returns the data of each event of a complete response body, unless it is blank. */
+  public static List<String> readData(String body) {
+    return AFTER_EVENT
+        .splitAsStream(body.startsWith("\uFEFF") ? body.substring(1) : body)
+        .map(it -> field(it, "data:"))
+        .filter(it -> !it.isBlank())
+        .toList();
+  }
+
   /** Returns the value of the lines of an event that have this prefix, such as {@code data:}. */
   public static String field(String event, String prefix) {
     return event
         .lines()
         .filter(it -> it.startsWith(prefix))
         .map(it -> it.substring(prefix.length()))
+        .map(it -> it.startsWith(" ") ? it.substring(1) : it)
         .collect(Collectors.joining("\n"));
   }
 

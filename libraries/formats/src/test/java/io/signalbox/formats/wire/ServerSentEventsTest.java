@@ -1,7 +1,6 @@
-package io.signalbox.agents.sse;
+package io.signalbox.formats.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -9,15 +8,11 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-class SseParserTest {
+class ServerSentEventsTest {
   private static final String BOM = String.valueOf((char) 0xFEFF);
 
-  private static List<SseEvent> parse(String stream) {
-    return new SseParser(1000).feed(stream);
-  }
-
   private static List<String> data(String stream) {
-    return parse(stream).stream().map(SseEvent::data).toList();
+    return ServerSentEvents.readData(stream);
   }
 
   @Test
@@ -27,9 +22,9 @@ class SseParserTest {
   }
 
   @Test
-  void onlyOneLeadingSpaceIsRemovedAndAFieldNeedsNoColon() {
+  void onlyOneLeadingSpaceIsRemovedAndBlankDataIsLeftOut() {
     assertThat(data("data:a\n\ndata:  b: c\n\ndata\n\ndata\ndata\n\n"))
-        .containsExactly("a", " b: c", "", "\n");
+        .containsExactly("a", " b: c");
   }
 
   @Test
@@ -40,44 +35,23 @@ class SseParserTest {
 
   @Test
   void commentsUnknownFieldsAndEventsWithoutDataAreIgnored() {
-    assertThat(parse(": data: x\nData: y\nretry: 5\nevent: ping\n\ndata: a\n\n"))
-        .containsExactly(new SseEvent("message", "a", ""));
+    assertThat(data(": data: x\nData: y\nretry: 5\nevent: ping\n\ndata: a\n\n"))
+        .containsExactly("a");
   }
 
   @Test
-  void theIdPersistsAcrossEventsUnlessItContainsNull() {
-    assertThat(parse("id: 1\nevent: add\ndata: a\n\nid: 2\0\ndata: b\n\nid\ndata: c\n\n"))
-        .containsExactly(
-            new SseEvent("add", "a", "1"),
-            new SseEvent("message", "b", "1"),
-            new SseEvent("message", "c", ""));
-  }
-
-  @Test
-  void anUnterminatedEventIsDispatchedOnlyFromACompleteBody() {
-    assertThat(data("data: a\n")).isEmpty();
+  void theLastEventNeedsNoBlankLine() {
     for (String ending : List.of("", "\r", "\n", "\r\n", "\n\n")) {
-      assertThat(SseParser.parseAll("data: a" + ending))
-          .extracting(SseEvent::data)
-          .containsExactly("a");
+      assertThat(data("data: a" + ending)).containsExactly("a");
     }
-    assertThat(SseParser.parseAll("")).isEmpty();
+    assertThat(data("")).isEmpty();
   }
 
   @Test
-  void theLimitAppliesToEachLineAndEventButNotToTheStream() {
-    assertThat(new SseParser(10).feed("data: 1234\n\n".repeat(100))).hasSize(100);
-    for (String stream : List.of("data: 12345", ":".repeat(11), "data\n".repeat(11))) {
-      assertThatThrownBy(() -> new SseParser(10).feed(stream))
-          .isInstanceOf(SseLimitException.class);
-    }
-  }
-
-  @Test
-  void generatedEventsSurviveAnyChunkBoundaries() {
+  void generatedEventsSurviveAnyMixOfLineEndings() {
     for (int seed = 0; seed < 2000; seed++) {
       Random random = new Random(seed);
-      List<SseEvent> expected = new ArrayList<>();
+      List<String> expected = new ArrayList<>();
       StringBuilder stream = new StringBuilder(random.nextBoolean() ? BOM : "");
       for (int id = random.nextInt(6); id >= 0; id--) {
         String type = "type" + random.nextInt(3);
@@ -92,17 +66,10 @@ class SseParserTest {
           }
         }
         writeLine(stream, "", random);
-        expected.add(new SseEvent(type, String.join("\n", lines), Integer.toString(id)));
+        expected.add(String.join("\n", lines));
       }
-      SseParser parser = new SseParser(1000);
-      List<SseEvent> actual = new ArrayList<>();
-      int start = 0;
-      while (start < stream.length()) {
-        int end = Math.min(stream.length(), start + random.nextInt(2 + seed % 20));
-        actual.addAll(parser.feed(stream.subSequence(start, end)));
-        start = end;
-      }
-      assertThat(actual).as("seed %d", seed).isEqualTo(expected);
+      expected.removeIf(String::isBlank);
+      assertThat(data(stream.toString())).as("seed %d", seed).isEqualTo(expected);
     }
   }
 
