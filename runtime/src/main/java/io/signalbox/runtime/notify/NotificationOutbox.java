@@ -124,7 +124,7 @@ final class NotificationOutbox {
     String sql =
         "update notification set state = 'done', reason = null,"
             + " reference = coalesce(?::json, reference) where tenant = ? and id = ?";
-    Sql.update(connection, sql, reference.map(JsonNode::toString).orElse(null), tenant, id);
+    Sql.update(connection, sql, reference.map(JsonNode::toString), tenant, id);
   }
 
   static void reschedule(Connection connection, Due due, String reason, Duration pause)

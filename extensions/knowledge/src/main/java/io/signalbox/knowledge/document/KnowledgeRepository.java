@@ -1,7 +1,6 @@
 package io.signalbox.knowledge.document;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.hash.Hashing;
 import io.signalbox.knowledge.memory.MemorySettings;
 import io.signalbox.knowledge.memory.PostgresMemoryStore;
 import io.signalbox.knowledge.service.KnowledgeService;
@@ -10,6 +9,7 @@ import io.signalbox.knowledge.service.KnowledgeService.Sources;
 import io.signalbox.knowledge.text.ExtractedDocument;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.support.platform.Installation;
@@ -102,11 +102,12 @@ public final class KnowledgeRepository implements KnowledgeService {
             connection ->
                 Sql.query(
                     connection,
-                    "select sources, looked_at, coalesce(skipped, '[]') from library where tenant = ? and name = ?",
+                    "select sources, looked_at, coalesce(skipped, '[]') as skipped"
+                        + " from library where tenant = ? and name = ?",
                     row ->
                         new KnowledgeCollection(
                             name,
-                            Sql.parseJson(row.getString(1), Sources.class),
+                            Sql.json(row, "sources", Sources.class),
                             Sql.optionalInstant(row, "looked_at"),
                             Sql.query(
                                 connection,
@@ -116,7 +117,7 @@ public final class KnowledgeRepository implements KnowledgeService {
                                 tenant,
                                 name,
                                 MAX_DOCUMENTS),
-                            List.of(Sql.parseJson(row.getString(3), SkippedPart[].class))),
+                            List.of(Sql.json(row, "skipped", SkippedPart[].class))),
                     tenant,
                     name))
         .stream()
@@ -125,9 +126,9 @@ public final class KnowledgeRepository implements KnowledgeService {
   }
 
   private static Document readDocument(ResultSet row) throws SQLException {
-    Optional<String> trouble = Optional.ofNullable(row.getString("trouble"));
+    Optional<String> trouble = Sql.optionalText(row, "trouble");
     Optional<ReadReport> report =
-        Optional.ofNullable(row.getString("report")).map(it -> Sql.parseJson(it, ReadReport.class));
+        Sql.optionalText(row, "report").map(it -> Sql.parseJson(it, ReadReport.class));
     boolean current =
         report.isPresent()
             && (trouble.isPresent()
@@ -135,7 +136,7 @@ public final class KnowledgeRepository implements KnowledgeService {
     return new Document(
         row.getString("name"),
         row.getInt("passages"),
-        Sql.optionalInstant(row, "read_at").orElseThrow(),
+        Sql.instant(row, "read_at"),
         trouble,
         report.orElse(ReadReport.NONE),
         !current && row.getInt("passages") > 0);
@@ -163,16 +164,17 @@ public final class KnowledgeRepository implements KnowledgeService {
             Sql.query(
                 connection,
                 """
-                select l.name, count(d.name), coalesce(sum(d.passages), 0), count(d.trouble), l.looked_at
+                select l.name, count(d.name) as documents, coalesce(sum(d.passages), 0) as passages,
+                        count(d.trouble) as failed, l.looked_at
                 from library l left join library_document d on d.tenant = l.tenant and d.library = l.name
                 where l.tenant = ? group by l.name, l.looked_at order by l.name collate "C"
                 """,
                 row ->
                     new Overview(
-                        row.getString(1),
-                        row.getInt(2),
-                        row.getLong(3),
-                        row.getInt(4),
+                        row.getString("name"),
+                        row.getInt("documents"),
+                        row.getLong("passages"),
+                        row.getInt("failed"),
                         Sql.optionalInstant(row, "looked_at")),
                 tenant));
   }
@@ -291,6 +293,6 @@ public final class KnowledgeRepository implements KnowledgeService {
   }
 
   static String digest(DocumentContent content) {
-    return Hashing.sha256().hashBytes(content.bytes().toArrayUnsafe()).toString();
+    return Sha256.hex(content.bytes().toArrayUnsafe());
   }
 }

@@ -65,8 +65,9 @@ public record KnowledgeSynchronizer(
                       CLAIM_DUE,
                       row ->
                           new DueCollection(
-                              new KnowledgeRepository.Id(row.getString(1), row.getString(2)),
-                              Sql.parseJson(row.getString(3), Sources.class))));
+                              new KnowledgeRepository.Id(
+                                  row.getString("tenant"), row.getString("name")),
+                              Sql.json(row, "sources", Sources.class))));
       if (due.isEmpty()) {
         return;
       }
@@ -92,12 +93,12 @@ public record KnowledgeSynchronizer(
             connection ->
                 Sql.query(
                     connection,
-                    "select name, source, case when split_part(reader, ':', 2) = digest then reader else '' end from library_document where tenant = ? and library"
-                        + " = ? and source <> ''",
+                    "select name, source, case when split_part(reader, ':', 2) = digest then reader else '' end as reader"
+                        + " from library_document where tenant = ? and library = ? and source <> ''",
                     row ->
                         Map.entry(
-                            row.getString(1),
-                            new IndexedDocument(row.getString(2), row.getString(3))),
+                            row.getString("name"),
+                            new IndexedDocument(row.getString("source"), row.getString("reader"))),
                     id.tenant(),
                     id.name()))
         .forEach(it -> unseen.put(it.getKey(), it.getValue()));

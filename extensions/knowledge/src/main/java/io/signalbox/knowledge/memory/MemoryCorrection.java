@@ -3,7 +3,6 @@ package io.signalbox.knowledge.memory;
 import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.protocol.memory.MemoryService.Memory;
 import io.signalbox.runtime.storage.Sql;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -29,20 +28,15 @@ record MemoryCorrection(MemoryScopeRows rows, long id, MemoryNote note) {
   private Map<Long, String> findCopies(Memory previous) throws SQLException {
     long fingerprint = EqualMemories.fingerprint(previous.note());
     Map<Long, String> copies = new LinkedHashMap<>();
-    try (PreparedStatement statement =
-        rows.connection()
-            .prepareStatement(
-                "select id, note from memory where "
-                    + MemoryScopeRows.LIVE_IN_SCOPE
-                    + " and superseded_by is null and id <> ?")) {
-      Sql.bind(statement, rows.id(), previous.id());
-      statement.setFetchSize(500);
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          MemoryNote other = rows.decodeNote(row.getBytes(2));
-          if (EqualMemories.fingerprint(other) == fingerprint) {
-            copies.put(row.getLong(1), other.trust());
-          }
+    String sql =
+        "select id, note from memory where "
+            + MemoryScopeRows.LIVE_IN_SCOPE
+            + " and superseded_by is null and id <> ?";
+    try (ResultSet row = Sql.open(rows.connection(), 500, sql, rows.id(), previous.id())) {
+      while (row.next()) {
+        MemoryNote other = rows.decodeNote(row.getBytes("note"));
+        if (EqualMemories.fingerprint(other) == fingerprint) {
+          copies.put(row.getLong("id"), other.trust());
         }
       }
     }
@@ -52,16 +46,15 @@ record MemoryCorrection(MemoryScopeRows rows, long id, MemoryNote note) {
   private String mark(long oldId, String trust, String topic) throws SQLException {
     boolean maySupersede =
         note.trust().equals(MemoryNote.TRUSTED) || !trust.equals(MemoryNote.TRUSTED);
-    return Sql.query(
-            rows.connection(),
-            "update memory set superseded_by = nullif(?, 0), changed = ?, topic = coalesce(topic,"
-                + " ?) where scope = ? and id = ? returning topic",
-            row -> row.getString(1),
-            maySupersede ? id : 0,
-            id,
-            topic,
-            rows.id(),
-            oldId)
-        .getFirst();
+    return Sql.single(
+        rows.connection(),
+        "update memory set superseded_by = nullif(?, 0), changed = ?, topic = coalesce(topic,"
+            + " ?) where scope = ? and id = ? returning topic",
+        row -> row.getString("topic"),
+        maySupersede ? id : 0,
+        id,
+        topic,
+        rows.id(),
+        oldId);
   }
 }

@@ -1,9 +1,9 @@
 package io.signalbox.knowledge.memory;
 
-import com.google.common.hash.Hashing;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.protocol.memory.MemoryScope;
@@ -14,7 +14,6 @@ import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -48,38 +47,34 @@ record MemoryScopeRows(
       update memory m set note = null, vector = null, model = null, topic = null, run = null, document = null,
         superseded_by = null, expires = null, changed = ?
       from memory was where m.scope = ? and m.id in (select id from meant) and (was.scope, was.id) = (m.scope, m.id)
-      returning octet_length(was.note) + octet_length(was.vector)
+      returning octet_length(was.note) + octet_length(was.vector) as bytes
       """;
 
   static Optional<MemoryScopeRows> find(
       Connection connection, ContentKeyStore keys, MemoryScope scope) throws SQLException {
-    return Sql.query(
-            connection,
-            FIND,
-            row ->
-                new MemoryScopeRows(
-                    connection,
-                    scope.name(),
-                    row.getLong(1),
-                    row.getLong(2),
-                    row.getLong(3),
-                    keys.unwrap(row.getString(4), Optional.ofNullable(row.getBytes(5)))),
-            scope.tenant(),
-            scope.name())
-        .stream()
-        .findFirst();
+    return Sql.first(
+        connection,
+        FIND,
+        row ->
+            new MemoryScopeRows(
+                connection,
+                scope.name(),
+                row.getLong("id"),
+                row.getLong("changes"),
+                row.getLong("bytes"),
+                keys.unwrap(row.getString("master"), Optional.ofNullable(row.getBytes("wrapped")))),
+        scope.tenant(),
+        scope.name());
   }
 
   /** Locks the scope, creating it if it does not exist. */
   static MemoryScopeRows lock(Connection connection, ContentKeyStore keys, MemoryScope scope)
       throws SQLException {
     // The change counter distinguishes a new scope from one that was created without a key.
-    Sql.update(
-        connection,
+    String sql =
         "insert into memory_scope as s (tenant, name) values (?, ?) on conflict (tenant, name) do"
-            + " update set changes = s.changes + 1",
-        scope.tenant(),
-        scope.name());
+            + " update set changes = s.changes + 1";
+    Sql.update(connection, sql, scope.tenant(), scope.name());
     MemoryScopeRows rows = find(connection, keys, scope).orElseThrow();
     if (rows.changes > 0 || !keys.isEnabled()) {
       return rows;
@@ -98,7 +93,7 @@ record MemoryScopeRows(
           Sql.query(
               connection,
               "select id from memory where scope = ? and key = ?",
-              row -> row.getLong(1),
+              row -> row.getLong("id"),
               id,
               it.key());
       if (!existing.isEmpty()) {
@@ -131,15 +126,14 @@ record MemoryScopeRows(
           it.retention().map(Duration::toMillis).orElse(0L));
       ids.add(next);
     }
-    if (Sql.query(
-                    connection,
-                    "update memory_scope set changes = ?, bytes = bytes + ? where id = ? returning"
-                        + " bytes",
-                    row -> row.getLong(1),
-                    next,
-                    addedBytes,
-                    id)
-                .getFirst()
+    if (Sql.single(
+                connection,
+                "update memory_scope set changes = ?, bytes = bytes + ? where id = ? returning"
+                    + " bytes",
+                row -> row.getLong("bytes"),
+                next,
+                addedBytes,
+                id)
             > maxBytes
         && addedBytes > 0) {
       throw RefusalException.conflict(
@@ -171,11 +165,7 @@ record MemoryScopeRows(
   private String topicHash(String about) {
     String plain = about.strip().toLowerCase(Locale.ROOT);
     return HexFormat.of()
-        .formatHex(
-            cipher
-                .map(it -> it.hmac(plain))
-                .orElseGet(
-                    () -> Hashing.sha256().hashString(plain, StandardCharsets.UTF_8).asBytes()));
+        .formatHex(cipher.map(it -> it.hmac(plain)).orElseGet(() -> Sha256.of(plain)));
   }
 
   /**
@@ -187,7 +177,7 @@ record MemoryScopeRows(
         Sql.query(
             connection,
             FORGET.replace("MEANT", condition),
-            row -> row.getLong(1),
+            row -> row.getLong("bytes"),
             id,
             value,
             id,
@@ -217,16 +207,17 @@ record MemoryScopeRows(
             + " and "
             + condition,
         row -> {
-          Optional<Long> supersededBy = Optional.ofNullable(row.getObject(3, Long.class));
+          Optional<Long> supersededBy =
+              Optional.ofNullable(row.getObject("superseded_by", Long.class));
           return new Memory(
               name,
-              row.getLong(1),
-              decodeNote(row.getBytes(2)),
+              row.getLong("id"),
+              decodeNote(row.getBytes("note")),
               supersededBy,
               Sql.optionalInstant(row, "expires"),
-              supersededBy.isPresent() || row.getString(5) == null
+              supersededBy.isPresent() || row.getString("topic") == null
                   ? List.of()
-                  : findContradictions(row.getString(5), decodeNote(row.getBytes(2))),
+                  : findContradictions(row.getString("topic"), decodeNote(row.getBytes("note"))),
               Optional.empty(),
               Optional.empty(),
               false);
@@ -243,8 +234,8 @@ record MemoryScopeRows(
                 + LIVE_IN_SCOPE
                 + " and topic = ? and superseded_by is null order by id desc limit 6",
             row -> {
-              MemoryNote it = decodeNote(row.getBytes(2));
-              return new MemoryService.Contradiction(row.getLong(1), it.text(), it.trust());
+              MemoryNote it = decodeNote(row.getBytes("note"));
+              return new MemoryService.Contradiction(row.getLong("id"), it.text(), it.trust());
             },
             id,
             topic)
@@ -255,22 +246,18 @@ record MemoryScopeRows(
 
   /** Applies to the index the changes that followed the given change count. */
   void updateIndex(MemorySearchIndex index, long appliedChanges, String model) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select id, note, vector, model, superseded_by from memory where scope = ? and changed"
-                + " > ? order by id")) {
-      Sql.bind(statement, id, appliedChanges);
-      statement.setFetchSize(500);
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          if (row.getString(4) == null || row.getObject(5) != null) {
-            index.remove(row.getLong(1));
-          } else {
-            index.put(
-                row.getLong(1),
-                decodeNote(row.getBytes(2)),
-                model.equals(row.getString(4)) ? decrypt(row.getBytes(3)) : new byte[0]);
-          }
+    String sql =
+        "select id, note, vector, model, superseded_by from memory where scope = ? and changed"
+            + " > ? order by id";
+    try (ResultSet row = Sql.open(connection, 500, sql, id, appliedChanges)) {
+      while (row.next()) {
+        if (row.getString("model") == null || row.getObject("superseded_by") != null) {
+          index.remove(row.getLong("id"));
+        } else {
+          index.put(
+              row.getLong("id"),
+              decodeNote(row.getBytes("note")),
+              model.equals(row.getString("model")) ? decrypt(row.getBytes("vector")) : new byte[0]);
         }
       }
     }
@@ -278,20 +265,15 @@ record MemoryScopeRows(
 
   /** Replaces a vector. The scope's size follows, because models differ in their dimensions. */
   void updateVector(long memory, byte[] vector, String model) throws SQLException {
-    Sql.update(
-        connection,
+    String sql =
         """
         with grown as (update memory m set vector = ?, model = ?, changed = ? from memory was
           where m.scope = ? and m.id = ? and m.note is not null and (was.scope, was.id) = (m.scope, m.id)
           returning m.scope, octet_length(m.vector) - octet_length(was.vector) as bytes)
         update memory_scope s set bytes = greatest(0, s.bytes + grown.bytes) from grown
         where s.id = grown.scope and grown.bytes <> 0
-        """,
-        encrypt(vector),
-        model,
-        changes,
-        id,
-        memory);
+        """;
+    Sql.update(connection, sql, encrypt(vector), model, changes, id, memory);
   }
 
   MemoryNote decodeNote(byte[] encrypted) {

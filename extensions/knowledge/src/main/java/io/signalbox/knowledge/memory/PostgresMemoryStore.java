@@ -15,9 +15,8 @@ import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.time.InstantSource;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -259,7 +258,7 @@ public final class PostgresMemoryStore implements MemoryService {
                 connection,
                 "select name from memory_scope where tenant = ? and name > ? and (bytes > 0 or name"
                     + " like 'knowledge:%') order by name limit ?",
-                row -> row.getString(1),
+                row -> row.getString("name"),
                 tenant,
                 after,
                 limit));
@@ -270,11 +269,10 @@ public final class PostgresMemoryStore implements MemoryService {
    * a batch that a different model embedded.
    */
   public void runMaintenance() {
-    for (MemoryScope scope : findScopes("expires <= ?", OffsetDateTime.now(ZoneOffset.UTC))) {
+    for (MemoryScope scope : findScopes("expires <= ?", Instant.now())) {
       database.callOrRefuse(
           connection ->
-              MemoryScopeRows.lock(connection, keys, scope)
-                  .forget("expires <= ?", OffsetDateTime.now(ZoneOffset.UTC)));
+              MemoryScopeRows.lock(connection, keys, scope).forget("expires <= ?", Instant.now()));
     }
     Map<MemoryScope, CachedIndex> snapshot = Map.copyOf(indexes);
     if (!snapshot.isEmpty()) {
@@ -284,10 +282,9 @@ public final class PostgresMemoryStore implements MemoryService {
                   connection ->
                       Sql.query(
                           connection,
-                          "select id || '/' || changes from memory_scope where id = any (?)",
-                          row -> row.getString(1),
-                          connection.createArrayOf(
-                              "bigint", snapshot.values().stream().map(it -> it.id).toArray()))));
+                          "select id || '/' || changes as version from memory_scope where id = any (?)",
+                          row -> row.getString("version"),
+                          snapshot.values().stream().mapToLong(it -> it.id).toArray())));
       snapshot.forEach(
           (scope, it) -> {
             if (!currentVersions.contains(it.id + "/" + it.appliedChanges)) {
@@ -308,7 +305,7 @@ public final class PostgresMemoryStore implements MemoryService {
                 "select tenant, name from memory_scope where id in (select scope from memory where "
                     + condition
                     + " limit 1000)",
-                row -> new MemoryScope(row.getString(1), row.getString(2)),
+                row -> new MemoryScope(row.getString("tenant"), row.getString("name")),
                 value));
   }
 

@@ -4,6 +4,7 @@ import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.memory.MemoryService;
 import io.signalbox.protocol.memory.MemoryService.Memory;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Comparator;
@@ -64,16 +65,16 @@ record SearchCandidate(
   static List<SearchCandidate> read(
       MemoryScopeRows rows, List<MemorySearchIndex.Hit> hits, boolean withNeighbours)
       throws SQLException {
-    Object[] ids =
+    List<Long> ids =
         Stream.concat(
                 hits.stream().flatMap(it -> it.ids().stream()),
                 hits.stream()
                     .filter(_ -> withNeighbours)
                     .flatMap(it -> Stream.of(it.previous(), it.next())))
             .distinct()
-            .toArray();
+            .toList();
     Map<Long, Memory> stored =
-        rows.read("id = any (?)", rows.connection().createArrayOf("bigint", ids)).stream()
+        rows.read("id = any (?)", Sql.longs(ids)).stream()
             .collect(Collectors.toMap(Memory::id, it -> it));
     return hits.stream()
         .map(
