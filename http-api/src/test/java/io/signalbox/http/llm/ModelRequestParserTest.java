@@ -20,10 +20,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ModelRequestParserTest {
   private static ModelEndpointRequest parseWith(String field) {
-    ByteString body =
-        ByteString.fromString("{\"model\":\"m\",\"input\":\"Hello\",\"" + field + "\":\"x\"}");
+    return parse(
+        ModelApi.RESPONSES, "{\"model\":\"m\",\"input\":\"Hello\",\"" + field + "\":\"x\"}");
+  }
+
+  private static ModelEndpointRequest parse(ModelApi api, String json) {
+    ByteString body = ByteString.fromString(json);
     return ModelRequestParser.parse(
-        ModelApi.RESPONSES,
+        api,
         new ApiCall(
             HttpRequest.POST("/v1/responses").withEntity(ContentTypes.APPLICATION_JSON, body),
             HttpEndpoint.post("/v1/responses", _ -> new CompletableFuture<ApiResponse>()),
@@ -45,5 +49,15 @@ class ModelRequestParserTest {
   @Test
   void anUnknownFieldPassesInAnyCase() {
     assertThat(parseWith("newField").request().body().names()).contains("newField");
+  }
+
+  @Test
+  void aRecordedGeminiRequestKeepsItsModelOutOfTheBody() {
+    var request = parse(ModelApi.GEMINI, "{\"model\":\"m\",\"contents\":[]}").request();
+
+    assertThat(request.model()).isEqualTo("m");
+    assertThat(request.body().names()).containsExactly("contents");
+    assertThatThrownBy(() -> parse(ModelApi.GEMINI, "{\"model\":\"m\"}"))
+        .hasMessageContaining("contents");
   }
 }
