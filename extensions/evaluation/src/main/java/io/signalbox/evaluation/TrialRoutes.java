@@ -24,9 +24,6 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.pekko.http.javadsl.model.HttpCharsets;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.MediaTypes;
 
 /**
  * The routes that report trials, and those with which a client runs the trials of its own agent.
@@ -91,9 +88,7 @@ record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
                 .map(renderer(call, evaluation))
                 .map(it -> (ObjectNode) CredentialMasker.mask(it))
                 .toList());
-    return new ApiResponse.RawResponse(
-        HttpResponse.create()
-            .withEntity(MediaTypes.APPLICATION_XML.toContentType(HttpCharsets.UTF_8), xml));
+    return ApiResponse.xml(xml);
   }
 
   private Trial require(ApiCall call, Evaluation evaluation) {

@@ -6,7 +6,9 @@ import io.signalbox.protocol.Json;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.pekko.http.javadsl.model.HttpCharsets;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
 
 /**
  * The response of a route: either a JSON document that can be stored and replayed, or a raw HTTP
@@ -76,5 +78,11 @@ public sealed interface ApiResponse {
 
   static JsonResponse noContent() {
     return new JsonResponse(204, Optional.empty(), Map.of(), Optional.empty());
+  }
+
+  static RawResponse xml(String document) {
+    return new RawResponse(
+        HttpResponse.create()
+            .withEntity(MediaTypes.APPLICATION_XML.toContentType(HttpCharsets.UTF_8), document));
   }
 }
