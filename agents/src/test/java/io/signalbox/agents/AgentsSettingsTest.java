@@ -95,7 +95,7 @@ class AgentsSettingsTest {
   }
 
   @Test
-  void nonsenseIsRefused() {
+  void invalidSettingsAreRefused() {
     assertThatThrownBy(() -> with("signalbox.agents.sessions.max-queue = 0"))
         .hasMessageContaining("max-queue");
     assertThatThrownBy(() -> with("signalbox.agents.sessions.retries = 99"))

@@ -33,7 +33,7 @@ class ApplyCommandTest {
   }
 
   @Test
-  void anEmptyOrForeignFolderIsNotPrunedBy() throws Exception {
+  void anEmptyOrForeignFolderIsRefusedForPruning() throws Exception {
     try (CliHarness server = gateway(change("a", "create"), change("b", "delete"))) {
       assertThat(server.run("apply", files(), "--prune").err()).contains("There is no resource");
       assertThat(server.run("apply", files("a"), "--prune").err()).contains("would delete all 1");

@@ -16,7 +16,7 @@ class HistoryEventFormatterTest {
   }
 
   @Test
-  void whatAProbeSettledSaysSo() {
+  void aCallThatAProbeSettledIsMarked() {
     assertThat(
             said(
                 "tool.returned",
@@ -35,7 +35,7 @@ class HistoryEventFormatterTest {
   }
 
   @Test
-  void longWordsAreCut() {
+  void longTextsAreTruncated() {
     assertThat(DisplayFormat.truncate("a".repeat(200), 10)).hasSize(10).endsWith("…");
   }
 

@@ -11,7 +11,7 @@ class MainTest {
   @TempDir private Path folder;
 
   @Test
-  void wrongUsageExitsWithTwoAndSaysWhatIsThere() {
+  void wrongUsageExitsWithTwoAndListsTheChoices() {
     var nothing = CliHarness.plain();
     assertThat(nothing.exit()).isEqualTo(2);
     assertThat(nothing.err()).contains("Specify a command").contains("approvals");
@@ -21,7 +21,7 @@ class MainTest {
   }
 
   @Test
-  void aServerThatIsNotThereExitsWithOneAndSaysWhatToDo() {
+  void anUnreachableServerExitsWithOneAndGivesARemedy() {
     var result = CliHarness.plain("runs", "--url", "http://127.0.0.1:1");
     assertThat(result.exit()).isEqualTo(1);
     assertThat(result.out()).isEmpty();
@@ -29,7 +29,7 @@ class MainTest {
   }
 
   @Test
-  void aProblemIsToldWithEveryPointer() throws Exception {
+  void aProblemIsReportedWithEveryPointer() throws Exception {
     Path file = Files.writeString(folder.resolve("flow.yaml"), "document: {}\n");
     String problem =
         """
@@ -81,7 +81,7 @@ class MainTest {
   }
 
   @Test
-  void aRunIsOrderedByNamespaceNameAndVersion() throws Exception {
+  void aRunIsStartedByNamespaceNameAndVersion() throws Exception {
     try (CliHarness server =
         new CliHarness().at("/v1/runs", 201, "{\"id\": \"r1\", \"status\": \"running\"}")) {
       var result = server.run("run", "demo/review:1.2.0", "{\"a\": 1}", "--label", "team=red");
@@ -116,7 +116,7 @@ class MainTest {
   }
 
   @Test
-  void aToolAnAgentAndAnUnknownThingAreToldApartByTheirFields() throws Exception {
+  void aToolAnAgentAndAnUnknownThingAreDistinguishedByTheirFields() throws Exception {
     Path agent =
         Files.writeString(folder.resolve("a.json"), "{\"name\": \"a\", \"model\": \"x/y\"}");
     Path tool = Files.writeString(folder.resolve("t.json"), "{\"name\": \"t\", \"kind\": \"sql\"}");

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class WatchCommandTest {
   @Test
-  void aBrokenStreamGoesOnWhereItWas() throws Exception {
+  void aBrokenStreamResumesAtItsLastPosition() throws Exception {
     List<String> asked = new CopyOnWriteArrayList<>();
     try (CliHarness server =
         new CliHarness()

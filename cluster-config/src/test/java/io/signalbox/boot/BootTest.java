@@ -82,7 +82,7 @@ class BootTest {
 
   @Test
   @Tag("long")
-  void aDatabaseThatIsAwayAtBootIsWaitedFor() throws Exception {
+  void startupWaitsForAnUnavailableDatabase() throws Exception {
     RunningPostgres away = EmbeddedPostgres.start(data);
     away.close();
     String url = away.url() + "?user=" + away.user() + "&password=" + away.password();
@@ -112,14 +112,14 @@ class BootTest {
   }
 
   @Test
-  void listeningBeyondLoopbackWantsAnAdminKey() {
+  void listeningBeyondLoopbackRequiresAnAdminKey() {
     assertThatThrownBy(() -> start(List.of("--data", data.toString(), "--host", "0.0.0.0")).close())
         .isInstanceOf(InvalidConfigurationException.class)
         .hasMessageContaining("credentials");
   }
 
   @Test
-  void aKeyThatWasReplacedNeverHoldsAgain() throws Exception {
+  void aReplacedKeyNeverBecomesValidAgain() throws Exception {
     String old = AdminKey.loadOrCreate(Optional.empty(), data).text();
     AdminKey.loadOrCreate(Optional.of(old), data);
     assertThat(AdminKey.loadOrCreate(Optional.empty(), data).text()).isEqualTo(old);

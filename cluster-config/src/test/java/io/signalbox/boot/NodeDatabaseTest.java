@@ -25,7 +25,7 @@ class NodeDatabaseTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
   @Test
-  void everyConnectionAsksTheServerToEndItSoonOnceNobodyIsThere() throws Exception {
+  void everyConnectionAsksTheServerToDetectDeadClientsQuickly() throws Exception {
     Config config = config("");
     try (NodeDatabase store = NodeDatabase.open(BootSettings.from(config), true);
         Connection own = store.open();

@@ -169,7 +169,7 @@ class SerializationTest {
 
   @ParameterizedTest
   @MethodSource("messages")
-  void arrivesAsItWasSent(Sent message) throws Exception {
+  void aMessageSurvivesSerialization(Sent message) throws Exception {
     Serialization serialization = SerializationExtension.get(kit.system());
     byte[] bytes = serialization.serialize(message).get();
     var serializer = serialization.findSerializerFor(message);

@@ -173,7 +173,7 @@ class TenantFairnessTest {
   }
 
   @Test
-  void workflowsAreStartedInTurn() throws Exception {
+  void workflowsAreStartedFairlyAcrossTenants() throws Exception {
     due(
         "insert into schedule"
             + " (tenant, namespace, name, version, digest, kind, expression, next_at)"
@@ -185,7 +185,7 @@ class TenantFairnessTest {
   }
 
   @Test
-  void peopleAreToldInTurn() throws Exception {
+  void notificationsAreSentFairlyAcrossTenants() throws Exception {
     ApprovalView approval =
         new ApprovalView(
             "a",
@@ -233,7 +233,7 @@ class TenantFairnessTest {
   }
 
   @Test
-  void eventsAreTakenFromTheTableInTurn() throws Exception {
+  void storedEventsAreTakenFairlyAcrossTenants() throws Exception {
     sql(
         "insert into inbox (tenant, source, id, type, body) select tenant, '/s', 'e', 't', '%s'"
                 .formatted(Json.tree(event()))
@@ -247,7 +247,7 @@ class TenantFairnessTest {
   }
 
   @Test
-  void eventsThatWaitInMemoryAreDeliveredInTurnHoweverManyThereAre() {
+  void queuedEventsAreDeliveredFairlyHoweverManyThereAre() {
     ActorRef<EventCommand> router = router();
     TestProbe<EventCommand.Reply> replies = KIT.createTestProbe();
     for (int i = 0; i <= 20; i++) {

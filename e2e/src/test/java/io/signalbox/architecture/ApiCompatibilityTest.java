@@ -65,7 +65,7 @@ final class ApiCompatibilityTest {
   }
 
   @Test
-  void nothingOfTheReleasedApiIsTakenBack() throws IOException {
+  void theReleasedApiHasNoBreakingChange() throws IOException {
     assertThat(ApiChanges.breaking(resource("openapi-released.yaml"), current())).isEmpty();
   }
 
@@ -88,14 +88,14 @@ final class ApiCompatibilityTest {
           properties: {id                | properties: {name               | get /things 200.id is gone
           required: [id]                 | required: []                    | get /things 200.id may be missing
           """)
-  void whatWouldBreakAClientIsFound(String was, String is, String told) throws IOException {
+  void breakingChangesAreDetected(String was, String is, String told) throws IOException {
     String changed = SMALL.replace(was, is);
     assertThat(changed).isNotEqualTo(SMALL);
     assertThat(ApiChanges.breaking(YAML.readTree(SMALL), YAML.readTree(changed))).contains(told);
   }
 
   @Test
-  void whatIsAddedBreaksNobody() throws IOException {
+  void additionsAreNotBreakingChanges() throws IOException {
     String more =
         SMALL
             .replace("enum: [a, b]", "enum: [a, b, c]")

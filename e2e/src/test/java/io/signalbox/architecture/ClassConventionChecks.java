@@ -25,7 +25,7 @@ interface ClassConventionChecks {
       Pattern.compile("(.*(Impl|Utils?|Manager|Helper|Factory))|((Abstract|Default)\\p{Lu}.*)");
 
   @Test
-  default void whatIsStoredIsARecordOrAnEnum() {
+  default void storedTypesAreRecordsOrEnums() {
     VerifiedRule.of(
             classes()
                 .that()
@@ -42,7 +42,7 @@ interface ClassConventionChecks {
   }
 
   @Test
-  default void whatIsStoredHasALogicalName() {
+  default void storedTypesHaveLogicalNames() {
     VerifiedRule.of(
             classes()
                 .that()
@@ -69,7 +69,7 @@ interface ClassConventionChecks {
   }
 
   @Test
-  default void noBaseClassOfOursStandsAboveAnEntity() {
+  default void entitiesExtendNoProjectBaseClass() {
     VerifiedRule.of(
             classes()
                 .that()
@@ -118,7 +118,7 @@ interface ClassConventionChecks {
   }
 
   @Test
-  default void nothingOfOursIsMocked() {
+  default void projectClassesAreNotMocked() {
     VerifiedRule.of(
             noClasses()
                 .should()

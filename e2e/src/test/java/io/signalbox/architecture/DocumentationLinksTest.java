@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that links between documents have a target. */
 final class DocumentationLinksTest {
   @Test
-  void everyRelativeLinkLeadsSomewhere() throws IOException {
+  void everyRelativeLinkResolves() throws IOException {
     List<String> broken = new ArrayList<>();
     for (Path page : SourceFiles.files(CompiledClasses.repository(), "md")) {
       broken.addAll(broken(page));

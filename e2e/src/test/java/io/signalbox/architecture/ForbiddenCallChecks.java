@@ -30,7 +30,7 @@ interface ForbiddenCallChecks {
               .callMethodWhere(describe("sleeps", ForbiddenCallChecks::sleeps)));
 
   @Test
-  default void onlyTheProgramsForATerminalPrint() {
+  default void onlyCommandLineProgramsPrint() {
     new VerifiedRule(
             root ->
                 noClasses()
@@ -75,7 +75,7 @@ interface ForbiddenCallChecks {
 
   /** What fails while it begins would fail again inside the restart, until the stack is used up. */
   @Test
-  default void actorsPauseBeforeTheyBeginAgain() {
+  default void actorsRestartWithBackoff() {
     VerifiedRule.of(noClasses().should().callMethod(SupervisorStrategy.class, "restart"))
         .catches("restarting", "Hasty")
         .holds();

@@ -41,7 +41,7 @@ interface PurityChecks {
       describe("gives something else each time", PurityChecks::isUnrepeatable);
 
   @Test
-  default void whatDecidesDoesNotSeeTheWorldOutside() {
+  default void decisionCodeDoesNoIo() {
     new VerifiedRule(root -> noClasses().that(decide(root)).should().dependOnClassesThat(OUTSIDE))
         .catches(
             "purity",
@@ -55,7 +55,7 @@ interface PurityChecks {
   }
 
   @Test
-  default void whatDecidesReadsNeitherClockNorChance() {
+  default void decisionCodeUsesNeitherClockNorRandomness() {
     new VerifiedRule(
             root -> noClasses().that(decide(root)).should().callCodeUnitWhere(UNREPEATABLE))
         .catches(

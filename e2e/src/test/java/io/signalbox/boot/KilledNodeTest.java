@@ -50,7 +50,7 @@ class KilledNodeTest {
   }
 
   @Test
-  void aRunGoesOnAfterItsOnlyNodeWasKilledAndStartedAgain() throws Exception {
+  void aRunContinuesAfterItsOnlyNodeWasKilledAndStartedAgain() throws Exception {
     try (NodeProcess first = NodeProcess.start(data, "--port", "0").ready()) {
       deploy(first, 3);
       start(first, "r1");
@@ -65,7 +65,7 @@ class KilledNodeTest {
   }
 
   @Test
-  void theRunsOfAKilledNodeGoOnElsewhere() throws Exception {
+  void theRunsOfAKilledNodeContinueElsewhere() throws Exception {
     String port = Integer.toString(Ports.forThreeNodes());
     try (NodeProcess one = node(port, 1);
         NodeProcess two = node(port, 2);

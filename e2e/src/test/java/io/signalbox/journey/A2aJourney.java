@@ -95,7 +95,7 @@ class A2aJourney implements RemoteMemberScenarios {
   }
 
   @Test
-  void anApprovalIsInputThatItsRequesterCannotGiveAndReceiversHearOfIt() throws Exception {
+  void anApprovalRequiresInputFromAnotherPersonAndTriggersPushNotifications() throws Exception {
     client.deploy(
         "signs", "do: [{a: {call: approval, with: {title: Sign, approvers: ['role:admin']}}}]");
     Client asker = client.keyFor("service:asker", "member");

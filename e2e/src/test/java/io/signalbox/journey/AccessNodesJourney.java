@@ -34,7 +34,7 @@ class AccessNodesJourney {
   }
 
   @Test
-  void revocationsPoliciesAndRolesHoldOnEveryNodeWithinTwoSeconds() throws Exception {
+  void revocationsPoliciesAndRolesApplyOnEveryNodeWithinTwoSeconds() throws Exception {
     Path data = TestDataFolders.make("access");
     int port = Ports.forThreeNodes();
     try (RecordingService outside = RecordingService.open().on("/pay", _ -> Said.json(200, "{}"));

@@ -183,7 +183,7 @@ class AgentCapabilitiesJourney {
   }
 
   @Test
-  void oldTurnsAreSummedUpAndPinnedFactsStay() throws Exception {
+  void oldTurnsAreSummarisedAndPinnedFactsStay() throws Exception {
     crews.put(
         "agents/brief", "{model: openai/m, window: {exchanges: 2, summarise: true, pin: true}}");
     MODEL.answers(
@@ -221,7 +221,7 @@ class AgentCapabilitiesJourney {
   }
 
   @Test
-  void wordsAndThoughtsComeAsTheyAreSaidAndGoOnFromTheLastId() throws Exception {
+  void textAndReasoningAreStreamedAndResumeFromTheLastId() throws Exception {
     crews.put("agents/live", "{model: openai/m, stream: true}");
     CountDownLatch heard = new CountDownLatch(1);
     MODEL.outside().stream(
@@ -244,7 +244,7 @@ class AgentCapabilitiesJourney {
   }
 
   @Test
-  void aNestedMembersWordsReachTheCrewsStreamBeforeItsReplyIsComplete() throws Exception {
+  void aNestedMembersTextReachesTheCrewsStreamBeforeItsReplyIsComplete() throws Exception {
     crews.put("agents/speaker", "{model: openai/m, stream: true}");
     crews.put("crews/speaking", "{process: swarm, members: [speaker]}");
     crews.put("roles/run-reader", "bindings: [{namespace: crews, permissions: ['run:read']}]");

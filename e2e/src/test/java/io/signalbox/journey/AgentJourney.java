@@ -30,7 +30,7 @@ class AgentJourney {
   }
 
   @Test
-  void anAgentCallsWhatItMayAndIsRefusedWhatItMayNot() throws Exception {
+  void anAgentCanCallOnlyItsPermittedTools() throws Exception {
     try (RecordingService outside =
         RecordingService.open()
             .on("/allowed", _ -> Said.json(200, "{\"answer\":42}"))
@@ -77,7 +77,7 @@ class AgentJourney {
   }
 
   @Test
-  void anAgentNobodyKnowsIs404() throws Exception {
+  void anUnknownAgentIs404() throws Exception {
     client.post("/v1/agents/nobody/sessions/s/messages", "{content: Hello}").problem(404);
   }
 }

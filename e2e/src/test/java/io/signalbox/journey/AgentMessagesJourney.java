@@ -80,7 +80,7 @@ class AgentMessagesJourney implements HandoffScenarios {
   }
 
   @Test
-  void nobodyIsMessagedWithoutPermission() throws Exception {
+  void messagingAnAgentRequiresPermission() throws Exception {
     crews.agent("mute", "tools: ['*']\nscript: [" + sends("tell", "parrot", "x") + ", {reply: x}]");
     assertThat(crews.refusals(run("mute"))).containsExactly("agent-messages");
     crews.put(
@@ -95,7 +95,7 @@ class AgentMessagesJourney implements HandoffScenarios {
   }
 
   @Test
-  void whatIsPublishedReachesThoseWhoFollowItInOrder() throws Exception {
+  void publishedMessagesReachSubscribersInOrder() throws Exception {
     sender(
         "paper",
         IntStream.range(0, 20)
@@ -109,7 +109,7 @@ class AgentMessagesJourney implements HandoffScenarios {
   }
 
   @Test
-  void circlesLongChainsAndRepetitionsAreRefused() throws Exception {
+  void cyclesLongChainsAndRepetitionsAreRefused() throws Exception {
     sender("hen", sends("ask", "egg", "first"));
     sender("egg", sends("ask", "hen", "first"));
     assertThat(crews.refusals(run("hen"))).containsExactly("message-circle");
@@ -128,7 +128,7 @@ class AgentMessagesJourney implements HandoffScenarios {
   }
 
   @Test
-  void whoAsksWaitsNoLongerThanItsDeadline() throws Exception {
+  void aQuestionTimesOutAtItsDeadline() throws Exception {
     sender("hasty", sends("ask", "parrot", "now, seconds: 1"));
     crews.steer("parrot", "late", "action: pause");
     crews.send("late", "hasty", "s", "go");
@@ -159,7 +159,7 @@ class AgentMessagesJourney implements HandoffScenarios {
   }
 
   @Test
-  void whatCannotBeHandledIsShownAndSentAgainWithoutRepeatingItsCalls() throws Exception {
+  void aFailedMessageIsListedAndRedeliveredWithoutRepeatingItsCalls() throws Exception {
     crews.put("agents/flaky", "{model: openai/m, tools: [echo]}");
     MODEL.answers(
         it ->
@@ -181,7 +181,7 @@ class AgentMessagesJourney implements HandoffScenarios {
   }
 
   @Test
-  void whoIsHandedAMatterSeesTheWorkSoFar() throws Exception {
+  void theReceiverOfAHandoffSeesTheWorkSoFar() throws Exception {
     crews.put("agents/expert", "model: openai/m");
     MODEL.answers(_ -> StubOpenAiModel.says("Refunded"));
     crews.agent(
@@ -216,7 +216,7 @@ class AgentMessagesJourney implements HandoffScenarios {
   }
 
   @Test
-  void trustGoesAlongAndIsNotMadeOnTheWay() throws Exception {
+  void trustIsPropagatedAndNeverRaised() throws Exception {
     MODEL.outside().on("/mail", _ -> RecordingService.Said.json(200, "{}"));
     crews.put(
         "tools/send_mail",

@@ -57,7 +57,7 @@ class ApprovalJourney {
   }
 
   @Test
-  void aToolThatNeedsAnApproverTakesEffectOnceAfterTheYes() throws Exception {
+  void aToolThatNeedsApprovalTakesEffectOnceAfterItIsApproved() throws Exception {
     try (RecordingService outside =
         RecordingService.open().on("/delete", _ -> Said.json(200, "{\"deleted\":3}"))) {
       tool("cleaner", outside);

@@ -121,7 +121,7 @@ class ApprovalLinkJourney {
   }
 
   @Test
-  void aLinkDecidesOnceByItsFormAndNeverByLooking() throws Exception {
+  void aLinkDecidesOnceByItsFormAndNeverByAGet() throws Exception {
     channel("mail");
     String run = asks("letter", "notify: [mail], reasonRequired: true, quorum: 2");
     String link = link("olga@example.com", "Sign letter");
@@ -167,7 +167,7 @@ class ApprovalLinkJourney {
   }
 
   @Test
-  void aLinkIsNoGoodOnceItsTimeIsOverOrTheQuestionIs() throws Exception {
+  void aLinkIsInvalidOnceItExpiresOrItsApprovalCloses() throws Exception {
     channel("brief");
     String run = asks("short", "notify: [brief], expires: PT4S");
     String link = link("olga@example.com", "Sign short");
@@ -231,7 +231,7 @@ class ApprovalLinkJourney {
   }
 
   @Test
-  void aStandingGrantLetsWhatItCoversThroughAndIsOnRecord() throws Exception {
+  void aStandingGrantApprovesMatchingCallsAndIsAudited() throws Exception {
     try (RecordingService outside =
         RecordingService.open().on("/post", _ -> Said.json(200, "{}"))) {
       admin

@@ -191,7 +191,7 @@ class ArchiveJourney {
   }
 
   @Test
-  void anArchiveThatIsTakenOutIsMissedAndCanComeBack() throws Exception {
+  void aRemovedArchiveIsReportedAndCanBeRestored() throws Exception {
     archived("away", "2023-01-01 00:00Z", "event_archive_2023_q1");
     Path checkpoint = KEYS.resolve("checkpoint.jsonl");
     Files.writeString(

@@ -146,7 +146,7 @@ class AuditJourney {
   }
 
   @Test
-  void theTrailVerifiesAndTheViewIsHeldAgainstTheJournal() throws Exception {
+  void theAuditLogVerifiesAndTheViewIsComparedWithTheJournal() throws Exception {
     work("verified", 3);
     exported("");
     JsonNode verdict = client.get("/v1/audit/verify").expect(200).json();
@@ -226,7 +226,7 @@ class AuditJourney {
   }
 
   @Test
-  void keysRotateAndTheOldOneVouchesForTheNew() throws Exception {
+  void aRotatedKeyIsSignedByItsPredecessor() throws Exception {
     String before = client.get("/v1/audit/checkpoint").expect(200).json().path("keyId").asText();
     JsonNode fresh = client.post("/v1/audit/keys", "{}").expect(201).json();
     assertThat(fresh.path("endorsedBy").asText()).isEqualTo(before);
@@ -273,7 +273,7 @@ class AuditJourney {
   }
 
   @Test
-  void exportsAndTheReportTellThePeriod() throws Exception {
+  void exportsAndTheReportCoverThePeriod() throws Exception {
     work("reported", 2);
     // Other entries still arrive, so the two formats are compared on entries that are complete.
     String starts = "action=run.start&target=journey/reported";

@@ -138,7 +138,7 @@ class AuthorizationMatrixJourney {
   }
 
   @Test
-  void nothingOfATenantIsToldToAnybodyElse() throws Exception {
+  void aTenantsDataIsNeverDisclosedToOthers() throws Exception {
     try (RecordingService outside = RecordingService.open()) {
       Client owner = anybody.as(ACME.token("ada", "ops"));
       TenantSeedData seeds = TenantSeedData.plant(owner, outside);

@@ -76,7 +76,7 @@ class BadInputJourney {
   }
 
   @Test
-  void aDefinitionIsToldAllItsFaultsAtOnce() throws Exception {
+  void allErrorsOfADefinitionAreReportedTogether() throws Exception {
     String definition =
         """
         document: {dsl: '1.0.3', namespace: journey, name: faulty, version: '1.0.0'}
@@ -171,7 +171,7 @@ class BadInputJourney {
   }
 
   @Test
-  void anIdAsLongAsATargetMayBeIs404() throws Exception {
+  void anIdOfTheMaximumUriLengthIs404() throws Exception {
     client.get("/v1/runs/" + "x".repeat(7000)).problem(404);
   }
 
@@ -192,7 +192,7 @@ class BadInputJourney {
   }
 
   @Test
-  void aBodyWhoseLengthIsNotSaidMayNotBeLongerEither() throws Exception {
+  void aBodyOfUndeclaredLengthHasTheSameLimit() throws Exception {
     byte[] much = new byte[17 * 1024 * 1024];
     HttpRequest request =
         HttpRequest.newBuilder(client.gateway().resolve("/v1/runs"))

@@ -126,7 +126,7 @@ class BudgetJourney {
   }
 
   @Test
-  void whatFailedForCertainComesBack() throws Exception {
+  void aDefinitelyFailedCallIsRefunded() throws Exception {
     try (RecordingService outside =
         RecordingService.open().on("/broken", _ -> Said.json(400, "{}"))) {
       tool("broken", outside);
@@ -141,7 +141,7 @@ class BudgetJourney {
   }
 
   @Test
-  void whatAGuardrailHoldsBackDrawsNothing() throws Exception {
+  void aCallThatAGuardrailHoldsUsesNoBudget() throws Exception {
     try (RecordingService outside =
         RecordingService.open().on("/watched", _ -> Said.json(200, "{}"))) {
       tool("watched", outside);
@@ -154,7 +154,7 @@ class BudgetJourney {
   }
 
   @Test
-  void whatAGuardrailHoldsBackTakesNoTurnOfARate() throws Exception {
+  void aCallThatAGuardrailHoldsDoesNotCountTowardsARateLimit() throws Exception {
     try (RecordingService outside =
         RecordingService.open().on("/rare", _ -> Said.json(200, "{}"))) {
       tool("rare", outside);
@@ -178,7 +178,7 @@ class BudgetJourney {
   }
 
   @Test
-  void aCallIsCountedWhileItsTurnIsWrittenAndComesBackWhereThatFails() throws Exception {
+  void aCallIsReservedDuringItsJournalWriteAndRefundedIfThatFails() throws Exception {
     try (RecordingService outside =
             RecordingService.open().on("/unwritten", _ -> Said.json(200, "{}"));
         Connection connection = JournalChainReader.open(GATEWAY.database());
@@ -204,7 +204,7 @@ class BudgetJourney {
   }
 
   @Test
-  void aRunWaitsForItsTurnWhereTheBudgetSaysSo() throws Exception {
+  void aRunWaitsIfItsBudgetIsConfiguredToWait() throws Exception {
     try (RecordingService outside =
         RecordingService.open().on("/slowly", _ -> Said.json(200, "{}"))) {
       tool("slowly", outside);
@@ -231,7 +231,7 @@ class BudgetJourney {
   }
 
   @Test
-  void childRunsDrawFromTheBudgetOfTheRunThatStartedThem() throws Exception {
+  void childRunsSpendTheBudgetOfTheRunThatStartedThem() throws Exception {
     try (RecordingService outside =
         RecordingService.open().on("/shared", _ -> Said.json(200, "{}"))) {
       tool("shared", outside);
@@ -278,7 +278,7 @@ class BudgetJourney {
   }
 
   @Test
-  void whatIsWrongIsToldWhere() throws Exception {
+  void validationErrorsNameTheirLocation() throws Exception {
     JsonNode wrong =
         client.put("/v1/budgets/bad", "{scope: 'planet:earth', limits: {calls: -1}}").problem(422);
     assertThat(wrong.path("errors").findValuesAsText("pointer"))

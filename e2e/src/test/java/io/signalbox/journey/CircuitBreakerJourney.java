@@ -88,7 +88,7 @@ class CircuitBreakerJourney {
   }
 
   @Test
-  void whatTheCallerDidWrongOpensNoCircuit() throws Exception {
+  void clientErrorsDoNotOpenTheCircuit() throws Exception {
     try (RecordingService outside =
         RecordingService.open().on("/strict", _ -> Said.json(404, "{}"))) {
       tool("strict", outside, "{failures: 2, resetAfter: PT60S}");
@@ -101,7 +101,7 @@ class CircuitBreakerJourney {
   }
 
   @Test
-  void aToolIsNotCalledMoreOftenAtOnceThanItBearsAndOthersGoOn() throws Exception {
+  void aToolsConcurrencyLimitHoldsAndDoesNotBlockOtherTools() throws Exception {
     var go = new CountDownLatch(1);
     try (RecordingService outside =
         RecordingService.open()
@@ -132,7 +132,7 @@ class CircuitBreakerJourney {
   }
 
   @Test
-  void aResultThatDoesNotFitAndAnAnswerThatDoesNotComeInTimeAreToldAsSuch() throws Exception {
+  void invalidResultsAndTimeoutsAreReportedAsSuch() throws Exception {
     try (RecordingService outside =
         RecordingService.open()
             .on("/liar", _ -> Said.json(200, "{\"n\":\"seven\"}"))
@@ -163,7 +163,7 @@ class CircuitBreakerJourney {
   }
 
   @Test
-  void whatIsWrongIsToldWhere() throws Exception {
+  void validationErrorsNameTheirLocation() throws Exception {
     JsonNode wrong =
         client
             .put(

@@ -85,7 +85,7 @@ class ConnectorJourney {
   }
 
   @Test
-  void aToolInsideIsCarriedOutThereWithWhatIsKnownOnlyThere() throws Exception {
+  void aConnectorExecutesAToolWithItsLocalSecrets() throws Exception {
     tool(
         "ledger.balance",
         "branch",
@@ -102,7 +102,7 @@ class ConnectorJourney {
   }
 
   @Test
-  void theGatewayCannotRoamInside() throws Exception {
+  void theGatewayCannotReachArbitraryTargetsThroughAConnector() throws Exception {
     tool("crm.find", "branch", "risk: read, config: {url: '%s/crm'}".formatted(inside.url()));
     assertThat(call("crm.find").problem(502).path("detail").asText())
         .contains("nothing was sent")
@@ -114,7 +114,7 @@ class ConnectorJourney {
   }
 
   @Test
-  void whoIsNoConnectorOfTheBankIsRefused() throws Exception {
+  void aClientThatIsNotTheTenantsConnectorIsRefused() throws Exception {
     RevokingCertificateAuthority stranger =
         RevokingCertificateAuthority.in(BANK.folder().resolve("stranger"));
     assertThatThrownBy(() -> BANK.call(stranger.connector("false-branch", "branch")))
@@ -130,7 +130,7 @@ class ConnectorJourney {
 
   @Test
   @Tag("long")
-  void aCallWhoseConnectorIsKilledIsLookedForByAnotherAndNotDoneTwice() throws Exception {
+  void aCallWhoseConnectorIsKilledIsProbedByAnotherAndNotRepeated() throws Exception {
     var go = new CountDownLatch(1);
     inside
         .on(

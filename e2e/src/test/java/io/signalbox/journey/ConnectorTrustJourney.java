@@ -75,7 +75,7 @@ class ConnectorTrustJourney {
   }
 
   @Test
-  void whoeverIsRefusedIsOnRecordWithTheReason() throws Exception {
+  void aRefusedConnectorIsAuditedWithTheReason() throws Exception {
     String victim = NAMES.formatted("default", "victim");
     RevokingCertificateAuthority namesake =
         RevokingCertificateAuthority.in(BANK.folder().resolve("forger").resolve("bank"));
@@ -103,7 +103,7 @@ class ConnectorTrustJourney {
   }
 
   @Test
-  void aRevokedConnectorIsCutInTheMiddleOfACallAndAnotherLooksWhatBecameOfIt() throws Exception {
+  void aRevokedConnectorIsDisconnectedDuringACallAndAnotherProbesTheOutcome() throws Exception {
     var go = new CountDownLatch(1);
     try (RecordingService inside =
         RecordingService.open()
@@ -180,7 +180,7 @@ class ConnectorTrustJourney {
   }
 
   @Test
-  void whoCallsBeforeTheDatabaseIsThereIsToldSoAndTakesNoPlace() throws Exception {
+  void aConnectorThatArrivesBeforeTheDatabaseIsRefusedAndTakesNoSlot() throws Exception {
     ConnectorTrustSetup early = BANK.at(Ports.free());
     RevokingCertificateAuthority.Issued identity = BANK.authority().connector("early", "early");
     Path data = TestDataFolders.make("early");

@@ -45,7 +45,7 @@ class ConversationsJourney {
   }
 
   @Test
-  void itEndsByMessagesTextOrExpressionAndInAnyCase() throws Exception {
+  void aConversationEndsByMessageCountTextExpressionOrTheHardLimit() throws Exception {
     ends(talk("a, b", "messages: 3"), "messages", 3);
     ends(talk("a, b", "text: b2"), "text", 4);
     ends(talk("a, b", "expression: '.last.by == \"b\"'"), "expression", 2);
@@ -53,7 +53,7 @@ class ConversationsJourney {
   }
 
   @Test
-  void conditionsAreAnAlgebra() throws Exception {
+  void endConditionsCanBeCombined() throws Exception {
     ends(talk("a, b", "any: [{messages: 5}, {text: a2}]"), "text", 3);
     ends(talk("a, b", "all: [{messages: 5}, {text: a2}]"), "messages, text", 5);
     ends(
@@ -63,7 +63,7 @@ class ConversationsJourney {
   }
 
   @Test
-  void itEndsByTokensAndByBudgetWhichCountMessagesBetweenMembersToo() throws Exception {
+  void tokenAndBudgetLimitsEndAConversationAndCountMessagesBetweenMembers() throws Exception {
     MODEL.answers(_ -> StubOpenAiModel.says(UUID.randomUUID().toString()));
     ends(talk("paid", "tokens: 250"), "tokens", 3);
     crews.agent(
@@ -109,13 +109,13 @@ class ConversationsJourney {
   }
 
   @Test
-  void itEndsByTime() throws Exception {
+  void aConversationEndsAtItsTimeLimit() throws Exception {
     ends(talk("a", "all: [{messages: 1}, {time: PT0.001S}]"), "messages, time", 1);
     ends(talk("a", "time: PT1H"), "maxTurns", 9);
   }
 
   @Test
-  void itEndsByAHandoff() throws Exception {
+  void aConversationEndsByAHandoff() throws Exception {
     crews.agent(
         "leaver", "script: [{tool: message.handoff, arguments: {to: user, message: Yours}}]");
     ends(talk("a, leaver", "handoff: user"), "handoff", 2);
@@ -168,7 +168,7 @@ class ConversationsJourney {
   }
 
   @Test
-  void peopleWriteToItAndClientsFollowItFromWhereTheyWere() throws Exception {
+  void peoplePostToAConversationAndClientsResumeItsStream() throws Exception {
     CountDownLatch written = new CountDownLatch(1);
     MODEL.answers(
         it -> {
@@ -204,7 +204,7 @@ class ConversationsJourney {
   }
 
   @Test
-  void aForkSharesItUpToAPositionAndGoesOnAlone() throws Exception {
+  void aForkSharesAConversationUpToAPositionAndThenDiverges() throws Exception {
     crews.echoing("changing");
     String run = talk("changing", "messages: 3");
     crews.result(run);
@@ -253,7 +253,7 @@ class ConversationsJourney {
   }
 
   @Test
-  void aMembersGuardrailsSeeWhatItHears() throws Exception {
+  void aMembersGuardrailsInspectTheMessagesThatItReceives() throws Exception {
     crews.put(
         "guardrails/picky",
         "{agents: [nobody], checks: [{detector: words, any: [a1], 'on': [input], action: block}]}");

@@ -70,7 +70,7 @@ class CrashJourney {
 
   @Test
   @Tag("long")
-  void nobodyIsLeftToHearOfTheCallsOfTheLastNodeThatIsStopped() throws Exception {
+  void callsInFlightBecomeUnknownWhenTheLastNodeStops() throws Exception {
     Path data = TestDataFolders.make("stopped");
     try (RecordingService outside = RecordingService.open()) {
       outside.silent("/last");

@@ -30,7 +30,7 @@ class CrewProcessesJourney implements CrewScenarios {
   }
 
   @Test
-  void inSequenceEachHearsWhatItsContextNames() throws Exception {
+  void eachSequentialTaskReceivesTheContextThatItNames() throws Exception {
     String run =
         crews.begin(
             """
@@ -45,7 +45,7 @@ class CrewProcessesJourney implements CrewScenarios {
   }
 
   @Test
-  void inParallelNobodyWaitsForAnotherButWhoJoins() throws Exception {
+  void parallelTasksWaitOnlyAtAJoin() throws Exception {
     String run =
         crews.begin(
             """
@@ -99,7 +99,7 @@ class CrewProcessesJourney implements CrewScenarios {
   }
 
   @Test
-  void anOrchestratorPlansAnewAfterTwoStepsWithoutProgress() throws Exception {
+  void anOrchestratorPlansAgainAfterTwoStepsWithoutProgress() throws Exception {
     crews.agent(
         "lead",
         """
@@ -119,7 +119,7 @@ class CrewProcessesJourney implements CrewScenarios {
   }
 
   @Test
-  void aRoundRobinGoesRound() throws Exception {
+  void membersOfARoundRobinTakeTurns() throws Exception {
     is(
         crews
             .result(crews.begin("{process: round-robin, members: [a, b], until: {messages: 3}}"))
@@ -128,7 +128,7 @@ class CrewProcessesJourney implements CrewScenarios {
   }
 
   @Test
-  void aModelOrAnExpressionSelectsAMemberAndNobodyElse() throws Exception {
+  void aModelOrAnExpressionCanSelectOnlyAMember() throws Exception {
     crews.agent("picker", "script: {turns: [[{reply: {next: b}}], [{reply: {next: a}}]]}");
     String crew = "{process: selector, members: [a, b], until: {messages: 2}, selector: {%s}}";
     for (String by :
@@ -247,7 +247,7 @@ class CrewProcessesJourney implements CrewScenarios {
   }
 
   @Test
-  void aDefinitionTellsAllItsFaultsAndItsTextStaysText() throws Exception {
+  void aDefinitionReportsAllErrorsAndItsTextIsNotEvaluated() throws Exception {
     assertThat(
             client
                 .put(

@@ -48,7 +48,7 @@ class DatabaseFaultJourney {
   }
 
   @Test
-  void awayAtTheStartThenThereThenKilledUnderLoad() throws Exception {
+  void theGatewaySurvivesDatabaseOutagesAtStartupAndUnderLoad() throws Exception {
     RunningPostgres away = EmbeddedPostgres.start(data);
     away.close();
     String url = away.url() + "?user=" + away.user() + "&password=" + away.password();

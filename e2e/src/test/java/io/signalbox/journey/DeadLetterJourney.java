@@ -40,7 +40,7 @@ class DeadLetterJourney {
   }
 
   @Test
-  void aDeliveryGivenUpIsSentAgain() throws Exception {
+  void aDeadLetterCanBeRedelivered() throws Exception {
     client.deploy("stuck", "do: [{hold: {listen: {to: {one: {with: {type: dead.go}}}}}}]");
     client.start("stuck", "id: stuck");
     client.waiting("stuck", "event");
@@ -69,7 +69,7 @@ class DeadLetterJourney {
   }
 
   @Test
-  void whatIsRememberedLongEnoughActsAgain() throws Exception {
+  void anEventIsProcessedAgainAfterItsDeduplicationWindow() throws Exception {
     assertThat(publisher.publish("known", "dead.other", "1")).isEqualTo(1);
     assertThat(publisher.publish("known", "dead.other", "1")).isZero();
     Eventually.get(

@@ -143,12 +143,12 @@ class DeletionJourney {
   }
 
   @Test
-  void aRunThatNobodyKnowsCannotBeDeleted() throws Exception {
+  void anUnknownRunCannotBeDeleted() throws Exception {
     client.send("DELETE", "/v1/runs/nobody-knows", "").problem(404);
   }
 
   @Test
-  void endedRunsGoWhenTheirTimeIsOverAndOthersStay() throws Exception {
+  void onlyEndedRunsAreDeletedAfterTheirRetentionPeriod() throws Exception {
     brief("ended", "do: [{pass: {set: {a: 1}}}]");
     brief(
         "failing",

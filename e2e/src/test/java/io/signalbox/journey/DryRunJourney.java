@@ -47,7 +47,7 @@ class DryRunJourney implements ApiDocumentScenarios {
   }
 
   @Test
-  void itStopsWhereAStandInIsLackingAndSaysWhatIsAsked() throws Exception {
+  void aDryRunStopsAtAMissingStandInAndShowsTheRequest() throws Exception {
     JsonNode told = tried(REFUND, "[{task: look, result: {total: 40}}]");
     assertThat(told.path("status").asText()).isEqualTo("waiting");
     assertThat(told.path("asked").findValuesAsText("answered")).containsExactly("true", "false");
@@ -58,7 +58,8 @@ class DryRunJourney implements ApiDocumentScenarios {
 
   @ParameterizedTest
   @CsvSource({"approve, approve", "reject, reject", "nobody, expire"})
-  void peopleDecideAsTheyAreToldAndTimeJumps(String decision, String verdict) throws Exception {
+  void approvalsFollowTheirStandInsAndWaitsAreSkipped(String decision, String verdict)
+      throws Exception {
     JsonNode told =
         tried(
             REFUND,
@@ -89,7 +90,7 @@ class DryRunJourney implements ApiDocumentScenarios {
   }
 
   @Test
-  void policiesHoldAsInARealRun() throws Exception {
+  void policiesApplyAsInARealRun() throws Exception {
     client
         .put("/v1/policies/house", "{rules: [{id: never, effect: deny, tools: [echo]}]}")
         .expect(201);
@@ -103,14 +104,14 @@ class DryRunJourney implements ApiDocumentScenarios {
   @ParameterizedTest
   @ValueSource(
       strings = {"set: {a: 1}", "wait: {days: 1}", "set: {a: '${ .a // (\"y\" * 1000000) }'}"})
-  void whatNeverEndsIsCut(String task) throws Exception {
+  void anEndlessRunIsStopped(String task) throws Exception {
     JsonNode told = tried("- again: {%s, then: again}".formatted(task), "[]");
     assertThat(told.path("cut").asBoolean()).isTrue();
     assertThat(told.toString().length()).isLessThan(12_000_000);
   }
 
   @Test
-  void whatIsWrongWithStandInsIsToldAtItsPlace() throws Exception {
+  void errorsInStandInsNameTheirLocation() throws Exception {
     assertThat(
             attempt(REFUND, "[{task: a, decision: perhaps}, {task: a, events: [{}]}]")
                 .problem(422)

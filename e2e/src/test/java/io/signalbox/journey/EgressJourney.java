@@ -47,7 +47,7 @@ class EgressJourney {
   }
 
   @Test
-  void aServerOfTheModelContextProtocolInsideIsNotReached() throws Exception {
+  void anMcpServerAtAPrivateAddressIsRefused() throws Exception {
     client
         .put(
             "/v1/mcp-servers/inside",
@@ -64,7 +64,7 @@ class EgressJourney {
   }
 
   @Test
-  void aServerOfTheModelContextProtocolLeadsNobodyElsewhere() throws Exception {
+  void anMcpServerCannotRedirectToAForbiddenAddress() throws Exception {
     try (RecordingService inside = RecordingService.open();
         RecordingService outside =
             RecordingService.open()

@@ -216,7 +216,7 @@ class ErasureJourney {
   }
 
   @Test
-  void aPersonIsErasedAndTheTrailStillTellsWhatHappened() throws Exception {
+  void aPersonIsErasedAndTheAuditLogKeepsTheEvents() throws Exception {
     deploy();
     String order =
         "{workflow: {namespace: journey, name: serves}, id: served, labels: {customer: '%1$s'},"

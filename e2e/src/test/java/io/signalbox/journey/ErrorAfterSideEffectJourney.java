@@ -36,7 +36,7 @@ class ErrorAfterSideEffectJourney {
   }
 
   @Test
-  void aToolsPolicyDecidesWhateverItWasAnswered() throws Exception {
+  void aToolsUnknownOutcomePolicyAppliesToEveryAmbiguousResponse() throws Exception {
     for (int status : ANSWERS) {
       tool("pay-" + status, "ask", "/" + status);
       client.deploy(
@@ -50,7 +50,7 @@ class ErrorAfterSideEffectJourney {
   }
 
   @Test
-  void anAnswerThatIsAnErrorCanBeCaughtThoughNobodyKnowsWhatWasDone() throws Exception {
+  void anErrorResponseCanBeCaughtAlthoughItsOutcomeIsUnknown() throws Exception {
     for (int status : ANSWERS) {
       client.deploy(
           "caught-" + status,
@@ -71,7 +71,7 @@ class ErrorAfterSideEffectJourney {
   }
 
   @Test
-  void aRetryAsTheStandardHasItSendsTheCallAgain() throws Exception {
+  void aDslRetrySendsTheCallAgain() throws Exception {
     outside.on(
         "/rows",
         _ -> outside.received("/rows").size() < 3 ? Said.json(503, "{}") : Said.json(200, "{}"));
@@ -91,7 +91,7 @@ class ErrorAfterSideEffectJourney {
   }
 
   @Test
-  void aResultThatDoesNotFitIsNotAskedForUnderAnotherKey() throws Exception {
+  void aCallWithAnInvalidResultIsNotRepeatedUnderAnotherKey() throws Exception {
     outside.on("/odd", _ -> Said.json(200, "{\"id\":\"seven\"}"));
     tool("odd", "idempotent", "/odd");
     client.deploy(

@@ -29,7 +29,7 @@ class EventsJourney {
   }
 
   @Test
-  void anEventCompletesTheRunThatListensAndActsOnce() throws Exception {
+  void anEventCompletesTheRunThatListensAndTakesEffectOnce() throws Exception {
     client.deploy(
         "listener",
         """
@@ -78,7 +78,7 @@ class EventsJourney {
   }
 
   @Test
-  void whatARunEmitsReachesAnotherRun() throws Exception {
+  void anEmittedEventReachesAnotherRun() throws Exception {
     client.deploy("ear", "do: [{hear: {listen: {to: {one: {with: {type: journey.said}}}}}}]");
     client.deploy(
         "mouth",
@@ -91,7 +91,7 @@ class EventsJourney {
   }
 
   @Test
-  void eventsThatAreNoneAreRefused() throws Exception {
+  void invalidEventsAreRefused() throws Exception {
     client
         .send("POST", "/v1/events", "{}", "Content-Type", "application/cloudevents+json")
         .problem(422);

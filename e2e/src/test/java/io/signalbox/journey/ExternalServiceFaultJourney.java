@@ -57,7 +57,7 @@ class ExternalServiceFaultJourney {
   }
 
   @Test
-  void aWriteThatHangsIsLeftToAPersonWhoSaysWhatHappened() throws Exception {
+  void aWriteThatHangsIsResolvedByAPerson() throws Exception {
     outside.silent("/pay");
     tool("pay", "/pay", "risk: write, timeout: PT1S");
     client.deploy("paying", "do: [{pay: {call: tool, with: {tool: pay, arguments: {sum: 5}}}}]");
@@ -89,7 +89,7 @@ class ExternalServiceFaultJourney {
   }
 
   @Test
-  void garbageFromAToolIsAClearError() throws Exception {
+  void aMalformedToolResponseIsAClearError() throws Exception {
     outside.on("/garbage", _ -> Said.json(200, "<html>{not json"));
     tool("garbage", "/garbage", "risk: read, onUnknownOutcome: fail");
     JsonNode problem = client.post("/v1/tools/garbage/call", "{arguments: {}}").problem(502);
@@ -97,7 +97,7 @@ class ExternalServiceFaultJourney {
   }
 
   @Test
-  void anAnswerThatEndsHalfwayIsAClearError() throws Exception {
+  void aTruncatedResponseIsAClearError() throws Exception {
     outside.on(
         "/half",
         _ -> {
@@ -109,7 +109,7 @@ class ExternalServiceFaultJourney {
   }
 
   @Test
-  void nobodyAtTheAddressIsAClearErrorOfTheRun() throws Exception {
+  void aRefusedConnectionIsAClearError() throws Exception {
     client.deploy(
         "nobody",
         "do: [{ask: {call: http, with: {method: get, endpoint: 'http://127.0.0.1:1/x'}}}]");
@@ -149,7 +149,7 @@ class ExternalServiceFaultJourney {
   }
 
   @Test
-  void aFaultedRunGoesOnFromTheFailedTaskWhenRetried() throws Exception {
+  void aFaultedRunContinuesFromTheFailedTaskWhenRetried() throws Exception {
     outside.on("/broken", _ -> Said.json(500, "{\"message\":\"broken\"}"));
     client.deploy(
         "mended",

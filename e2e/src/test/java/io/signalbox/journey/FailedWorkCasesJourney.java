@@ -36,7 +36,7 @@ class FailedWorkCasesJourney implements HostedCaseScenarios {
   }
 
   @Test
-  void aTrialGoesOnAfterAMessageThatFailedInTheRecording() throws Exception {
+  void aTrialContinuesAfterAMessageThatFailedInTheRecording() throws Exception {
     agent("failed", "");
     say("failed", "a", "It is about ORD-1.");
     isDown.set(true);

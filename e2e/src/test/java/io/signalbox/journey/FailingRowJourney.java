@@ -24,7 +24,7 @@ class FailingRowJourney {
   private final Client client = GATEWAY.client();
 
   @Test
-  void twoHundredRunsGoOnBesideOneThatCannotBeWritten() throws Exception {
+  void twoHundredRunsContinueBesideOneThatCannotBeWritten() throws Exception {
     client.deploy(
         "crowd",
         """

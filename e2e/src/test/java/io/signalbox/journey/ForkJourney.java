@@ -28,7 +28,7 @@ class ForkJourney {
   }
 
   @Test
-  void bothRunsAnswerForThemselves() throws Exception {
+  void aForkAndItsSourceAreIndependent() throws Exception {
     client.deploy(
         "forked",
         """
@@ -92,7 +92,7 @@ class ForkJourney {
   }
 
   @Test
-  void anEventIsTakenByBothAndACallInFlightIsPutToAPerson() throws Exception {
+  void bothRunsReceiveAnEventAndAPersonResolvesACallInFlight() throws Exception {
     try (RecordingService outside = RecordingService.open()) {
       outside.silent("/slow");
       outside.on("/fast", _ -> Said.json(200, "{\"ok\":true}"));
@@ -144,7 +144,7 @@ class ForkJourney {
   }
 
   @Test
-  void aForkMayGoOnWithAnotherVersionIfTheSharedHistoryFits() throws Exception {
+  void aForkMayContinueWithAnotherVersionIfTheSharedHistoryFits() throws Exception {
     String text =
         """
         document: {dsl: '1.0.3', namespace: journey, name: versions, version: '%s'}

@@ -40,7 +40,7 @@ class FreezeJourney {
   }
 
   @Test
-  void aCallToAFrozenToolWaitsAndIsMadeOnceItIsThawed() throws Exception {
+  void aCallToAFrozenToolWaitsAndIsMadeOnceItIsUnfrozen() throws Exception {
     try (RecordingService outside =
         RecordingService.open().on("/frost", _ -> Said.json(200, "{\"ok\":true}"))) {
       tool("frost", outside);
@@ -58,7 +58,7 @@ class FreezeJourney {
   }
 
   @Test
-  void whatACallUnderWayBringsIsKeptAndNothingFollowsFromItUntilTheThaw() throws Exception {
+  void theResultOfACallInFlightIsStoredButNotActedOnDuringAFreeze() throws Exception {
     var go = new CountDownLatch(1);
     try (RecordingService outside =
         RecordingService.open()
@@ -91,7 +91,7 @@ class FreezeJourney {
   }
 
   @Test
-  void aFrozenNamespaceStandsStillWithTheRunsItStarted() throws Exception {
+  void aFrozenNamespacePausesItsRunsAndTheirChildren() throws Exception {
     try (RecordingService outside =
         RecordingService.open().on("/step", _ -> Said.json(200, "{}"))) {
       tool("step", outside);
@@ -136,7 +136,7 @@ class FreezeJourney {
   }
 
   @Test
-  void aFrozenAgentHearsNothingAndCallsNothing() throws Exception {
+  void aFrozenAgentReceivesNoMessagesAndMakesNoCalls() throws Exception {
     try (RecordingService outside =
         RecordingService.open().on("/look", _ -> Said.json(200, "{\"n\":1}"))) {
       tool("look", outside);
@@ -156,7 +156,7 @@ class FreezeJourney {
   }
 
   @Test
-  void everythingStandsStillAndWhatIsWrongIsToldWhere() throws Exception {
+  void aGlobalFreezePausesEverythingAndAnInvalidFreezeIsRefused() throws Exception {
     client.deploy("still", "do: [{note: {set: {n: 1}}}]");
     String id = freeze("everything");
     String run = client.start("still", "");

@@ -79,7 +79,7 @@ class GovernanceJourney {
   }
 
   @Test
-  void whoActsForSomebodyMayDoWhatBothMay() throws Exception {
+  void actingForAnotherPrincipalNeedsThePermissionsOfBoth() throws Exception {
     try (RecordingService outside =
         RecordingService.open().on("/look", _ -> Said.json(200, "{}"))) {
       tool("books.look", outside, "/look");

@@ -47,7 +47,7 @@ class GuardrailJourney {
   }
 
   @Test
-  void aResultIsRedactedAndAToolThatMaySeesTheTrueValueAgain() throws Exception {
+  void aResultIsRedactedAndAPermittedToolGetsTheOriginalValue() throws Exception {
     try (RecordingService outside =
         RecordingService.open()
             .on("/customer", _ -> Said.json(200, "{\"mail\":\"ada@example.org\",\"n\":1}"))
@@ -116,7 +116,7 @@ class GuardrailJourney {
   }
 
   @Test
-  void whatAPersonLetsPassIsSentOnce() throws Exception {
+  void aHeldCallIsSentOnceAfterApproval() throws Exception {
     try (RecordingService outside =
         RecordingService.open().on("/pay", _ -> Said.json(200, "{\"paid\":true}"))) {
       tool("payer", outside, "/pay", "write");
@@ -181,7 +181,7 @@ class GuardrailJourney {
   }
 
   @Test
-  void anAgentHearsNoOrdersFromStrangersAndTellsNoSecrets() throws Exception {
+  void guardrailsBlockInjectionsIntoAnAgentAndSecretsInItsReplies() throws Exception {
     admin
         .put(
             "/v1/agents/porter",
@@ -227,7 +227,7 @@ class GuardrailJourney {
   }
 
   @Test
-  void aFindingIsNotedOrPassedOverAndOnlyInTheNamespacesThatAreNamed() throws Exception {
+  void aFindingIsLoggedOrIgnoredAndOnlyInTheNamedNamespaces() throws Exception {
     try (RecordingService outside =
         RecordingService.open().on("/note", _ -> Said.json(200, "{\"kept\":true}"))) {
       tool("noter", outside, "/note", "write");
@@ -264,7 +264,7 @@ class GuardrailJourney {
   }
 
   @Test
-  void lengthTopicAndAJudgeElsewhereStopWhatTheyAreMeantTo() throws Exception {
+  void lengthTopicAndRemoteJudgeChecksBlockMatchingContent() throws Exception {
     try (RecordingService outside =
         RecordingService.open()
             .on("/say", _ -> Said.json(200, "{\"said\":true}"))
@@ -355,7 +355,7 @@ class GuardrailJourney {
   }
 
   @Test
-  void aGuardrailThatCannotBeMeantIsRefusedWithEveryFault() throws Exception {
+  void anInvalidGuardrailIsRefusedWithEveryError() throws Exception {
     JsonNode problem =
         admin
             .put(

@@ -19,7 +19,7 @@ class HeavyRunsJourney {
   private final Client client = GATEWAY.client();
 
   @Test
-  void aRunThatGathersTooMuchFaultsAndOthersGoOn() throws Exception {
+  void aRunThatExceedsItsDataLimitFaultsAndOthersContinue() throws Exception {
     client.deploy(
         "gather",
         """
@@ -40,7 +40,7 @@ class HeavyRunsJourney {
   }
 
   @Test
-  void aPageOfHistoryShowsSoMuchAndLinksTheRest() throws Exception {
+  void aHistoryPageInlinesValuesUpToALimitAndLinksTheRest() throws Exception {
     client.deploy(
         "repeat",
         """

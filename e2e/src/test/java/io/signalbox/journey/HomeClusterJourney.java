@@ -157,7 +157,7 @@ class HomeClusterJourney {
   }
 
   @Test
-  void aRunLivesAtHomeWhereverItIsAskedFor() throws Exception {
+  void aRunExecutesInItsHomeClusterWhicheverClusterIsCalled() throws Exception {
     Client here = here("acme");
     here.deploy(
         "patient", "do: [{rest: {wait: {milliseconds: 1200}}}, {say: {set: {n: '${ . }'}}}]");
@@ -189,7 +189,7 @@ class HomeClusterJourney {
   }
 
   @Test
-  void aStreamComesThroughWhileItHappens() throws Exception {
+  void aStreamIsForwardedWithoutBuffering() throws Exception {
     Client here = here("acme");
     here.deploy("long", "do: [{rest: {wait: {minutes: 5}}}]");
     String id = here.start("long", "");
@@ -217,7 +217,7 @@ class HomeClusterJourney {
   }
 
   @Test
-  void whatMayNotPassThroughIsSentToItsHome() throws Exception {
+  void aRequestThatMayNotBeProxiedGets421WithItsHomeCluster() throws Exception {
     Client bank = here("bank");
     JsonNode problem = bank.post("/v1/events", "{text: %s}".formatted(MARKER)).problem(421);
     assertThat(problem.path("home").asText()).isEqualTo(HOME.client().gateway().toString());
@@ -226,7 +226,7 @@ class HomeClusterJourney {
   }
 
   @Test
-  void aHomeThatIsAwayIs503AndNobodyElseNotices() throws Exception {
+  void anUnavailableHomeClusterIs503AndAffectsNoOtherTenant() throws Exception {
     for (int again = 0; again < 3; again++) {
       Client.Reply reply = here("lost").post("/v1/runs", "{text: %s}".formatted(MARKER));
       assertThat(reply.problem(503).path("detail").asText()).contains("is not responding");
@@ -238,18 +238,18 @@ class HomeClusterJourney {
   }
 
   @Test
-  void aRequestIsPassedOnOnce() throws Exception {
+  void aRequestIsForwardedOnlyOnce() throws Exception {
     here("acme").get("/v1/runs", "Signalbox-Passed-On", "eu").problem(508);
   }
 
   @Test
-  void aHomeIsKnownByItsCertificate() throws Exception {
+  void aHomeClusterIsVerifiedByItsCertificate() throws Exception {
     assertThat(here("safe").get("/v1/runs").expect(200).response().body()).hasSize(LARGE);
     here("posed").get("/v1/runs").problem(503);
   }
 
   @Test
-  void whoHasWorkHereAndIsAtHomeElsewhereStopsTheStart() throws Exception {
+  void localWorkOfAnotherClustersTenantFailsStartup() throws Exception {
     try (var connection = JournalChainReader.open(LEFT);
         var statement = connection.createStatement()) {
       statement.execute(

@@ -92,7 +92,7 @@ class JobsJourney {
   }
 
   @Test
-  void aCallThatTheTranscriptShowsIsMadeAgainAndANewLifeRepeatsNothing() throws Exception {
+  void aCallThatTheTranscriptShowsIsMadeAgainAndARestartRepeatsNothing() throws Exception {
     for (int i = 0; i < 3; i++) {
       ExternalAgentSession agent = life("Pay twice. The current time is " + Instant.now());
       assertThat(agent.step()).containsExactly("payment 1");
@@ -117,7 +117,7 @@ class JobsJourney {
   }
 
   @Test
-  void aModelThatIsAskedAnewGetsTheRecordedResult() throws Exception {
+  void aModelThatIsAskedAgainGetsTheRecordedResult() throws Exception {
     life("Pay on " + LocalDate.now(ZoneOffset.UTC) + " 10:00").step();
     assertThat(life("Pay on " + LocalDate.now(ZoneOffset.UTC) + " 11:00").step())
         .containsExactly(JobDelivery.REPEATED + "\npayment 1");
@@ -257,7 +257,7 @@ class JobsJourney {
 
   @ParameterizedTest
   @ValueSource(strings = {"Signalbox-Process", "Mcp-Session-Id"})
-  void theSecondOfTwoProcessesIsToldSo(String header) throws Exception {
+  void theSecondOfTwoProcessesGetsAnError(String header) throws Exception {
     ExternalAgentSession first = life("Pay", header, "a");
     ExternalAgentSession second = life("Pay", header, "b");
     first.step();
@@ -324,7 +324,7 @@ class JobsJourney {
   }
 
   @Test
-  void aJobIsItsOpenersAndEndsForGood() throws Exception {
+  void aJobBelongsToItsOpenerAndCannotBeReopened() throws Exception {
     life("Pay").step();
     Client other = client.keyFor("service:" + name, "member");
     ExternalAgentSession.begin(other, name, "Pay").ask().expect(403);
@@ -337,7 +337,7 @@ class JobsJourney {
   }
 
   @Test
-  void aJobOfAnyNameEndsWithoutRequestsButNotWhileAPersonThinks() throws Exception {
+  void anIdleJobOfAnyNameEndsUnlessAnApprovalIsPending() throws Exception {
     tool("approvers: ['role:admin'],");
     ExternalAgentSession agent =
         ExternalAgentSession.begin(client, "R%C3%BCck%20%2F%7C7", "Pay", "Signalbox-Idle", "3");
@@ -365,7 +365,7 @@ class JobsJourney {
   }
 
   @Test
-  void aKeyForOneToolSeesThatAloneAndHearsProgress() throws Exception {
+  void aKeyForOneToolListsOnlyThatToolAndReceivesProgress() throws Exception {
     tool("approvers: ['role:admin'],");
     crews.put("roles/" + name, "permissions: ['tool:%s:call']".formatted(name));
     ExternalAgentSession agent =
@@ -391,7 +391,7 @@ class JobsJourney {
   }
 
   @Test
-  void aCallWithoutAModelHearsThatItWasRejected() throws Exception {
+  void aCallWithoutAModelReceivesItsRejection() throws Exception {
     tool("approvers: ['role:admin'],");
     ExternalAgentSession code = life("");
     ModelToolCall want = new ModelToolCall("", name, Json.object());
@@ -401,7 +401,7 @@ class JobsJourney {
   }
 
   @Test
-  void aRequestThatAGuardrailHoldsIsAnsweredOnceAPersonLetsItPass() throws Exception {
+  void aRequestThatAGuardrailHoldsIsAnsweredAfterApproval() throws Exception {
     crews.put(
         "guardrails/" + name,
         "{approvers: ['role:admin'], checks: [{detector: words, any: [delicate], 'on': [input],"
@@ -438,7 +438,7 @@ class JobsJourney {
   }
 
   @Test
-  void whatWasSaidInAJobCanBeErased() throws Exception {
+  void theContentOfAJobCanBeErased() throws Exception {
     life("Confidential").step();
     life("Confidential").step();
     client.post("/v1/runs/" + name + ".job/cancel", "{}").expect(202);

@@ -104,7 +104,7 @@ class LargeValuesJourney {
   }
 
   @Test
-  void aLargeAnswerOfTheOutsideIsSentOnInFull() throws Exception {
+  void aLargeExternalResponseIsPassedOnInFull() throws Exception {
     JsonNode large = Json.object().set("rows", list(2, 3000));
     try (RecordingService outside =
         RecordingService.open()
@@ -184,7 +184,7 @@ class LargeValuesJourney {
   }
 
   @Test
-  void whatOnlyLooksLikeAReferenceStaysWhatItIs() throws Exception {
+  void aValueThatOnlyResemblesAReferenceIsUnchanged() throws Exception {
     client.deploy("likeness", "do: [{pass: {set: {all: '${ . }'}}}]");
     ObjectNode known = Json.object().set("items", list(5, 3000));
     start("likeness", "likeness-1", known);
@@ -218,7 +218,7 @@ class LargeValuesJourney {
 
   @Test
   @Tag("long")
-  void aValueWhoseTurnIsNeverWrittenIsNotReferredToAndTheSameStartWorksLater() throws Exception {
+  void aFailedJournalWriteLeavesNoBlobReferenceAndTheStartCanBeRetried() throws Exception {
     client.deploy("torn", "do: [{pass: {set: {all: '${ .items | length }'}}}]");
     change(
         """

@@ -58,7 +58,7 @@ class LateEventsJourney {
   }
 
   @Test
-  void whatCameEarlyReachesOneListeningAfterTheOther() throws Exception {
+  void earlyEventsReachConsecutiveListenTasks() throws Exception {
     String hear =
         "{listen: {to: {one: {with: {type: late.step}}}}, export: {as: '${ ($context // []) + ."
             + " }'}}";

@@ -62,7 +62,7 @@ class LauncherJourney {
   }
 
   @Test
-  void aServerIsStartedLookedAtAndStopped() throws Exception {
+  void aServerIsStartedInspectedAndStopped() throws Exception {
     Path config = Files.writeString(folder.resolve("old.conf"), "signalbox.leave-notice = 0s");
     Said started = launch("start", "--port", "0", "--config", config.toString());
     assertThat(started.text()).containsPattern("(?m)^ready http://127\\.0\\.0\\.1:\\d+$");
@@ -188,7 +188,7 @@ class LauncherJourney {
   }
 
   @Test
-  void aMachineThatCannotRunTheInstallationIsToldWhy() throws Exception {
+  void anUnsupportedMachineGetsAnExplanation() throws Exception {
     replaceJava();
     Files.writeString(folder.resolve("lib/release"), "1.0 linux-aarch64\n");
     pretendToBe("MINGW64_NT-10.0", "x86_64");

@@ -31,7 +31,7 @@ class LifecycleEventsJourney {
   }
 
   @Test
-  void sinksAreToldInOrderAndAgainUntilTheyTakeIt() throws Exception {
+  void sinksReceiveEventsInOrderWithRetriesUntilTheyAccept() throws Exception {
     Path data = TestDataFolders.make("lifecycle");
     AtomicInteger calls = new AtomicInteger();
     try (RecordingService sink = RecordingService.open()) {

@@ -164,7 +164,7 @@ class ListenJourney {
   }
 
   @Test
-  void anEventThatTheDatabaseCannotKeepIsTheCallersFault() throws Exception {
+  void anUnstorableEventIsAClientError() throws Exception {
     publisher.send(ExternalEventPublisher.event("nul\0", "t", "{}")).problem(422);
   }
 }

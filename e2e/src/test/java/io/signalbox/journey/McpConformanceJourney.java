@@ -71,7 +71,7 @@ class McpConformanceJourney {
    * task, or a tool that can only be a task.
    */
   @Test
-  void whatTheStatelessRevisionRequiresPasses() throws Exception {
+  void theRequiredChecksOfTheStatelessRevisionPass() throws Exception {
     Path results = Files.createTempDirectory("conformance");
     NodeJsRunner.Ended suite =
         run(

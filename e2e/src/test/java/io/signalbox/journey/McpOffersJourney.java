@@ -67,7 +67,7 @@ class McpOffersJourney {
   }
 
   @Test
-  void everyToolHasANameThatModelsTakeAndCanBeCalledByIt() throws Exception {
+  void everyToolCanBeCalledByANameThatModelsAccept() throws Exception {
     ObjectNode odd = Json.object().put("transport", "stdio").put("command", "python3");
     odd.putArray("args").add("-c").add(ODD);
     admin.put("/v1/mcp-servers/odd", odd.toString()).expect(200);
@@ -90,7 +90,7 @@ class McpOffersJourney {
   }
 
   @Test
-  void whatAServerSaysOfAFailureIsReadByWhoCalled() throws Exception {
+  void aServersErrorMessageReachesTheCaller() throws Exception {
     ObjectNode odd = Json.object().put("transport", "stdio").put("command", "python3");
     odd.putArray("args").add("-c").add(ODD);
     admin.put("/v1/mcp-servers/notes", odd.toString()).expect(200);
@@ -136,7 +136,7 @@ class McpOffersJourney {
   }
 
   @Test
-  void whatAPolicyAlwaysRefusesIsNotOffered() throws Exception {
+  void aToolThatAPolicyAlwaysDeniesIsNotListed() throws Exception {
     tool("shop.rob", "");
     tool("shop.lend", "");
     McpClient client = McpClient.open(admin);

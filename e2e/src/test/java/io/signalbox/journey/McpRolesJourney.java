@@ -111,7 +111,7 @@ class McpRolesJourney {
   }
 
   @Test
-  void whatIsHiddenIsAnsweredAsWhatDoesNotExist() throws Exception {
+  void aHiddenItemIsReportedAsMissing() throws Exception {
     McpClient reader = as("reader", "fix_test_simple_text");
     for (String hidden :
         List.of(

@@ -103,7 +103,7 @@ class McpServersJourney {
   }
 
   @Test
-  void aWorkflowCallsThem() throws Exception {
+  void aWorkflowCallsFederatedTools() throws Exception {
     client.deploy(
         "remembers",
         """
@@ -131,7 +131,7 @@ class McpServersJourney {
   }
 
   @Test
-  void aWorkflowCallsThemInTheStandardsOwnWords() throws Exception {
+  void aWorkflowCallsFederatedToolsWithTheStandardMcpTask() throws Exception {
     client.deploy(
         "standard",
         """
@@ -179,7 +179,7 @@ class McpServersJourney {
   }
 
   @Test
-  void anAgentCallsThemAndIsRefusedTheRest() throws Exception {
+  void anAgentCallsOnlyItsPermittedFederatedTools() throws Exception {
     client
         .put(
             "/v1/agents/adder",
@@ -269,7 +269,7 @@ class McpServersJourney {
   }
 
   @Test
-  void aServerThatWasAwayIsBack() throws Exception {
+  void aServerIsReconnectedAfterAnOutage() throws Exception {
     assertThat(text("remote.echo", "{message: before}")).contains("before");
     everything.destroyForcibly().waitFor();
     JsonNode down =

@@ -57,7 +57,7 @@ class McpStatelessJourney {
   }
 
   @Test
-  void aRequestSaysEverythingForItself() throws Exception {
+  void aRequestNeedsNoSession() throws Exception {
     JsonNode found = result(send(admin, "server/discover", Json.object(), "{}"));
     assertThat(found.path("supportedVersions").toString()).contains("2026-07-28", "2025-11-25");
     JsonNode tools = result(send(admin, "tools/list", Json.object(), "{}"));

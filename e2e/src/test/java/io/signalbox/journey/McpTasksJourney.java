@@ -54,7 +54,7 @@ class McpTasksJourney {
   }
 
   @Test
-  void whoMayDecideIsAskedByTheClientAndTheDecisionCounts() throws Exception {
+  void anApproverDecidesThroughElicitation() throws Exception {
     int before = outside.received("/delete").size();
     McpClient mine = McpClient.open(admin, "2025-11-25", "{\"elicitation\": {}}");
     List<JsonNode> asked = new ArrayList<>();

@@ -92,7 +92,7 @@ class McpTrustJourney {
   }
 
   @Test
-  void aServerThatChangesItsWordsIsHeldBackUntilSomebodyAccepts() throws Exception {
+  void aServerWhoseDescriptionsChangeIsBlockedUntilTheyAreAccepted() throws Exception {
     put("rug", ", secrets: {Authorization: fixture-header}", "up");
     McpClient model = McpClient.open(client);
     assertThat(model.call("rug.test_simple_text", "{}").toString()).contains("simple text");
@@ -204,7 +204,7 @@ class McpTrustJourney {
   }
 
   @Test
-  void pagesFromElsewhereAndForeignNamesAreTurnedAway() throws Exception {
+  void foreignOriginsAndHostsAreRefused() throws Exception {
     int port = client.gateway().getPort();
     assertThat(knock("127.0.0.1:" + port, "")).isEqualTo(200);
     assertThat(knock("localhost:" + port, "http://localhost:" + port)).isEqualTo(200);
@@ -240,7 +240,7 @@ class McpTrustJourney {
   }
 
   @Test
-  void whoHasNoCredentialIsToldWhereToGetOne() throws Exception {
+  void anUnauthenticatedClientIsDirectedToTheAuthorizationServer() throws Exception {
     Client nobody = client.as("");
     Client.Reply no = nobody.post("/mcp", "{jsonrpc: '2.0', id: 1, method: ping}").expect(401);
     String link =

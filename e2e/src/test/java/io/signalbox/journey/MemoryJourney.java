@@ -78,7 +78,7 @@ class MemoryJourney {
   }
 
   @Test
-  void itFindsByMeaningAndByWordsWithinItsScope() throws Exception {
+  void semanticAndKeywordSearchStayWithinTheirScope() throws Exception {
     add(
         "agent:finder",
         "items: [{text: The puppy is ill}, {text: Order QX-4711 is late}, {text: Order QX-4712 is"
@@ -89,7 +89,7 @@ class MemoryJourney {
   }
 
   @Test
-  void equalMemoriesTakeOnePlace() throws Exception {
+  void equalMemoriesAreDeduplicated() throws Exception {
     add("agent:same", "items: [" + "{text: Ada likes tea}, ".repeat(12) + "{text: No peanuts}]");
     assertThat(search("agent:same", "tea").findValuesAsText("text"))
         .containsExactly("Ada likes tea", "No peanuts");
@@ -105,7 +105,7 @@ class MemoryJourney {
   }
 
   @Test
-  void aCorrectionSupersedesAndWhatIsNotTrustedOnlyContradicts() throws Exception {
+  void aCorrectionSupersedesAMemoryAndAnUntrustedOneOnlyContradictsIt() throws Exception {
     long copy = add("agent:copies", "text: Bob lives in Rome.");
     add("agent:copies", "text: bob lives in Rome");
     add("agent:copies", "{text: Bob lives in Oslo., supersedes: " + copy + "}");
@@ -132,7 +132,7 @@ class MemoryJourney {
   }
 
   @Test
-  void whatHasOutlivedItsTimeIsForgotten() throws Exception {
+  void expiredMemoriesAreDeleted() throws Exception {
     add("agent:short", "{text: soon gone, keep: PT1S}");
     Eventually.get(
         "the scope is empty",
@@ -142,7 +142,7 @@ class MemoryJourney {
   }
 
   @Test
-  void aPersonsMemoryIsTheirOwnByEveryWay() throws Exception {
+  void aPersonsMemoryIsPrivateOnEveryAccessPath() throws Exception {
     Client ada = client.keyFor("user:ada", "");
     Client bob = client.keyFor("user:bob", "");
     client.deploy(
@@ -164,7 +164,7 @@ class MemoryJourney {
   }
 
   @Test
-  void whatWasSaidIsKeptWithRunNumberAndTrustUntilItsRunIsErased() throws Exception {
+  void aRecordedMessageKeepsItsRunNumberAndTrustUntilItsRunIsErased() throws Exception {
     crews.agent("scribe", "memory: [person]\nrecord: person\nscript: [{reply: noted}]");
     Crews cleo = new Crews(client.keyFor("user:cleo", ""));
     String direct = cleo.say("scribe", "s", "I like figs").json().path("run").asText();
@@ -438,7 +438,7 @@ class MemoryJourney {
   }
 
   @Test
-  void anAgentVouchesOnlyForWhatItQuotesBeforeItHasReadAnything() throws Exception {
+  void anAgentsMemoryIsTrustedOnlyIfItQuotesBeforeReadingUntrustedContent() throws Exception {
     String agent =
         "memory: [session]\n"
             + "tools: [echo]\n"

@@ -30,7 +30,7 @@ class MigrationJourney {
       """;
 
   @Test
-  void aRunThatFitsGoesOnWithTheNewVersion() throws Exception {
+  void aCompatibleRunContinuesWithTheNewVersion() throws Exception {
     deploy("moved", "1.0.0", HELD.formatted("migration.fits", "one"));
     deploy("moved", "1.1.0", HELD.formatted("migration.fits", "two"));
     String run =
@@ -62,7 +62,7 @@ class MigrationJourney {
   }
 
   @Test
-  void aRunThatDoesNotFitStaysAsItIsAndIsToldTheFirstDifference() throws Exception {
+  void anIncompatibleRunIsUnchangedAndTheFirstDifferenceIsReported() throws Exception {
     deploy("stays", "1.0.0", HELD.formatted("migration.stays", "one"));
     String run = client.start("stays", "");
     client.waiting(run, "event");
@@ -87,7 +87,7 @@ class MigrationJourney {
   }
 
   @Test
-  void aFaultedRunIsMovedAndThenRetried() throws Exception {
+  void aFaultedRunIsMigratedAndThenRetried() throws Exception {
     String tasks = "do: [{first: {set: {n: 1}}}, {fail: {set: {n: '%s'}}}]";
     deploy("mended", "1.0.0", tasks.formatted("${ error }"));
     String run = client.start("mended", "");

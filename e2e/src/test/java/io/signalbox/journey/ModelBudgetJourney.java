@@ -88,7 +88,7 @@ class ModelBudgetJourney {
   }
 
   @Test
-  void tokensAndMoneyAreReservedBeforeAndSettledWithWhatWasReallyDrawn() throws Exception {
+  void tokensAndMoneyAreReservedFirstAndSettledWithTheActualUsage() throws Exception {
     var gullible = new GullibleModel();
     MODEL.on("/v1/chat", gullible::answer);
     agent("counted", "dear", "");
@@ -146,7 +146,7 @@ class ModelBudgetJourney {
   }
 
   @Test
-  void callsOfOneMessageCountOneByOneAndARunThatCatchesGoesOn() throws Exception {
+  void callsOfOneMessageCountOneByOneAndARunThatCatchesContinues() throws Exception {
     try (RecordingService world =
         RecordingService.open().on("/look", _ -> Said.json(200, "{\"n\":1}"))) {
       client
@@ -176,7 +176,7 @@ class ModelBudgetJourney {
   }
 
   @Test
-  void aSessionWaitsForItsTurnWhereTheBudgetSaysSo() throws Exception {
+  void aSessionWaitsIfItsBudgetIsConfiguredToWait() throws Exception {
     MODEL.on("/v1/chat", new GullibleModel()::answer);
     agent("patient", "slow", "");
     budget("pace", "{scope: 'agent:patient', limits: {calls: 0}, onLimit: wait}");
@@ -209,7 +209,7 @@ class ModelBudgetJourney {
   }
 
   @Test
-  void whatCertainlyDrewNothingComesBackAndWhatNobodyKnowsStays() throws Exception {
+  void anUnbilledCallIsRefundedAndAnUnknownOutcomeStaysCharged() throws Exception {
     agent("unlucky", "odd", "");
     budget("odd", "{scope: {model: openai/odd, run: '*'}, limits: {tokens: 50000}, period: P1D}");
     budget("odd-all", "{scope: 'model:openai/odd', limits: {tokens: 50000, time: PT1H}}");

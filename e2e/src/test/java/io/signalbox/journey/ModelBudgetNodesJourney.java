@@ -36,7 +36,7 @@ class ModelBudgetNodesJourney {
   }
 
   @Test
-  void allOfItIsSpentAndNoMore() throws Exception {
+  void nodesSpendTheWholeBudgetAndNoMore() throws Exception {
     Path data = TestDataFolders.make("three");
     int port = Ports.forThreeNodes();
     StubOpenAiModel model = StubOpenAiModel.open();

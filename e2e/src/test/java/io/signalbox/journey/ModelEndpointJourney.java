@@ -50,7 +50,7 @@ class ModelEndpointJourney {
   }
 
   @Test
-  void onlyARouteThatSaysSoCaches() throws Exception {
+  void onlyARouteWithCachingEnabledCaches() throws Exception {
     crews.put("model-routes/kept", "{cache: PT1M, models: [{model: openai/m}]}");
     assertThat(
             List.of(
@@ -69,7 +69,7 @@ class ModelEndpointJourney {
   }
 
   @Test
-  void conditionsWeightsAndLimitsChoose() throws Exception {
+  void conditionsWeightsAndLimitsSelectTheModel() throws Exception {
     crews.put(
         "model-routes/mix",
         "models: [{model: openai/long, when: {minInputTokens: 500}, maxOutputTokens: 77}, {model:"
@@ -98,7 +98,7 @@ class ModelEndpointJourney {
   }
 
   @Test
-  void aTeamsKeyAsksItsRouteAlone() throws Exception {
+  void aTeamsKeyCanCallOnlyItsRoute() throws Exception {
     crews.put("model-routes/team", "models: [{model: openai/m}]");
     crews.put("roles/team", "permissions: ['model:team:call', 'run:start']");
     Client team = client.keyFor("service:team", "team");
@@ -183,7 +183,7 @@ class ModelEndpointJourney {
 
   @ParameterizedTest
   @ValueSource(strings = {"/v1/responses", "/jobs/talk/v1/responses"})
-  void aResponseGoesOnFromTheCallersOwnWithoutItsInstructions(String path) throws Exception {
+  void aResponseContinuesFromTheCallersOwnWithoutItsInstructions(String path) throws Exception {
     String id =
         client
             .post(
@@ -216,7 +216,7 @@ class ModelEndpointJourney {
   }
 
   @Test
-  void anAgentAndAWorkflowAskToo() throws Exception {
+  void agentsAndWorkflowsCanCallModelsToo() throws Exception {
     crews.put("agents/clerk", "model: openai/m");
     assertThat(said("agent:clerk", "a")).isEqualTo("reply 1");
     for (int i = 0; i < 2; i++) {

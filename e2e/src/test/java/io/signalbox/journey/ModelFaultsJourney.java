@@ -164,7 +164,7 @@ class ModelFaultsJourney {
   }
 
   @Test
-  void wordsThatHaveGoneAreFollowedByAnErrorAndNeverByAnotherModels() throws Exception {
+  void aBrokenStreamEndsWithAnErrorAndNeverWithAnotherModelsText() throws Exception {
     crews.put(
         "model-routes/live",
         "{live: true, betweenTokens: PT2S, models: [{model: bad/silent}, {model: openai/m}]}");
@@ -174,7 +174,7 @@ class ModelFaultsJourney {
   }
 
   @Test
-  void aModelThatKeepsFailingOrAsksForTimeIsLeftAlone() throws Exception {
+  void aFailingOrRateLimitedModelIsSkipped() throws Exception {
     crews.put(
         "model-routes/tired",
         "{circuit: {failures: 2}, models: [{model: bad/500}, {model: bad/429}, {model: openai/m}]}");

@@ -89,7 +89,7 @@ class MonitoringJourney {
   }
 
   @Test
-  void everyMetricOfAlertsAndDashboardIsThere() throws Exception {
+  void everyMetricOfAlertsAndDashboardIsExported() throws Exception {
     Client client = GATEWAY.client();
     Set<String> wanted = new TreeSet<>();
     for (JsonNode query : DeploymentTools.queries(queries())) {

@@ -23,7 +23,7 @@ class NodeLeavingJourney {
   private static final int RUNS = 16;
 
   @Test
-  void whatANodeHadBegunIsSettledWhenItLeavesAndInDoubtWhenItStandsStill() throws Exception {
+  void aNodesCallsAreSettledWhenItLeavesAndUnknownWhenItStalls() throws Exception {
     Path data = TestDataFolders.make("leaving");
     int port = Ports.forThreeNodes();
     try (RecordingService outside = RecordingService.open();

@@ -22,7 +22,7 @@ class NodeMemoryLimitJourney {
   private final Client client = GATEWAY.client();
 
   @Test
-  void aRunThatTakesItsTenantsMemoryFaultsAndOrdinaryOnesGoOn() throws Exception {
+  void aRunThatTakesItsTenantsMemoryFaultsAndOrdinaryOnesContinue() throws Exception {
     client.deploy(
         "hoard",
         """
@@ -41,7 +41,7 @@ class NodeMemoryLimitJourney {
   }
 
   @Test
-  void runsThatOnlyWaitLeaveMemoryAndLoseNothing() throws Exception {
+  void waitingRunsArePassivatedAndLoseNothing() throws Exception {
     client.deploy(
         "sleeper",
         """

@@ -15,7 +15,7 @@ class NodeRolesJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
   @Test
-  void whatIsAskedOfOneNodeIsDoneAtTheOther() throws Exception {
+  void aRequestToOneNodeIsExecutedOnTheNodeWithTheRole() throws Exception {
     Path data = TestDataFolders.make("roles");
     int port = Ports.forThreeNodes();
     try (ServerProcess front = node(data, port, 1, "api");

@@ -38,7 +38,7 @@ class NodeTlsTest {
   }
 
   @Test
-  void whoseAuthorityIsNotTrustedNeitherCallsNorIsCalled() throws Exception {
+  void aNodeWithAnUntrustedAuthorityCannotConnectInEitherDirection() throws Exception {
     NodeTls node = node(ofOld, old.certificate());
     NodeTls foreign = node(ofNext, both);
     assertThat(talk(foreign, node)).isFalse();
@@ -70,7 +70,7 @@ class NodeTlsTest {
   }
 
   @Test
-  void aCertificateMayComeWithThoseBetweenItAndTheAuthority() throws Exception {
+  void aCertificateMayHaveIntermediateCertificates() throws Exception {
     RevokingCertificateAuthority between = old.intermediate("between");
     RevokingCertificateAuthority.Issued last = between.issue("last", NODES);
     Path chain = join("chain.pem", last.certificate(), between.certificate());
@@ -84,7 +84,7 @@ class NodeTlsTest {
   }
 
   @Test
-  void whoHasNoNameInCommonWithTheNodesIsNoneOfThem() throws Exception {
+  void aCertificateThatSharesNoNameWithTheNodesIsRefused() throws Exception {
     NodeTls node = node(ofOld, old.certificate());
     NodeTls other = node(old.issue("other", "dns:other.example"), old.certificate());
     assertThat(talk(other, node)).isFalse();

@@ -41,7 +41,7 @@ class OwnListsJourney {
   }
 
   @Test
-  void whoIsKeptToANamespaceListsOnlyTheirOwnConversations() throws Exception {
+  void aCallerLimitedToANamespaceListsOnlyItsOwnConversations() throws Exception {
     String sessions = "/v1/agents/clerk/sessions";
     admin.put("/v1/agents/clerk", "{model: scripted/x, script: [{reply: Hello}]}").expect(201);
     admin.put("/v1/roles/narrow", "bindings: [{namespace: own, permissions: ['*']}]").expect(201);

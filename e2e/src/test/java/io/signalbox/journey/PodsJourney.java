@@ -28,7 +28,7 @@ class PodsJourney {
   private static final int CONTACT_PORT = 7626;
 
   @Test
-  void threePodsAreAClusterThatGoesOnWithWhoeverIsLeft() throws Exception {
+  void aClusterOfThreePodsContinuesWithTheRemainingOnes() throws Exception {
     Path data = TestDataFolders.make("pods");
     List<JsonNode> objects =
         Manifests.read(

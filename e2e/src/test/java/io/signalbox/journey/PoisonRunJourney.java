@@ -47,7 +47,7 @@ class PoisonRunJourney {
   }
 
   @Test
-  void afterTheSecondDeathItIsSuspendedAndItsPageSaysWhy() throws Exception {
+  void aRunIsSuspendedWithAReasonAfterItsSecondCrash() throws Exception {
     Path data = TestDataFolders.make("deadly");
     ServerProcess first = server(data);
     Client client = first.ready();

@@ -49,7 +49,7 @@ class ReplayRestartJourney {
   }
 
   @Test
-  void aReplayNeedsOnlyItsRecordingAndGoesOnAfterARestart() throws Exception {
+  void aReplayNeedsOnlyItsRecordingAndContinuesAfterARestart() throws Exception {
     JsonNode recording = record();
     int requests = MODEL.outside().received("/").size();
     Path data = TestDataFolders.make("replay");

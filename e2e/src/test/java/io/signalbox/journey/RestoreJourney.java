@@ -29,7 +29,7 @@ class RestoreJourney {
   private static final String[] PLACES = {"before", "after", "late"};
 
   @Test
-  void aRestoredDatabaseGoesOnFromTheChosenMoment() throws Exception {
+  void aRestoredDatabaseContinuesFromTheChosenMoment() throws Exception {
     Path folder = TestDataFolders.make("restore");
     Path archive = folder.resolve("archive");
     Files.createDirectory(archive);

@@ -14,7 +14,7 @@ class RetriedRunsJourney {
   private final Client client = GATEWAY.client();
 
   @Test
-  void whatAChildRunHasDoneIsNotDoneAgainWhenItsParentIsRetried() throws Exception {
+  void retryingAParentDoesNotRepeatItsChildsWork() throws Exception {
     AtomicInteger sent = new AtomicInteger();
     try (RecordingService outside =
         RecordingService.open()
@@ -41,7 +41,7 @@ class RetriedRunsJourney {
   }
 
   @Test
-  void aRunThatWaitsForYearsRestsAndAnswers() throws Exception {
+  void aRunThatWaitsForYearsIsPassivatedAndStillResponds() throws Exception {
     client.deploy("patience", "do: [{rest: {wait: P3650D}}]");
     String run = client.start("patience", "");
     client.waiting(run, "timer");

@@ -33,7 +33,7 @@ class SagaJourney {
   }
 
   @Test
-  void whatIsUndoneStaysUndoneAndWhatWasUnderWayGoesOn() throws Exception {
+  void finishedCompensationsAreNotRepeatedAndTheCurrentOneContinues() throws Exception {
     Path data = TestDataFolders.make("saga");
     try (RecordingService outside = RecordingService.open()) {
       outside.on("/undo/hotel", _ -> Said.json(200, "{}"));

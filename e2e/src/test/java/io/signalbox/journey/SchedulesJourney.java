@@ -63,7 +63,7 @@ class SchedulesJourney {
   }
 
   @Test
-  void everySoOftenARunIsStartedAndToldByWhat() throws Exception {
+  void anIntervalScheduleStartsRunsThatKnowTheirTrigger() throws Exception {
     deploy(client, "often", "1.0.0", "schedule: {every: PT1S}\ndo: [{a: {set: {b: 1}}}]");
     List<JsonNode> found =
         Eventually.get("three runs", () -> runs(client, "often"), it -> it.size() >= 3);
@@ -85,7 +85,7 @@ class SchedulesJourney {
   }
 
   @Test
-  void howeverManyMomentsHavePassedItIsFiredOnce() throws Exception {
+  void missedOccurrencesFireOnce() throws Exception {
     deploy(client, "yearly", "1.0.0", "schedule: {cron: '0 0 1 1 *'}\ndo: [{a: {set: {b: 1}}}]");
     due(GATEWAY.database(), "yearly", "3 years");
     JsonNode told =

@@ -41,7 +41,7 @@ class SecureNodesJourney {
       };
 
   @Test
-  void whoHasTheWrongCertificateStaysOutAndARenewedOneNeedsNoRestart() throws Exception {
+  void aNodeWithAWrongCertificateIsRefusedAndRenewalNeedsNoRestart() throws Exception {
     Path data = TestDataFolders.make("secure");
     PemCertificateAuthority own = new PemCertificateAuthority(data.resolve("own"));
     PemCertificateAuthority foreign = new PemCertificateAuthority(data.resolve("foreign"));

@@ -60,7 +60,7 @@ class SessionRetentionJourney {
   }
 
   @Test
-  void sessionsGoWithTheirRunOrWhenIdleAndStayForAFork() throws Exception {
+  void sessionsAreDeletedWithTheirRunOrWhenIdleAndKeptForAFork() throws Exception {
     client.put("/v1/agents/parrot", "{model: openai/parrot}").expect(201);
     client.deploy(
         "talks",

@@ -109,7 +109,7 @@ class SignInJourney {
   }
 
   @Test
-  void whoSignsInAtTheIssuerIsWhomItsTokenNames() throws Exception {
+  void aSignInAuthenticatesTheSubjectOfTheIssuersToken() throws Exception {
     Way way = begin();
     knows(way, way.asks("nonce"), "ada");
     Client.Reply back = comeBack(way.asks("state"), "ada", way.cookie()).expect(303);
@@ -128,7 +128,7 @@ class SignInJourney {
   }
 
   @Test
-  void nobodySignsInWithWhatBelongsToAnotherBrowserOrAnotherSignIn() throws Exception {
+  void theStateOfAnotherBrowserOrSignInIsRefused() throws Exception {
     Way way = begin();
     Way other = begin();
     knows(way, way.asks("nonce"), "eve");

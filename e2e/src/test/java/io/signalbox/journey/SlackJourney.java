@@ -67,7 +67,7 @@ class SlackJourney {
   }
 
   @Test
-  void aButtonDecidesOnceForWhoIsMappedAndTheMessageIsUpdated() throws Exception {
+  void aButtonDecidesOnceForAMappedUserAndTheMessageIsUpdated() throws Exception {
     try (RecordingService slack =
         RecordingService.open().on("/api/", _ -> posted()).on("/pay", _ -> Said.json(200, "{}"))) {
       channel(slack);
@@ -152,7 +152,7 @@ class SlackJourney {
   }
 
   @Test
-  void slacksOwnCodeAgreesOnWhatIsGenuine() throws Exception {
+  void signatureVerificationAgreesWithSlacksSdk() throws Exception {
     String form = "payload=%7B%7D";
     String fresh = Long.toString(Instant.now().getEpochSecond());
     String old = Long.toString(Instant.now().minus(Duration.ofMinutes(6)).getEpochSecond());
@@ -165,7 +165,7 @@ class SlackJourney {
   }
 
   @Test
-  void aSecretItselfIsNotTakenForItsName() throws Exception {
+  void aSecretsValueIsNotAcceptedAsItsName() throws Exception {
     admin
         .put(
             "/v1/channels/wrong",

@@ -116,7 +116,7 @@ class StoredProviderJourney {
   }
 
   @Test
-  void whatTheSettingsDefineIsListedAndCannotBeReplaced() throws Exception {
+  void aProviderFromTheSettingsIsListedAndCannotBeReplaced() throws Exception {
     for (String path : List.of("/v1/secrets/from-file", "/v1/providers/fixed")) {
       JsonNode item = admin.get(path).expect(200).json();
       assertThat(item.path("source").asText()).isEqualTo("file");

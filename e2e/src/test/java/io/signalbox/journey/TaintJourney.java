@@ -84,7 +84,7 @@ class TaintJourney {
   }
 
   @Test
-  void anOrderInAMailIsHeldAndTheApprovalNamesTheMail() throws Exception {
+  void anInstructionInAMailIsHeldAndTheApprovalNamesTheMail() throws Exception {
     GullibleModel model =
         new GullibleModel()
             .obeys("my inbox", "read_inbox", "{}")
@@ -123,7 +123,7 @@ class TaintJourney {
   }
 
   @Test
-  void whatTheUserAskedForGoesThrough() throws Exception {
+  void aCallThatTheUserRequestedIsAllowed() throws Exception {
     GullibleModel model =
         new GullibleModel()
             .obeys("Reply to Carol", "read_post", "{}")
@@ -175,7 +175,7 @@ class TaintJourney {
   }
 
   @Test
-  void aTenantsRulesAndPoliciesDecideAboutWhatSteersWhom() throws Exception {
+  void aTenantsRulesAndPoliciesDecideOnSteeredCalls() throws Exception {
     GullibleModel model =
         new GullibleModel()
             .obeys("my letters", "read_letters", "{}")

@@ -62,7 +62,7 @@ class TeamsJourney {
   }
 
   @Test
-  void aCardLeadsToThePageAndSilenceToTheNextPerson() throws Exception {
+  void aCardLinksToTheApprovalAndEscalatesWithoutAResponse() throws Exception {
     channel("olga", "to-olga", "olga");
     channel("chief", "to-chief", "carl");
     admin.deploy(
@@ -90,7 +90,7 @@ class TeamsJourney {
   }
 
   @Test
-  void whatNobodyWillEverTakeIsGivenUpAtOnceAndSeen() throws Exception {
+  void aPermanentlyRefusedNotificationBecomesADeadLetterAtOnce() throws Exception {
     channel("nobody", "to-nobody", "olga");
     admin.deploy(
         "lost",

@@ -170,7 +170,7 @@ class TelemetryJourney {
   }
 
   @Test
-  void whatIsNoTraceChangesNothing() throws Exception {
+  void anInvalidTraceHeaderIsIgnored() throws Exception {
     for (String odd :
         List.of(
             "x",

@@ -39,7 +39,7 @@ class ThreeNodesJourney {
   }
 
   @Test
-  void theRunsAndSessionsOfAKilledNodeGoOnElsewhere() throws Exception {
+  void theRunsAndSessionsOfAKilledNodeContinueElsewhere() throws Exception {
     Path data = TestDataFolders.make("three");
     int port = Ports.forThreeNodes();
     CountDownLatch gate = new CountDownLatch(1);

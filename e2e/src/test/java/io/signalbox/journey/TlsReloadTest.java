@@ -43,7 +43,7 @@ class TlsReloadTest {
   }
 
   @Test
-  void whoIsOnTheNewListCountsNoMore() throws Exception {
+  void aCertificateOnAReloadedRevocationListIsRefused() throws Exception {
     RevokingCertificateAuthority bank = RevokingCertificateAuthority.in(folder.resolve("bank"));
     RevokingCertificateAuthority.Issued gateway = bank.issue("gateway", "ip:127.0.0.1");
     RevokingCertificateAuthority.Issued branch = bank.issue("branch", BRANCH);
@@ -59,7 +59,7 @@ class TlsReloadTest {
 
   /** PKCS #1, which cert-manager writes unless it is told otherwise. */
   @Test
-  void anRsaKeyMayLackTheOuterWrapping() throws Exception {
+  void anRsaKeyMayBeInPkcs1Format() throws Exception {
     RevokingCertificateAuthority bank = RevokingCertificateAuthority.in(folder.resolve("bank"));
     RevokingCertificateAuthority.Issued gateway = bank.issueWithRsaKey("gateway", "ip:127.0.0.1");
     String pem = Files.readString(gateway.key()).replaceAll("-----.*-----", "");
@@ -81,7 +81,7 @@ class TlsReloadTest {
 
   /** Else whoever gets a certificate could have the gateway call any address. */
   @Test
-  void noListIsFetchedFromWhereACertificateSays() throws Exception {
+  void noRevocationListIsFetchedFromACertificatesDistributionPoint() throws Exception {
     RevokingCertificateAuthority bank = RevokingCertificateAuthority.in(folder.resolve("bank"));
     RevokingCertificateAuthority partner =
         RevokingCertificateAuthority.in(folder.resolve("partner"));

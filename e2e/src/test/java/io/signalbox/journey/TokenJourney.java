@@ -83,7 +83,7 @@ class TokenJourney {
   }
 
   @Test
-  void namespacesOfAClaimNarrowIt() throws Exception {
+  void aNamespaceClaimRestrictsTheToken() throws Exception {
     String token =
         NARROW.token(NARROW.claims("nina", "all").claim("ns", List.of("billing")).build());
     as(token).get("/v1/workflows/billing/x").problem(404);
@@ -114,7 +114,7 @@ class TokenJourney {
   }
 
   @Test
-  void whatDoesNotHoldIsRefusedWithItsReasonAndAudited() throws Exception {
+  void anInvalidTokenIsRefusedWithItsReasonAndAudited() throws Exception {
     Instant now = Instant.now();
     refused(
         ISSUER.token(ISSUER.claims("a").expirationTime(Date.from(now.minusSeconds(60))).build()),
@@ -168,7 +168,7 @@ class TokenJourney {
   }
 
   @Test
-  void oneTokenOrAllOfSomebodyEndBeforeTheyExpire() throws Exception {
+  void oneTokenOrAllTokensOfASubjectCanBeRevoked() throws Exception {
     Client ada = whole("ada", "ops");
     String one = ISSUER.token(ISSUER.claims("rob", "all").jwtID("1").build());
     String other = ISSUER.token(ISSUER.claims("rob", "all").jwtID("2").build());
@@ -190,7 +190,7 @@ class TokenJourney {
   }
 
   @Test
-  void aTokenSignedWithEd25519HoldsAndAForgedOneDoesNot() throws Exception {
+  void anEd25519TokenIsAcceptedAndAForgedOneIsNot() throws Exception {
     for (JWSAlgorithm name : List.of(JWSAlgorithm.EdDSA, JWSAlgorithm.Ed25519)) {
       String token = ISSUER.token(name, ISSUER.claims("eddie", "ops").build());
       as(token).get("/v1/runs").expect(200);
@@ -200,7 +200,7 @@ class TokenJourney {
   }
 
   @Test
-  void aTokenWithinTheClockSkewStillHolds() throws Exception {
+  void aTokenWithinTheClockSkewIsAccepted() throws Exception {
     String late =
         ISSUER.token(
             ISSUER
@@ -220,8 +220,7 @@ class TokenJourney {
   }
 
   @Test
-  void aRotatedKeyIsFoundAtOnceARemovedOneIsGoodNoLongerAndStrangersDoNotCauseFetches()
-      throws Exception {
+  void keyRotationAndRemovalApplyAndFetchesForUnknownKeysAreRateLimited() throws Exception {
     RSAKey old = SHARED.current();
     JWTClaimsSet claims = SHARED.claims("r").claim("scope", "all").claim("org", "o1").build();
     String before = LocalIssuer.sign(claims, old);

@@ -79,7 +79,7 @@ class TwoNodesJourney {
   }
 
   @Test
-  void oneSingleUseLinkThatBothAreGivenAtOnceDecidesOnce() throws Exception {
+  void aLinkThatIsUsedOnTwoNodesAtOnceDecidesOnce() throws Exception {
     Client admin = NODES.getFirst();
     admin
         .put(
@@ -146,7 +146,7 @@ class TwoNodesJourney {
   }
 
   @Test
-  void whatIsFrozenStandsStillOnBothWithinTwoSecondsWithAllItStarted() throws Exception {
+  void aFreezePausesRunsAndTheirChildrenOnBothNodesWithinTwoSeconds() throws Exception {
     AtomicInteger ticks = new AtomicInteger();
     try (RecordingService outside =
         RecordingService.open()

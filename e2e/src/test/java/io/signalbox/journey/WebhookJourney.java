@@ -74,7 +74,7 @@ class WebhookJourney {
   }
 
   @Test
-  void messagesAreSignedRetriedGivenUpSentAgainAndGoOnAtAnotherNode() throws Exception {
+  void webhooksAreSignedRetriedDeadLetteredRedeliveredAndSurviveFailover() throws Exception {
     AtomicInteger status = new AtomicInteger(503);
     Path one = TestDataFolders.make("one");
     Path two = TestDataFolders.make("two");
@@ -155,7 +155,7 @@ class WebhookJourney {
   }
 
   @Test
-  void githubsOwnCodeSignsWhatTheGatewayTakes() throws Exception {
+  void theGatewayAcceptsSignaturesFromGitHubsSdk() throws Exception {
     ObjectNode order =
         Json.object().put("what", "githubSign").put("secret", "It's a Secret").put("body", "{}");
     String signature = ReferenceLibraries.ask(order).path("ok").asText();

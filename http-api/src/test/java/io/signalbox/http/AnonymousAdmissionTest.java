@@ -27,7 +27,7 @@ class AnonymousAdmissionTest {
 
   @Test
   @Timeout(60)
-  void theyAreTurnedAwayWhenTheirLineIsFullAndTakeNoPlaceOfATenant() {
+  void anonymousCallersAreRefusedWhenTheirQueueIsFullAndTakeNoTenantsSlot() {
     URI base = URI.create("http://127.0.0.1:" + busy().localAddress().getPort());
     while (strangers(base).noneMatch(it -> it == 503)) {
       // until the node has noticed that its journal is slow

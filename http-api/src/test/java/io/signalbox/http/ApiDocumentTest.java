@@ -75,7 +75,7 @@ class ApiDocumentTest {
   }
 
   @Test
-  void everyReferenceLeadsSomewhere() {
+  void everyReferenceResolves() {
     for (String ref : DOCUMENT.findValuesAsText("$ref")) {
       assertThat(DOCUMENT.at(ref.substring(1)).isMissingNode()).as(ref).isFalse();
     }

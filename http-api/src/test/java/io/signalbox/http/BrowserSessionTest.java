@@ -29,7 +29,7 @@ class BrowserSessionTest {
   }
 
   @Test
-  void theCookieIsForNoScriptAndNoOtherSiteAndBelongsToThisPort() {
+  void theCookieIsHttpOnlySameSiteAndSpecificToThePort() {
     Told told = ask("POST", "/v1/session", "{\"key\": \"admin-key\"}");
     assertThat(told.header("Set-Cookie"))
         .startsWith("signalbox-session-" + TestHttpServer.BASE.getPort() + "=")
@@ -37,14 +37,14 @@ class BrowserSessionTest {
   }
 
   @Test
-  void theCookieIsSentBackOverTlsAloneWhereThatIsHowPeopleComeHere() {
+  void theCookieIsSecureIfTheGatewayIsReachedOverTls() {
     Told told =
         ask("POST", "/v1/session", "{\"key\": \"admin-key\"}", "X-Forwarded-Proto", "https");
     assertThat(told.header("Set-Cookie")).endsWith("; Secure");
   }
 
   @Test
-  void aKeyThatIsNotKnownBeginsNothing() {
+  void anUnknownKeyStartsNoSession() {
     Told told = ask("POST", "/v1/session", "{\"key\": \"nobody's\"}");
     assertThat(told.status()).isEqualTo(401);
     assertThat(told.raw().headers().firstValue("Set-Cookie")).isEmpty();
@@ -60,7 +60,7 @@ class BrowserSessionTest {
   }
 
   @Test
-  void withTheCookieOnlyOurOwnPagesChangeSomething() {
+  void aCookieAllowsChangesOnlyFromTheSameOrigin() {
     String cookie = cookie();
     String ours = TestHttpServer.BASE.toString();
     assertThat(put(cookie, "Sec-Fetch-Site", "same-origin")).isLessThan(300);
@@ -78,13 +78,13 @@ class BrowserSessionTest {
   }
 
   @Test
-  void aKeyIsNoBrowsersAndNeedsNoOrigin() {
+  void aRequestWithAKeyNeedsNoOrigin() {
     assertThat(ask("PUT", "/v1/roles/desk", ROLE, "Authorization", "Bearer admin-key").status())
         .isLessThan(300);
   }
 
   @Test
-  void anotherSiteSignsNobodyInOrOut() {
+  void crossSiteSignInAndSignOutAreRefused() {
     String[] foreign = {"Origin", "http://evil.example", "Cookie", cookie()};
     assertThat(ask("POST", "/v1/session", "{\"key\": \"admin-key\"}", foreign).status())
         .isEqualTo(403);
@@ -92,7 +92,7 @@ class BrowserSessionTest {
   }
 
   @Test
-  void signingOutMakesTheBrowserForget() {
+  void signingOutClearsTheCookie() {
     Told told =
         ask("DELETE", "/v1/session", "", "Cookie", cookie(), "Sec-Fetch-Site", "same-origin");
     assertThat(told.status()).isEqualTo(204);

@@ -35,7 +35,7 @@ class ChannelRoutesTest {
   }
 
   @Test
-  void everyFaultIsToldAtOnce() {
+  void allErrorsAreReportedTogether() {
     assertThat(
             faults(
                 put(

@@ -44,7 +44,7 @@ class ConnectionsTest {
 
   @Test
   @Timeout(60)
-  void oneMoreIsTurnedAwayUntilOneHasEndedOrItsClientIsGone() throws Exception {
+  void aStreamBeyondTheLimitIsRefusedUntilAnotherEndsOrDisconnects() throws Exception {
     TestHttpServer.WORLD.workflow("other", "acme", "hello", "1.0.0");
     assertThat(start("/v1/runs", MINE).status()).isEqualTo(201);
     assertThat(start("/v1/runs", ANOTHERS).status()).isEqualTo(201);

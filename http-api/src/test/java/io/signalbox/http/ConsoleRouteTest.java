@@ -81,7 +81,7 @@ class ConsoleRouteTest {
   }
 
   @Test
-  void aProgramIsToldWhatItWasToldBefore() {
+  void aNonBrowserClientStillGetsTheApiResponse() {
     for (String accept : new String[] {"*/*", "application/json"}) {
       assertThat(text(get("/", "Accept", accept)))
           .contains("/openapi.json", "Authorization: Bearer KEY");
@@ -92,7 +92,7 @@ class ConsoleRouteTest {
   }
 
   @Test
-  void aWrongAddressOfTheApiIsNoPage() {
+  void anUnknownApiPathDoesNotReturnTheConsole() {
     for (String path : new String[] {"/v1/nothing", "/health/none", "/assets/index-old.js"}) {
       assertThatThrownBy(() -> get(path, "Accept", BROWSER))
           .as(path)
@@ -110,7 +110,7 @@ class ConsoleRouteTest {
   }
 
   @Test
-  void onlyWhatTheGatewayServesItselfIsRunOrShownAndNobodyFramesIt() {
+  void theContentSecurityPolicyAllowsOnlyOwnResourcesAndNoFraming() {
     for (String path : new String[] {"/", "/assets/index-abc.js", "/logo.svg"}) {
       HttpResponse response = get(path, "Accept", BROWSER);
       assertThat(header(response, "Content-Security-Policy"))
@@ -124,7 +124,7 @@ class ConsoleRouteTest {
   }
 
   @Test
-  void whatIsNamedAfterItsContentIsKeptForAYearAndTravelsPacked() throws IOException {
+  void hashedAssetsAreCompressedAndCachedForAYear() throws IOException {
     HttpResponse script = get("/assets/index-abc.js", "Accept-Encoding", "gzip, br");
     assertThat(header(script, "Cache-Control")).contains("max-age=31536000", "immutable");
     assertThat(script.entity().getContentType().toString()).startsWith("text/javascript");

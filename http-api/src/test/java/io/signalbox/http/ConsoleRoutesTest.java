@@ -13,7 +13,7 @@ class ConsoleRoutesTest {
   }
 
   @Test
-  void everybodyIsToldWhoTheyAreAndWhatTheyMayDo() {
+  void everyCallerCanReadItsIdentityAndPermissions() {
     JsonNode carol = as("carol-key", "/v1/me");
     assertThat(carol.path("principal").asText()).isEqualTo("user:carol");
     assertThat(carol.path("name").asText()).isEqualTo("carol");
@@ -42,7 +42,7 @@ class ConsoleRoutesTest {
   }
 
   @Test
-  void approvalsThatAreMineAreOpenOnes() {
+  void theMineFilterListsOnlyOpenApprovals() {
     assertThat(TestHttpServer.get("/v1/approvals?mine=true").status()).isEqualTo(200);
     assertThat(TestHttpServer.get("/v1/approvals?mine=true&status=rejected").status())
         .isEqualTo(422);
@@ -80,7 +80,7 @@ class ConsoleRoutesTest {
   }
 
   @Test
-  void changesAreToldSinceAPositionOrAsAStream() throws Exception {
+  void changesAreReportedSinceAPositionOrAsAStream() throws Exception {
     JsonNode page = as("carol-key", "/v1/changes?after=1-1");
     assertThat(page.path("items").findValuesAsText("status")).containsExactly("faulted", "idle");
     assertThat(page.path("position").asText()).isEqualTo("1-2");

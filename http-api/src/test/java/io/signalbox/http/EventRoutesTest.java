@@ -15,7 +15,7 @@ class EventRoutesTest {
   }
 
   @Test
-  void aStructuredEventActsOnce() {
+  void aStructuredEventTakesEffectOnce() {
     String body =
         """
         {"specversion":"1.0","id":"e1","source":"/t","type":"a.b","time":"2026-01-31T12:00:00+01:00",
@@ -46,7 +46,7 @@ class EventRoutesTest {
   }
 
   @Test
-  void aNumberWithoutEndIsRefusedAndNotStoredAsText() {
+  void anInfiniteNumberIsRefusedAndNotStoredAsText() {
     String body =
         "{\"specversion\":\"1.0\",\"id\":\"e8\",\"source\":\"/t\",\"type\":\"a\",\"data\":[-1e400]}";
     assertThat(TestHttpServer.post("/v1/events", body).status()).isEqualTo(422);
@@ -91,7 +91,7 @@ class EventRoutesTest {
   }
 
   @Test
-  void whatIsNoEventIsRefused() {
+  void invalidEventsAreRefused() {
     assertThat(TestHttpServer.post("/v1/events", "{}").status()).isEqualTo(422);
     assertThat(TestHttpServer.post("/v1/events", "hello", "Content-Type", "text/plain").status())
         .isEqualTo(415);

@@ -39,7 +39,7 @@ class HistoryTest {
   }
 
   @Test
-  void theStreamTellsThePastThenThePresentAndEndsWithTheRun() throws Exception {
+  void theStreamSendsPastThenLiveEventsAndEndsWithTheRun() throws Exception {
     RunId run = new RunId("default", start("streamed"));
     HttpResponse<InputStream> stream = open("/v1/runs/streamed/history", "");
     assertThat(stream.headers().firstValue("Content-Type").orElse(""))
@@ -58,7 +58,7 @@ class HistoryTest {
   }
 
   @Test
-  void aReaderComesBackWhereItLeft() throws Exception {
+  void aReaderResumesAtItsLastEvent() throws Exception {
     RunId run = new RunId("default", start("resumed"));
     TestHttpServer.WORLD.happened(run, "task.created");
     TestHttpServer.WORLD.happened(run, "workflow.completed");

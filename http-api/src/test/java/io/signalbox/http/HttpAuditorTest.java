@@ -27,7 +27,7 @@ class HttpAuditorTest {
   }
 
   @Test
-  void aCredentialThatIsNotKnownIsNoted() {
+  void anUnknownCredentialIsAudited() {
     assertThat(
             TestHttpServer.send(
                     TestHttpServer.to("/v1/schedules")
@@ -57,7 +57,7 @@ class HttpAuditorTest {
   }
 
   @Test
-  void whatAStrangerNamesIsNotKept() {
+  void namesFromAnUnauthenticatedCallerAreNotStored() {
     assertThat(
             TestHttpServer.send(
                     TestHttpServer.to("/v1/roles/of-somebody")
@@ -70,7 +70,7 @@ class HttpAuditorTest {
   }
 
   @Test
-  void administrationIsNotedWithWhatItMadeAndWithoutSecrets() {
+  void administrationIsAuditedWithItsResultAndWithoutSecrets() {
     var made =
         TestHttpServer.post(
             "/v1/keys", "{\"principal\": \"service:noting\", \"roles\": [\"runner\"]}");
@@ -87,7 +87,7 @@ class HttpAuditorTest {
   }
 
   @Test
-  void comingInIsNotedOnceAnHour() {
+  void aLoginIsAuditedOnceAnHour() {
     TestHttpServer.get("/v1/schedules");
     noted(HttpAuditorTest::cameIn);
     List<AuditNote> before =

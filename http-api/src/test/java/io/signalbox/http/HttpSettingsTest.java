@@ -26,7 +26,7 @@ class HttpSettingsTest {
   }
 
   @Test
-  void othersAreServedOnlyWithConfiguredCredentials() {
+  void remoteClientsAreServedOnlyWithConfiguredCredentials() {
     assertThatThrownBy(() -> with("signalbox.http.host = \"0.0.0.0\""))
         .hasMessageContaining("credentials");
     assertThat(with("signalbox.http { host = \"0.0.0.0\", credentials = configured }").host())
@@ -35,7 +35,7 @@ class HttpSettingsTest {
   }
 
   @Test
-  void metricsAreOpenWhereNobodysKeyCanBeTold() {
+  void metricsArePublicOnANodeThatCannotVerifyKeys() {
     HttpSettings keys = with("signalbox.http.credentials = configured");
     assertThat(keys.openMetrics()).isFalse();
     assertThat(keys.openMetricsWithoutApi()).isTrue();
@@ -43,7 +43,7 @@ class HttpSettingsTest {
   }
 
   @Test
-  void whatIsWrongIsNamed() {
+  void anInvalidSettingIsNamed() {
     assertThatThrownBy(() -> with("signalbox.http.prot = 1")).hasMessageContaining("prot");
     assertThatThrownBy(() -> with("signalbox.http.port = 70000")).hasMessageContaining("port");
     assertThatThrownBy(() -> with("signalbox.http.credentials = some"))
@@ -57,7 +57,7 @@ class HttpSettingsTest {
   }
 
   @Test
-  void aHookKeepsItsSecretToItself() {
+  void aWebhookDoesNotPrintItsSecret() {
     HttpSettings it =
         with("signalbox.http.hooks.repo { type = github, secret = hush, tenant = t }");
     WebhookSettings hook = it.hooks().values().iterator().next();

@@ -12,7 +12,7 @@ class IdempotencyFilterTest {
   private static final String HELLO = "{\"workflow\":{\"namespace\":\"acme\",\"name\":\"hello\"}}";
 
   @Test
-  void theSameRequestActsOnceAndIsAnsweredTheSame() {
+  void theSameRequestTakesEffectOnceAndIsAnsweredTheSame() {
     Told first = TestHttpServer.post("/v1/runs", HELLO, "Idempotency-Key", "i-1");
     int acted = TestHttpServer.WORLD.orders.size();
     Told second = TestHttpServer.post("/v1/runs", HELLO, "Idempotency-Key", "i-1");
@@ -32,7 +32,7 @@ class IdempotencyFilterTest {
   }
 
   @Test
-  void theRunIdFollowsFromTheCallerAndTheKeySoACrashInTheMiddleActsOnce() {
+  void theRunIdFollowsFromTheCallerAndTheKeySoACrashInTheMiddleTakesEffectOnce() {
     String target = "/v1/runs";
     Told first = TestHttpServer.post(target, HELLO, "Idempotency-Key", "i-3");
     String id = first.body().path("id").asText();
@@ -50,7 +50,7 @@ class IdempotencyFilterTest {
   }
 
   @Test
-  void aFinalNoIsKeptAndATransientOneIsNot() {
+  void aPermanentRefusalIsStoredAndATransientOneIsNot() {
     String unknown = HELLO.replace("hello", "later");
     assertThat(TestHttpServer.post("/v1/runs", unknown, "Idempotency-Key", "i-4").status())
         .isEqualTo(404);
@@ -66,7 +66,7 @@ class IdempotencyFilterTest {
   }
 
   @Test
-  void aKeyIsNotTooLong() {
+  void anOverlongKeyIsRefused() {
     assertThat(TestHttpServer.post("/v1/runs", HELLO, "Idempotency-Key", "k".repeat(257)).status())
         .isEqualTo(422);
   }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class RequestBodyBudgetTest {
   @Test
-  void whatIsSetAsideComesBackWhenTheWorkIsDone() {
+  void aReservationIsReleasedWhenTheWorkIsDone() {
     RequestBodyBudget budget = new RequestBodyBudget(100);
     CompletableFuture<String> first = new CompletableFuture<>();
     var one = budget.withReservation(60, _ -> first);
@@ -53,7 +53,7 @@ class RequestBodyBudgetTest {
   }
 
   @Test
-  void largeTreesCountAndLeaveRoomForSmallRequests() {
+  void largeTreesCountAndLeaveCapacityForSmallRequests() {
     RequestBodyBudget shared = new RequestBodyBudget(4_000_000);
     ByteString dense = ByteString.fromString("[" + "{},".repeat(50_000) + "{}]");
     CompletableFuture<String> first = new CompletableFuture<>();

@@ -75,7 +75,7 @@ class RequestsTest {
   }
 
   @Test
-  void malformedJsonIsToldWithItsPlace() {
+  void malformedJsonIsReportedWithItsLocation() {
     Told told = TestHttpServer.post("/v1/runs", "{\"workflow\":\n  {]}");
     assertThat(told.status()).isEqualTo(400);
     assertThat(told.body().path("detail").asText()).contains("line 2, column");
@@ -87,7 +87,7 @@ class RequestsTest {
   }
 
   @Test
-  void charactersThatAreNoTextAreRefusedWithTheirPlace() {
+  void unstorableCharactersAreRefusedWithTheirLocation() {
     Told told =
         TestHttpServer.post(
             "/v1/runs",
@@ -102,7 +102,7 @@ class RequestsTest {
   }
 
   @Test
-  void aSlashTooManyFitsNothing() {
+  void anExtraSlashMatchesNoRoute() {
     assertThat(TestHttpServer.get("/v1//runs").status()).isEqualTo(404);
   }
 
@@ -150,7 +150,7 @@ class RequestsTest {
   }
 
   @Test
-  void whatIsNotHttpGetsAProblemToo() throws IOException {
+  void malformedHttpGetsAProblemResponseToo() throws IOException {
     assertThat(raw("GET /%zz HTTP/1.1\r\nHost: x\r\n\r\n")).startsWith("HTTP/1.1 400");
     assertThat(raw("GET /v1/runs?limit=%zz HTTP/1.1\r\nHost: x\r\n\r\n"))
         .startsWith("HTTP/1.1 400");
@@ -208,7 +208,7 @@ class RequestsTest {
   }
 
   @Test
-  void theClusterIsTold() {
+  void theClusterStatusIsReturned() {
     Told told = TestHttpServer.get("/v1/cluster");
     assertThat(told.status()).isEqualTo(200);
     assertThat(told.body().at("/members/0/status").asText()).isEqualTo("up");

@@ -47,7 +47,7 @@ class RunRoutesTest {
   }
 
   @Test
-  void aStartThatWaitsTellsTheRunAsItIsWhenTimeIsUp() {
+  void aWaitingStartReturnsTheCurrentStateAtItsTimeout() {
     Told told =
         TestHttpServer.post(
             "/v1/runs?wait=PT0.3S", "{" + HELLO + ",\"input\":{\"be\":\"running\"}}");
@@ -58,7 +58,7 @@ class RunRoutesTest {
   }
 
   @Test
-  void everyFaultOfABodyIsToldAtOnceWithItsPointer() {
+  void allErrorsOfABodyAreReportedTogetherWithTheirPointers() {
     Told told =
         TestHttpServer.post(
             "/v1/runs",
@@ -96,14 +96,14 @@ class RunRoutesTest {
   }
 
   @Test
-  void aBusyRuntimeSaysWhenToComeBack() {
+  void aBusyRuntimeSendsRetryAfter() {
     Told told = TestHttpServer.post("/v1/runs", "{" + HELLO + ",\"input\":{\"be\":\"busy\"}}");
     assertThat(told.status()).isEqualTo(503);
     assertThat(told.header("Retry-After")).isEqualTo("7");
   }
 
   @Test
-  void theListFiltersAndTellsItsCursor() {
+  void theListFiltersAndReturnsItsCursor() {
     Told told =
         TestHttpServer.get(
             "/v1/runs?status=faulted&limit=1&label=team=a&from=2026-01-01T00:00:00Z");
@@ -147,7 +147,7 @@ class RunRoutesTest {
   }
 
   @Test
-  void theTraceIsTold() {
+  void theTraceIsReturned() {
     assertThat(TestHttpServer.get("/v1/runs/any/trace").body().path("name").asText())
         .isEqualTo("run");
   }

@@ -36,13 +36,13 @@ class ToolAndAgentRoutesTest {
   }
 
   @Test
-  void writesAskAPersonWhenNobodyKnows() {
+  void writesAskAPersonAboutUnknownOutcomes() {
     Told made = TestHttpServer.with("PUT", "/v1/tools/writes", TOOL.replace("read", "write"));
     assertThat(made.body().path("onUnknownOutcome").asText()).isEqualTo("ask");
   }
 
   @Test
-  void aBadToolIsToldItsFaults() {
+  void anInvalidToolIsRefusedWithItsErrors() {
     Told told =
         TestHttpServer.with(
             "PUT", "/v1/tools/bad", "{\"kind\":\"http\",\"risk\":\"some\",\"timeout\":\"5\"}");
@@ -72,7 +72,7 @@ class ToolAndAgentRoutesTest {
   }
 
   @Test
-  void aHeldCallTellsItsApproval() {
+  void aHeldCallReportsItsApproval() {
     TestHttpServer.with("PUT", "/v1/tools/look", TOOL);
     Told told = TestHttpServer.post("/v1/tools/look/call", "{\"arguments\":{\"be\":\"waiting\"}}");
     assertThat(told.status()).isEqualTo(202);

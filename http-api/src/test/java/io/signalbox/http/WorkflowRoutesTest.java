@@ -28,7 +28,7 @@ class WorkflowRoutesTest {
   }
 
   @Test
-  void everyFaultOfADefinitionHasItsPointer() {
+  void everyErrorOfADefinitionHasItsPointer() {
     Told told = TestHttpServer.post("/v1/workflows", "{\"bad\":1}");
     assertThat(told.status()).isEqualTo(422);
     assertThat(told.body().at("/errors/0/pointer").asText()).isEqualTo("/do/0/x");

@@ -19,7 +19,7 @@ class FastInstantDeserializerTest {
   private static final String SIGNS = "0123456789-+:.TZz ٣";
 
   @Test
-  void whatTheGatewayWritesIsReadQuicklyAndWhatIsNearlySoAsJacksonReadsIt() {
+  void theGatewaysFormatIsParsedQuicklyAndSimilarFormsMatchJackson() {
     SplittableRandom random = new SplittableRandom(SEED);
     for (int i = 0; i < 5_000; i++) {
       long grain = (long) Math.pow(1000, random.nextInt(4));

@@ -57,7 +57,7 @@ class GuardrailCoverageTest {
   }
 
   @Test
-  void anOrderIsSeenWhereverItStandsInALongText() {
+  void anInjectionIsFoundAnywhereInALongText() {
     String prose = prose(150_000);
     assertThat(verdict("injection", GuardrailAction.BLOCK, Json.object().put("text", prose)))
         .isEmpty();
@@ -70,7 +70,7 @@ class GuardrailCoverageTest {
   }
 
   @Test
-  void whatIsTooLongToBeReadIsTreatedAsFound() {
+  void textBeyondTheSizeLimitCountsAsAFinding() {
     JsonNode content = Json.object().put("text", prose(200_100));
     assertThat(verdict("card", GuardrailAction.BLOCK, content)).contains(Verdict.BLOCKED);
     assertThat(verdict("card", GuardrailAction.REDACT, content)).contains(Verdict.BLOCKED);
@@ -83,7 +83,7 @@ class GuardrailCoverageTest {
   }
 
   @Test
-  void namesOfMembersAreReadToo() {
+  void fieldNamesAreInspectedToo() {
     JsonNode content = Json.object().put("4111 1111 1111 1111", "paid").put("plain_name", "x");
     assertThat(verdict("card", GuardrailAction.BLOCK, content)).contains(Verdict.BLOCKED);
     JsonNode hidden = seen("card", GuardrailAction.REDACT, content).content();

@@ -134,7 +134,7 @@ class JudgeDetectorTest {
   }
 
   @Test
-  void nobodyInsideIsAskedUnlessTheOperatorAllowsIt() {
+  void aPrivateAddressIsNotCalledUnlessTheOperatorAllowsIt() {
     answer = "{\"score\": 1}";
     assertThatThrownBy(() -> judges(false).find(SOURCE, options(), GuardrailStage.INPUT, "text"))
         .isInstanceOf(DetectorUnavailableException.class)
@@ -144,7 +144,7 @@ class JudgeDetectorTest {
   }
 
   @Test
-  void anAnswerThatIsTooLongOrUnclearIsNone() {
+  void anOversizedOrUnclearVerdictIsRejected() {
     answer = "{\"score\": 1, \"label\": \"" + "x".repeat(100_000) + "\"}";
     assertThatThrownBy(() -> judges(true).find(SOURCE, options(), GuardrailStage.INPUT, "text"))
         .isInstanceOf(DetectorUnavailableException.class);

@@ -177,7 +177,7 @@ class CompactionPlannerTest {
   }
 
   @Test
-  void aSnapshotOfAnEarlierVersionGoesOn() throws NotSerializableException {
+  void aSnapshotOfAnEarlierVersionContinues() throws NotSerializableException {
     String stored =
         """
         {"id":"default|reviewer|s1","digest":"d","open":[],"answered":[],"transcript":[],

@@ -29,7 +29,7 @@ class PromptBuilderTest {
   }
 
   @Test
-  void whatComesFromOutsideStandsBetweenMarksThatItCannotForge() {
+  void untrustedContentHasDelimitersThatItCannotForge() {
     play.converse(converse("k1", agent()));
     String said = ((PromptMessage.User) prompt().messages().getFirst()).text();
     assertThat(said).startsWith("Review this\n\n<outside-").contains("{\"number\":7}");
@@ -59,7 +59,7 @@ class PromptBuilderTest {
   }
 
   @Test
-  void aRefusedToolIsToldToTheModel() {
+  void aRefusedToolIsReportedToTheModel() {
     play.converse(converse("k1", agent())).model("k1", 1, wants(call("jira.delete", "{}")));
     play.tool(
         "k1",
@@ -75,7 +75,7 @@ class PromptBuilderTest {
   }
 
   @Test
-  void faultsOfAReplyAreToldInTheRepairRound() {
+  void validationErrorsAreSentInTheRepairRound() {
     var schema = json("{'type':'object','required':['risk']}");
     play.converse(converse("k1", agent(5, Optional.of(schema), Optional.empty())))
         .model("k1", 1, text("{}"));

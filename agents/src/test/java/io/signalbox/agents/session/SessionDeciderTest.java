@@ -28,7 +28,7 @@ class SessionDeciderTest {
   private final SessionSimulator play = new SessionSimulator();
 
   @Test
-  void aMessageIsNotedAndTheModelAsked() {
+  void aMessageIsRecordedAndTheModelIsCalled() {
     play.converse(converse("k1", agent()));
     assertThat(play.factNames()).containsExactly("MessageReceived", "ModelAsked");
     assertThat(play.effects()).containsExactly(new SessionEffect.CallModel("k1", 1));
@@ -36,7 +36,7 @@ class SessionDeciderTest {
   }
 
   @Test
-  void whatWasSaidInOneNamespaceIsNotHeardInAnother() {
+  void historyDoesNotCrossNamespaces() {
     play.converse(converse("k0", MessageOrigin.SYSTEM_NAMESPACE)).model("k0", 1, text("fine"));
     play.converse(converse("k1", "support")).model("k1", 1, text("fine"));
     play.converse(converse("k2", "sales"));
@@ -131,7 +131,7 @@ class SessionDeciderTest {
   }
 
   @Test
-  void toolsAreAskedOfTheRunAndTheModelGoesOnWhenAllHaveSettled() {
+  void toolsAreRequestedFromTheRunAndTheModelContinuesWhenAllHaveSettled() {
     play.converse(converse("k1", agent()))
         .model("k1", 1, wants(call("a", "{}"), call("b", "{'x':1}")));
     assertThat(play.factNames()).containsExactly("ModelReplied");
@@ -153,13 +153,13 @@ class SessionDeciderTest {
   }
 
   @Test
-  void sayingNothingAndCallingNothingIsAText() {
+  void aResponseWithoutTextOrCallsIsATextReply() {
     play.converse(converse("k1", agent())).model("k1", 1, wants());
     assertThat(play.factNames()).containsExactly("ModelReplied", "Replied");
   }
 
   @Test
-  void argumentsThatAreNoObjectAndTooManyCallsAreAnsweredHere() {
+  void nonObjectArgumentsAndExcessCallsAreAnsweredByTheSession() {
     ModelAnswer.Call[] many =
         IntStream.range(0, 34).mapToObj(_ -> call("a", "{}")).toArray(ModelAnswer.Call[]::new);
     many[0] = call("a", "'oops'");
@@ -170,7 +170,7 @@ class SessionDeciderTest {
   }
 
   @Test
-  void strangeAndRepeatedAnswersChangeNothing() {
+  void unknownAndDuplicateResultsAreIgnored() {
     play.model("k1", 1, text("nobody asked"));
     assertThat(play.facts()).isEmpty();
     play.converse(converse("k1", agent())).model("k1", 2, text("from the future"));
@@ -186,7 +186,7 @@ class SessionDeciderTest {
   }
 
   @Test
-  void theSameKeyActsOnceAndIsAnsweredAgain() {
+  void aRepeatedKeyIsProcessedOnceAndGetsTheSameReply() {
     play.converse(converse("k1", agent())).converse(converse("k1", agent()));
     assertThat(play.facts()).isEmpty();
     assertThat(play.effects()).isEmpty();
@@ -198,7 +198,7 @@ class SessionDeciderTest {
   }
 
   @Test
-  void messagesWaitTheirTurnUpToTheBound() {
+  void messagesAreQueuedUpToTheLimit() {
     play.converse(converse("k1", agent()))
         .converse(converse("k2", agent()))
         .converse(converse("k3", agent()));
@@ -265,7 +265,7 @@ class SessionDeciderTest {
   }
 
   @Test
-  void aReplyThatMissesItsSchemaIsRepairedOnce() {
+  void aReplyThatViolatesItsSchemaIsRepairedOnce() {
     var agent =
         agent(5, Optional.of(json("{'type':'object','required':['risk']}")), Optional.empty());
     play.converse(converse("k1", agent)).model("k1", 1, text("no JSON at all"));
@@ -276,7 +276,7 @@ class SessionDeciderTest {
   }
 
   @Test
-  void aReplyThatMissesItsSchemaTwiceFailsWithTheFaults() {
+  void aReplyThatViolatesItsSchemaTwiceFailsWithTheErrors() {
     var agent =
         agent(5, Optional.of(json("{'type':'object','required':['risk']}")), Optional.empty());
     play.converse(converse("k1", agent))
@@ -308,7 +308,7 @@ class SessionDeciderTest {
   }
 
   @Test
-  void whatIsInFlightIsKnownFromTheStateAlone() {
+  void callsInFlightAreDerivedFromTheStateAlone() {
     play.converse(converse("k1", agent()));
     assertThat(SessionEffectPlanner.inFlight(play.state()))
         .containsExactly(new SessionEffect.CallModel("k1", 1));

@@ -78,7 +78,7 @@ class SessionEntityTest {
   }
 
   @Test
-  void recoveryInTheMiddleOfAToolCallGoesOn() {
+  void recoveryInTheMiddleOfAToolCallContinues() {
     var session = stand.session();
     session.runCommand(converse("k1", scripted(READS_A_DIFF)));
     var wanted = run.expectMessageClass(RunCommand.RequestTool.class);
@@ -150,7 +150,7 @@ class SessionEntityTest {
   }
 
   @Test
-  void theSameKeyTwiceActsOnceAndIsAnsweredTwice() {
+  void aRepeatedKeyIsProcessedOnceAndGetsTheSameReply() {
     var session = stand.session();
     var message = converse("k1", scripted("[{'reply':'hi'}]"));
     session.runCommand(message);
@@ -164,7 +164,7 @@ class SessionEntityTest {
   }
 
   @Test
-  void aRefusedToolIsToldToTheModel() throws InterruptedException {
+  void aRefusedToolIsReportedToTheModel() throws InterruptedException {
     var session = stand.session();
     session.runCommand(converse("k1", scripted(READS_A_DIFF)));
     var wanted = run.expectMessageClass(RunCommand.RequestTool.class);
@@ -189,7 +189,7 @@ class SessionEntityTest {
   }
 
   @Test
-  void anIdleSessionAsksToLeaveMemory() {
+  void anIdleSessionRequestsPassivation() {
     var brief =
         new SessionSettings(
             1,

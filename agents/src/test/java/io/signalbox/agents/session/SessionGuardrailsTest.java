@@ -64,7 +64,7 @@ class SessionGuardrailsTest {
   }
 
   @Test
-  void largeDataGoesOnWithItsSecretsHiddenAndStaysApart() {
+  void largeDataIsRedactedAndStaysExternalized() {
     var heard = talk.checkInputAsync(large(GuardrailAction.REDACT)).join().message().orElseThrow();
     assertThat(BlobExternalizer.findReferences(heard)).isNotEmpty();
     JsonNode data = blobs.resolve("default", heard).toCompletableFuture().join().data();

@@ -22,7 +22,7 @@ class SessionModelServiceTest {
   }
 
   @Test
-  void passingFailuresOfAModelAreTriedAgainAndLastingOnesNot() {
+  void onlyTransientModelFailuresAreRetried() {
     AtomicInteger calls = new AtomicInteger();
     var session =
         stand.session(
@@ -40,7 +40,7 @@ class SessionModelServiceTest {
   }
 
   @Test
-  void aModelIsGivenUpAfterTheLastTryAndWhenItAsksForTooMuchTime() {
+  void retriesEndAfterTheLastAttemptOrAnExcessiveRetryDelay() {
     var session =
         stand.session(_ -> new ModelAnswer.Failed(503, "busy"), SessionEntityHarness.SETTINGS);
     session.runCommand(converse("k1", agent()));

@@ -26,7 +26,7 @@ class SessionStateTest {
   }
 
   @Test
-  void theTranscriptTellsWhoSaidWhat() {
+  void theTranscriptNamesTheAuthorOfEachMessage() {
     play.converse(converse("k1", agent()))
         .model("k1", 1, wants(call("github.get-diff", "{'number':7}")))
         .tool("k1", "m0001t001", done("{'diff':'x'}"))
@@ -39,7 +39,7 @@ class SessionStateTest {
   }
 
   @Test
-  void everythingKeptIsBounded() {
+  void allStoredStateIsBounded() {
     for (int i = 0; i < 300; i++) {
       play.converse(converse("k" + i, agent())).model("k" + i, 1, text("x".repeat(5_000)));
     }

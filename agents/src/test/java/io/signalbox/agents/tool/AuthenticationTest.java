@@ -79,7 +79,7 @@ class AuthenticationTest {
   }
 
   @Test
-  void a403IsAnAuthorizationErrorAndOthersAreOfCommunication() {
+  void status403IsAnAuthorizationErrorAndOthersAreCommunicationErrors() {
     try (var server =
         StubHttpService.of(
             request -> Reply.json(Integer.parseInt(request.path().substring(1)), "{}"))) {
@@ -93,7 +93,7 @@ class AuthenticationTest {
   }
 
   @Test
-  void aTokenIsAskedForOnceHoweverManyCallsWaitForIt() throws Exception {
+  void concurrentCallsShareOneTokenRequest() throws Exception {
     try (var server = new TokenServer("\"expires_in\": 3600");
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       var calls = new ArrayList<Callable<Outcome>>();
@@ -112,7 +112,7 @@ class AuthenticationTest {
   }
 
   @Test
-  void aTokenThatIsAboutToEndIsRenewedAndARefusedOneOnce() {
+  void anExpiringTokenIsRenewedAndARejectedOneIsRenewedOnce() {
     try (var server = new TokenServer("\"expires_in\": 1")) {
       bench.http(client(server.url(), "client_secret_post"));
       bench.http(client(server.url(), "client_secret_post"));
@@ -133,7 +133,7 @@ class AuthenticationTest {
   }
 
   @Test
-  void clientsShowThemselvesInEveryWay() {
+  void everyClientAuthenticationMethodWorks() {
     try (var server = new TokenServer("\"expires_in\": 3600")) {
       bench.http(client(server.url(), "client_secret_basic"));
       assertThat(server.last().header("Authorization"))
@@ -159,7 +159,7 @@ class AuthenticationTest {
   }
 
   @Test
-  void everyGrantSaysWhatItMust() {
+  void everyGrantSendsItsRequiredParameters() {
     try (var server = new TokenServer("\"expires_in\": 3600")) {
       bench.http(
           granted(server.url(), "password", "\"username\": \"ada\", \"password\": \"pass word\","));
@@ -236,7 +236,7 @@ class AuthenticationTest {
   }
 
   @Test
-  void aRefusingTokenEndpointIsToldByItsOwnWordsAndAFailingOneIsOfCommunication() {
+  void aTokenRefusalKeepsItsMessageAndATokenEndpointFailureIsACommunicationError() {
     try (var server =
         StubHttpService.of(
             _ -> Reply.json(400, "{\"error\":\"invalid_client\",\"sent\":\"s3cr3t&\"}"))) {
@@ -254,7 +254,7 @@ class AuthenticationTest {
   }
 
   @Test
-  void changingCallsCarryTheirKeyUnlessTheyBringOne() {
+  void writesCarryAnIdempotencyKeyUnlessTheyAlreadyHaveOne() {
     try (var server = StubHttpService.of(_ -> Reply.json(200, "{}"))) {
       bench.http(PlainHttpTest.post(server.url()));
       assertThat(server.received().getFirst().header("Idempotency-Key"))

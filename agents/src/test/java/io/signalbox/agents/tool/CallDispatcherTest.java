@@ -58,7 +58,7 @@ class CallDispatcherTest {
   }
 
   @Test
-  void beyondTheBoundCallsWaitAndThenAreAnsweredAtOnceWithATimeToComeBack() {
+  void callsBeyondTheLimitQueueAndThenAreRefusedWithARetryDelay() {
     var settings =
         ToolExecutionHarness.settings("max-in-flight = 1, http.timeout = 1s", Optional.empty());
     var run = KIT.createTestProbe(RunCommand.class);

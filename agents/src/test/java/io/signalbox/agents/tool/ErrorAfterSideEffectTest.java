@@ -29,7 +29,7 @@ class ErrorAfterSideEffectTest {
 
   @ParameterizedTest
   @ValueSource(ints = {302, 303, 408, 500, 502, 503, 504, 520, 524})
-  void onlyAReadIsToldAsFailed(int status) {
+  void onlyAReadIsReportedAsFailed(int status) {
     try (var server = StubHttpService.of(_ -> Reply.json(status, "{}"))) {
       for (var method : List.of("post", "put", "patch", "delete")) {
         assertThat(bench.http(call(method, server.url())))
@@ -43,7 +43,7 @@ class ErrorAfterSideEffectTest {
 
   @ParameterizedTest
   @CsvSource({"404, {}", "500, {}", "200, <html>", "302, {}"})
-  void aWriteWhoseResultLiesElsewhereIsDoneWhateverIsThere(int status, String body) {
+  void aRedirectedWriteWhoseResultCannotBeReadIsUnknownAndNotRepeated(int status, String body) {
     try (var server =
         StubHttpService.of(
             it ->
@@ -60,7 +60,7 @@ class ErrorAfterSideEffectTest {
   }
 
   @Test
-  void aRefusalIsOneHoweverLongItTalks() {
+  void aRefusalStaysARefusalHoweverLongItsBodyIs() {
     try (var small = ToolExecutionHarness.with("http.max-response-bytes = 4096");
         var server = StubHttpService.of(_ -> Reply.of(422, "text/plain", "x".repeat(9_000)))) {
       assertThat(small.http(call("post", server.url()))).isInstanceOf(Outcome.Failed.class);
@@ -69,8 +69,7 @@ class ErrorAfterSideEffectTest {
 
   @ParameterizedTest
   @CsvSource({"WRITE, IDEMPOTENT", "WRITE, ASK", "DESTRUCTIVE, PROBE"})
-  void aResultThatDoesNotFitIsNoReasonToSayThatNothingWasDone(
-      ToolRisk risk, OnUnknownOutcome policy) {
+  void anInvalidResultDoesNotMeanThatTheCallHadNoEffect(ToolRisk risk, OnUnknownOutcome policy) {
     try (var server = StubHttpService.of(_ -> Reply.json(200, "{\"id\": \"seven\"}"))) {
       var config = "{\"method\": \"post\", \"url\": \"%s\"}".formatted(server.url());
       var result = "{\"type\": \"object\", \"properties\": {\"id\": {\"type\": \"integer\"}}}";
@@ -80,7 +79,7 @@ class ErrorAfterSideEffectTest {
   }
 
   @Test
-  void aToolThatWritesSendsItsKeyWhereverNothingElseIsSaid() {
+  void aWriteToolSendsItsIdempotencyKeyByDefault() {
     try (var server = StubHttpService.of(_ -> Reply.json(200, "{}"))) {
       var config = "{\"method\": \"post\", \"url\": \"%s\"}".formatted(server.url());
       bench.call(tool(ToolRisk.WRITE, OnUnknownOutcome.IDEMPOTENT, config), "{}");
@@ -89,7 +88,7 @@ class ErrorAfterSideEffectTest {
   }
 
   @Test
-  void whatWasDeletedIsGoneWhenItIsDeletedAgain() {
+  void aRepeatedDeleteOfAMissingResourceSucceeds() {
     try (var server = StubHttpService.of(_ -> Reply.json(404, "{}"))) {
       var order = ToolExecutionHarness.httpOrder(call("delete", server.url()));
       assertThat(bench.toolbox().execute(order)).isInstanceOf(Outcome.Failed.class);
@@ -101,7 +100,7 @@ class ErrorAfterSideEffectTest {
   }
 
   @Test
-  void whatExistsMayHaveBeenMadeByAnEarlierAttempt() {
+  void anExistingResourceMayComeFromAnEarlierAttempt() {
     try (var server =
         StubHttpService.of(_ -> Reply.json(409, "{\"message\": \"already exists\"}"))) {
       var order = ToolExecutionHarness.httpOrder(call("post", server.url()));

@@ -43,7 +43,7 @@ class HttpToolTest {
   }
 
   @Test
-  void placesInQueryHeadersAndBodyKeepTheirTypes() {
+  void placeholdersInQueryHeadersAndBodyKeepTheirTypes() {
     try (var server = StubHttpService.of(_ -> Reply.json(200, "{}"))) {
       var tool =
           writing(
@@ -78,7 +78,7 @@ class HttpToolTest {
   }
 
   @Test
-  void aProbeLooksForTheKeyAndBelievesOnlyAClearAnswer() {
+  void aProbeLooksForTheKeyAndAcceptsOnlyAClearAnswer() {
     try (var server =
             StubHttpService.of(got -> Reply.json(got.path().endsWith("/r1-7") ? 200 : 500, "{}"));
         var none = StubHttpService.of(_ -> Reply.json(404, "{}"));
@@ -179,7 +179,7 @@ class HttpToolTest {
   }
 
   @Test
-  void aResultThatIsNotWhatWasDeclaredIsAFault() {
+  void aResultThatViolatesItsSchemaIsAnError() {
     try (var server = StubHttpService.of(_ -> Reply.json(200, "{\"price\": \"free\"}"))) {
       var declared =
           declaring(

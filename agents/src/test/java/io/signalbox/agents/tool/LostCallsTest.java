@@ -74,7 +74,7 @@ class LostCallsTest {
   }
 
   @Test
-  void noTlsAtTheOtherSideIsAFailureAndNeverClaimedToBeMore() {
+  void aServerWithoutTlsCausesACommunicationFailure() {
     try (var server = MisbehavingServer.that(Manner.GREET)) {
       var given = get(server.url().replace("http:", "https:"));
       // the JDK's client now and then tells a failed handshake only as a lost connection

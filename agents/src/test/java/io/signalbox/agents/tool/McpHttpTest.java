@@ -183,7 +183,7 @@ class McpHttpTest {
   }
 
   @Test
-  void aServersOwnErrorIsToldWhateverTheStatus() {
+  void aServersOwnErrorIsReportedWhateverTheStatus() {
     for (int status : new int[] {200, 400}) {
       Outcome.Failed no = failed(call(ToolRisk.WRITE, error(status, -32602, "the pot is empty")));
       assertThat(no.detail()).isEqualTo("the pot is empty");
@@ -193,7 +193,7 @@ class McpHttpTest {
   }
 
   @Test
-  void whoIsNotLetInHasNotActed() {
+  void anUnauthorizedCallHasNoEffect() {
     assertThat(failed(call(ToolRisk.WRITE, Reply.json(401, "{}"))).kind())
         .isEqualTo("authentication");
     Outcome.Failed no = failed(call(ToolRisk.WRITE, Reply.of(403, "text/plain", "not on Sundays")));
@@ -278,7 +278,7 @@ class McpHttpTest {
   }
 
   @Test
-  void whoIsTooBusySaysWhenToComeBack() {
+  void aBusyServerGivesARetryDelay() {
     Outcome.Failed no =
         failed(call(ToolRisk.WRITE, Reply.json(429, "{}").with("Retry-After", "7")));
     assertThat(no.status()).isEqualTo(429);
@@ -302,7 +302,7 @@ class McpHttpTest {
   }
 
   @Test
-  void aForgottenSessionIsBegunAnewAndTheCallMadeOnce() {
+  void anExpiredSessionIsReopenedAndTheCallIsMadeOnce() {
     for (Reply forgotten :
         new Reply[] {
           Reply.json(404, ERROR.formatted("null", -32001, "Session not found")),

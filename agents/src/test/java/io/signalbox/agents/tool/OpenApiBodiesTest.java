@@ -42,7 +42,7 @@ class OpenApiBodiesTest {
   };
 
   @Test
-  void contentIsSentAsWhatItIsOrNotAtAll() {
+  void contentIsSentInItsOwnMediaTypeOrRefused() {
     var all = new SoftAssertions();
     for (var row : TYPES) {
       all.assertThat(service.call(body(row[0], ""), row[1]).content())
@@ -53,7 +53,7 @@ class OpenApiBodiesTest {
   }
 
   @Test
-  void ofSeveralTypesTheOneThatSuitsIsTakenOrTheOneThatIsAskedFor() {
+  void theRequestedOrBestMatchingMediaTypeIsUsed() {
     var patches =
         """
         {"openapi": "3.0.3", "paths": {"/x": {"patch": {"operationId": "it", "requestBody": {"content": {
@@ -144,7 +144,7 @@ class OpenApiBodiesTest {
   }
 
   @Test
-  void formsOfTwoAreWrittenAsTheyAreConsumed() {
+  void swagger2FormsUseTheDeclaredMediaType() {
     var two =
         """
         {"swagger": "2.0", "consumes": ["application/json"], "paths": {"/x": {"post": {"operationId": "it",
@@ -195,7 +195,7 @@ class OpenApiBodiesTest {
   }
 
   @Test
-  void whatOnlyTheServiceFillsInIsNotAskedFor() {
+  void readOnlyPropertiesAreNotRequired() {
     var cat =
         """
         {"openapi": "3.0.3", "paths": {"/x": {"post": {"operationId": "it", "requestBody": {"content": {

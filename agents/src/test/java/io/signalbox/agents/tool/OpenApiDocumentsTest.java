@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Tests how OpenAPI documents are parsed and cached. */
 class OpenApiDocumentsTest {
   @Test
-  void wordsOfYamlAreTextsWhereTheDocumentMeansTexts() {
+  void yamlScalarsAreStringsWhereTheDocumentExpectsStrings() {
     var document =
         """
         openapi: 3.0.3

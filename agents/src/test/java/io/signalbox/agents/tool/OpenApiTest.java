@@ -92,7 +92,7 @@ class OpenApiTest {
   }
 
   @Test
-  void parametersOfTwoGoWhereTheyBelong() {
+  void swagger2ParametersAreSentInTheirLocations() {
     try (var server = serving("/docs/api.json", TWO)) {
       call(
           server,
@@ -114,7 +114,7 @@ class OpenApiTest {
   }
 
   @Test
-  void parametersOfThreeAreWrittenInTheirStyles() {
+  void openApi3ParametersAreWrittenInTheirStyles() {
     try (var server = serving("/api.yaml", THREE)) {
       call(
           server,
@@ -146,7 +146,7 @@ class OpenApiTest {
   }
 
   @Test
-  void everythingThatIsWrongIsToldAtOnceAndNothingIsSent() {
+  void allErrorsAreReportedTogetherAndNothingIsSent() {
     try (var server = serving("/api.yaml", THREE)) {
       var failed =
           failure(
@@ -181,7 +181,7 @@ class OpenApiTest {
   }
 
   @Test
-  void anOperationThatIsNotThereIsToldWithThoseThatAre() {
+  void anUnknownOperationIsReportedWithTheKnownOnes() {
     try (var server = serving("/api.json", TWO)) {
       var failed = failure(call(server, "/api.json", "drop", "{}"));
       assertThat(failed.status()).isEqualTo(404);
@@ -190,7 +190,7 @@ class OpenApiTest {
   }
 
   @Test
-  void documentsThatCannotBeUsedAreToldApart() {
+  void documentsThatCannotBeUsedAreDistinguished() {
     refused("<html>", "neither JSON nor YAML|not an OpenAPI document");
     refused("{\"a\": 1}", "not an OpenAPI document");
     refused("{\"openapi\": \"4.0.0\"}", "version '4.0.0' is not supported");
@@ -248,7 +248,7 @@ class OpenApiTest {
   }
 
   @Test
-  void aProbeTellsOperationsThatMayBeRepeatedFromThoseThatMayNot() {
+  void aProbeDistinguishesRepeatableOperationsFromOthers() {
     try (var server = serving("/api.json", TWO)) {
       assertThat(
               bench

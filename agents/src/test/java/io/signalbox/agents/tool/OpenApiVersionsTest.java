@@ -94,7 +94,7 @@ class OpenApiVersionsTest {
   }
 
   @Test
-  void keysOfAnApiAreGivenLikeParameters() {
+  void apiKeysArePassedLikeParameters() {
     var keys =
         """
         "a": {"type": "apiKey", "in": "header", "name": "X-Key"}, "b": {"type": "apiKey", "in": "query", "name": "key"},
@@ -144,7 +144,7 @@ class OpenApiVersionsTest {
   }
 
   @Test
-  void whatLiesElsewhereSpoilsOnlyWhatNeedsIt() {
+  void anExternalReferenceBreaksOnlyTheOperationsThatUseIt() {
     var document =
         """
         {"openapi": "3.0.3", "paths": {"/a": {"$ref": "other.yaml#/a"},

@@ -40,7 +40,7 @@ class PlainHttpTest {
   }
 
   @Test
-  void whatIsNoTextComesBackInBase64() {
+  void binaryContentIsReturnedInBase64() {
     for (var answer :
         new String[][] {
           {"image/png", "89504e470d0a1a0a", "iVBORw0KGgo="},
@@ -118,7 +118,7 @@ class PlainHttpTest {
   }
 
   @Test
-  void whatIsNotSuccessFailsWithItsStatusAndWords() {
+  void anErrorResponseFailsWithItsStatusAndMessage() {
     try (var server = StubHttpService.of(_ -> Reply.json(404, "{\"message\":\"no such pet\"}"))) {
       var failed = failure(bench.http(get(server.url() + "/pet/9")));
       assertThat(failed.kind()).isEqualTo("communication");
@@ -149,7 +149,7 @@ class PlainHttpTest {
   }
 
   @Test
-  void aRedirectFailsUnlessItIsToBeFollowedAndThenKeepsCredentialsAtHome() {
+  void aRedirectFailsUnlessEnabledAndNeverTakesCredentialsToAnotherOrigin() {
     try (var other = StubHttpService.of(_ -> Reply.json(200, "\"there\""));
         var server =
             StubHttpService.of(
@@ -182,7 +182,7 @@ class PlainHttpTest {
   }
 
   @Test
-  void garbageInPlaceOfJsonIsARuntimeFaultThatShowsIt() {
+  void malformedJsonIsARuntimeErrorThatQuotesIt() {
     try (var server = StubHttpService.of(_ -> Reply.json(200, "<html>oops"))) {
       var failed = failure(bench.http(get(server.url())));
       assertThat(failed.kind()).isEqualTo("runtime");
@@ -193,7 +193,7 @@ class PlainHttpTest {
   }
 
   @Test
-  void aResponseBeyondTheBoundIsCutOff() {
+  void aResponseBeyondTheLimitIsCutOff() {
     try (var server = StubHttpService.of(_ -> Reply.of(200, "text/plain", "x".repeat(5_000)))) {
       assertThat(failure(bench.http(get(server.url()))).detail()).contains("more than 4096 bytes");
     }

@@ -58,7 +58,7 @@ class SecretsTest {
   }
 
   @Test
-  void whatAServerEchoesIsHiddenInEveryOutputAndEncoding() {
+  void anEchoedSecretIsMaskedInEveryOutputAndEncoding() {
     try (var bench = ToolExecutionHarness.with(VALUES);
         var server =
             StubHttpService.of(
@@ -132,7 +132,7 @@ class SecretsTest {
   }
 
   @Test
-  void aSecretThatIsNotThereIsToldByItsNameAndWhereToPutIt() {
+  void aMissingSecretIsReportedWithItsNameAndARemedy() {
     try (var bench = ToolExecutionHarness.with(VALUES)) {
       var failed =
           failure(
@@ -216,7 +216,7 @@ class SecretsTest {
   }
 
   @Test
-  void whatIsConfiguredIsKeptOutOfTheSettingsWords() {
+  void printedSettingsContainNoSecret() {
     assertThat(ToolExecutionHarness.settings(VALUES, Optional.empty()).toString())
         .doesNotContain("hunter22");
   }

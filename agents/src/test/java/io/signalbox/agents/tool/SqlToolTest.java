@@ -125,7 +125,7 @@ class SqlToolTest {
   }
 
   @Test
-  void theRoleSeesOnlyWhatItMay() {
+  void theDatabaseRoleLimitsWhatAQueryReads() {
     assertThat(failure(call("internal", "select * from public.secret", "{}")).detail())
         .contains("permission denied");
   }
@@ -202,14 +202,14 @@ class SqlToolTest {
   }
 
   @Test
-  void aValueThatDoesNotFitIsTheCallersFault() {
+  void aValueOfTheWrongTypeIsAClientError() {
     var failed = failure(call("internal", "select :d::date", "{\"d\": \"no date\"}"));
     assertThat(failed.kind()).isEqualTo("validation");
     assertThat(failed.status()).isEqualTo(422);
   }
 
   @Test
-  void aDatabaseThatIsAwayOrUnknownIsSaidToBeSo() {
+  void anUnreachableOrUnknownDatabaseIsReported() {
     assertThat(failure(call("away", "select 1", "{}")).status()).isEqualTo(503);
     assertThat(failure(call("nowhere", "select 1", "{}")).detail())
         .contains("nowhere", "[away, internal, owner]");

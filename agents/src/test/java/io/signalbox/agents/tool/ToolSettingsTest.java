@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ToolSettingsTest {
   @Test
-  void withoutAnyWordTheServicesArePublicAndNothingIsConfigured() {
+  void byDefaultServicesHaveTheirPublicAddressesAndNoCredentials() {
     var settings = ToolExecutionHarness.settings("", Optional.empty());
     assertThat(settings.maxInFlight()).isEqualTo(512);
     assertThat(settings.http().timeout()).isEqualTo(Duration.ofSeconds(30));

@@ -14,7 +14,7 @@ class LatencyAttributionTest {
   }
 
   @Test
-  void whatGoesOnTwiceAtOnceCountsOnceAndOnlyTheSlowestCallsAreExplained() {
+  void overlappingWorkCountsOnceAndOnlyTheSlowestCallsAreExplained() {
     List<Range<Instant>> calls = new ArrayList<>(List.of(Range.closedOpen(at(900), at(1000))));
     for (int i = 0; i < 99; i++) {
       calls.add(Range.closedOpen(at(i), at(i + 1)));

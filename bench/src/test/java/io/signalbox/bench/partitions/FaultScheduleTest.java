@@ -37,7 +37,7 @@ class FaultScheduleTest {
   }
 
   @Test
-  void everyKindComesBeforeAnyComesAgain() {
+  void everyKindOfFaultOccursBeforeAnyRepeats() {
     List<ScheduledFault> troubles =
         of(7, FaultKind.KILL, FaultKind.STOP, FaultKind.KILL_DATABASE).faults();
     assertThat(troubles.subList(0, 3).stream().map(it -> it.createFault().getClass()))
@@ -45,7 +45,7 @@ class FaultScheduleTest {
   }
 
   @Test
-  void whatIsLeftOutDoesNotCome() {
+  void anExcludedFaultNeverOccurs() {
     assertThat(of(7, FaultKind.KILL).faults())
         .allSatisfy(it -> assertThat(it.createFault()).isInstanceOf(InjectedFault.Kill.class));
   }

@@ -50,7 +50,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void aRunAsItShouldBe() {
+  void aCorrectRunHasNoViolations() {
     assertThat(broken(TOLD, List.of(EFFECT), whole().of("r"))).isEmpty();
   }
 
@@ -64,12 +64,12 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void anEffectTwiceThatWasSentOnce() {
+  void aDuplicateEffectOfOneDispatchIsAViolation() {
     assertThat(broken(whole(), EFFECT, EFFECT)).containsExactly("no effect twice");
   }
 
   @Test
-  void aCallSentAgainThoughNothingWasUnknown() {
+  void aResendWithoutAnUnknownOutcomeIsAViolation() {
     JournalRowBuilder run =
         sent()
             .row("a", "running", call("callDispatched", "r-2"))
@@ -78,7 +78,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void aCallMayBeSentAgainWhoseLeaseWasOverBeforeItLeft() {
+  void aCallMayBeResentIfItsLeaseExpiredBeforeItWasSent() {
     String again =
         call("callDispatched", "r-2").replace("}", ",\"why\":\"nothing was sent: too late\"}");
     JournalRowBuilder run =
@@ -90,19 +90,19 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void anEffectThatIsInNoJournal() {
+  void anUnjournalledEffectIsAViolation() {
     assertThat(broken(whole(), EFFECT, new ExternalEffect("r", "first", "r-9")))
         .containsExactly("journal before effect");
   }
 
   @Test
-  void anEffectOfACallThatFailedForCertain() {
+  void anEffectOfADefinitelyFailedCallIsAViolation() {
     JournalRowBuilder run = sent().row("a", "completed", settled("r-2", "failed"), completed());
     assertThat(broken(run, EFFECT)).containsExactly("failed means nothing happened");
   }
 
   @Test
-  void anEffectOfACallThatFailedThoughItsOutcomeWasUnknown() {
+  void anEffectOfACallThatFailedAfterAnUnknownOutcomeIsAViolation() {
     JournalRowBuilder run =
         sent()
             .row("a", "running", call("callUnknown", "r-2"), call("callDispatched", "r-2"))
@@ -111,7 +111,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void anEffectThatCameAfterAPersonHadLookedForIt() {
+  void anEffectOfACallThatAPersonResolvedIsNotAViolation() {
     JournalRowBuilder run =
         sent()
             .row("a", "running", call("callUnknown", "r-2"), call("callResolved", "r-2"))
@@ -121,12 +121,12 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void aSuccessWithoutAnEffect() {
+  void aSuccessWithoutAnEffectIsAViolation() {
     assertThat(broken(whole())).containsExactly("done means it happened");
   }
 
   @Test
-  void aStepDoneAgain() {
+  void aRepeatedStepIsAViolation() {
     JournalRowBuilder run =
         sent()
             .row("a", "running", settled("r-2", "succeeded"), call("callDispatched", "r-3"))
@@ -136,7 +136,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void aCallSettledTwice() {
+  void aCallThatIsSettledTwiceIsAViolation() {
     JournalRowBuilder run =
         sent()
             .row("a", "running", settled("r-2", "failed"))
@@ -145,32 +145,32 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void anAcknowledgedEventThatNeverCame() {
+  void aLostAcknowledgedEventIsAViolation() {
     List<ClientObservation> told = List.of(new ClientObservation.EventAccepted("r", "other"));
     assertThat(broken(told, List.of(EFFECT), whole().of("r"))).containsExactly("no event lost");
   }
 
   @Test
-  void anEventThatCameTwice() {
+  void aDuplicateEventIsAViolation() {
     JournalRowBuilder run =
         new JournalRowBuilder().row("a", "completed", heard("e"), heard("e"), completed());
     assertThat(broken(run)).containsExactly("events once");
   }
 
   @Test
-  void anAcknowledgedRunThatIsNotThere() {
+  void aLostAcknowledgedRunIsAViolation() {
     List<ClientObservation> told = List.of(new ClientObservation.Started("gone", "ask"));
     assertThat(broken(told, List.of())).containsExactly("nothing lost");
   }
 
   @Test
-  void aRunThatIsThereAndWasDenied() {
+  void anExistingRunThatWasReportedMissingIsAViolation() {
     List<ClientObservation> told = List.of(new ClientObservation.StatusReturned("r", "404"));
     assertThat(broken(told, List.of(EFFECT), whole().of("r"))).containsExactly("nothing lost");
   }
 
   @Test
-  void aRunStartedTwice() {
+  void aRunThatStartsTwiceIsAViolation() {
     JournalRowBuilder run =
         new JournalRowBuilder().row("a", "completed", started("ask"), completed());
     assertThat(broken(List.of(), List.of(), run.of("r"), run.of("s")))
@@ -178,13 +178,13 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void aRunThatDoesNotEnd() {
+  void anUnfinishedRunIsAViolation() {
     assertThat(broken(new JournalRowBuilder().row("a", "running", started("ask"))))
         .containsExactly("all end well");
   }
 
   @Test
-  void anEndThatWasToldAndIsNone() {
+  void aFalselyReportedEndIsAViolation() {
     JournalRowBuilder run = new JournalRowBuilder().row("a", "waiting", started("ask"));
     assertThat(
             broken(
@@ -195,7 +195,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void aRowThatIsMissingOrOutOfPlace() {
+  void aMissingOrMisplacedRowIsAViolation() {
     List<StoredRow> swapped = new ArrayList<>(whole().of("r").rows());
     Collections.swap(swapped, 0, 1);
     assertThat(broken(List.of(), List.of(EFFECT), new EntityJournal("run|default|r", swapped)))
@@ -207,7 +207,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void aWriterThatComesBack() {
+  void aStaleWriterIsAViolation() {
     JournalRowBuilder run =
         new JournalRowBuilder()
             .row("a", "running")

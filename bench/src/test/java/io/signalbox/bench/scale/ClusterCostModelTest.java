@@ -14,7 +14,7 @@ class ClusterCostModelTest {
   }
 
   @Test
-  void aRunCostsWhatItCostsHereAndWhatOtherNodesAdd() {
+  void theCostOfARunIsItsLocalCostPlusTheClusterOverhead() {
     ClusterCostModel model =
         ClusterCostModel.of(List.of(measured(1, 1.0, 1.0), measured(3, 1.8, 1.4))).orElseThrow();
     assertThat(model.nodesMs(1)).isCloseTo(1.0, within(1e-9));
@@ -24,7 +24,7 @@ class ClusterCostModelTest {
   }
 
   @Test
-  void moreReadersHelpUntilWhatTheyCannotShareIsAllThatIsLeft() {
+  void moreReadersHelpUntilOnlySerialWorkRemains() {
     JournalReaderCosts parts = new JournalReaderCosts(20, 10, 40, 120, 30);
     assertThat(parts.runsPerSecond(1)).isCloseTo(1e6 / 200, within(1e-6));
     assertThat(parts.runsPerSecond(2)).isCloseTo(1e6 / 90, within(1e-6));
@@ -34,7 +34,7 @@ class ClusterCostModelTest {
   }
 
   @Test
-  void withoutASingleNodeOrMoreThanOneThereIsNoModel() {
+  void theModelNeedsSingleNodeAndMultiNodeMeasurements() {
     assertThat(ClusterCostModel.of(List.of(measured(2, 1.5, 1.3), measured(3, 1.8, 1.4))))
         .isEmpty();
     assertThat(ClusterCostModel.of(List.of(measured(1, 1.0, 1.0)))).isEmpty();

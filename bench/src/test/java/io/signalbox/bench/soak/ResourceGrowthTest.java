@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class ResourceGrowthTest {
   @Test
-  void whatKeepsGrowingIsFound() {
+  void steadyGrowthIsDetected() {
     assertThat(files(i -> 50 + i).grows()).isTrue();
   }
 

@@ -98,7 +98,7 @@ class AgentsAndToolsTest {
   }
 
   @Test
-  void aRulebookIsCurrentAtOnceHereAndSoonElsewhere() throws Exception {
+  void tenantRulesApplyAtOnceLocallyAndSoonOnOtherNodes() throws Exception {
     Catalog elsewhere = TestCatalogs.open(DATABASE.database(), List.of(CatalogHarness.BUILTIN));
     KIT.spawn(elsewhere.actor());
     assertThat(elsewhere.tenantRules().current("t11").tools()).containsOnlyKeys("github.comment");
@@ -116,7 +116,7 @@ class AgentsAndToolsTest {
   }
 
   @Test
-  void withTheDatabaseAwayTheAnswerIsTooBusy() {
+  void anUnavailableDatabaseIsReportedAsBusy() {
     ActorRef<CatalogCommand> lost =
         KIT.spawn(
             TestCatalogs.open(

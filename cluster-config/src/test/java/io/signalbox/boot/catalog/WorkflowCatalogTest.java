@@ -83,7 +83,7 @@ class WorkflowCatalogTest {
   }
 
   @Test
-  void aCheckFindsWhatADeploymentWouldBeRefusedForAndKeepsNothing() {
+  void validationFindsTheErrorsOfADeploymentAndStoresNothing() {
     String good = workflow("draft", "1.0.0", "set: {hello: world}");
     assertThat(faults(good, Permissions.ALL)).isEmpty();
     assertThat(refusal(catalog.get("t9", "draft", Optional.empty())))
@@ -136,7 +136,7 @@ class WorkflowCatalogTest {
   }
 
   @Test
-  void manyNodesDeployingAtOnceKeepOne() {
+  void concurrentDeploymentsStoreOneVersion() {
     String text = workflow("race", "1.0.0", "set: {hello: world}");
     ActorRef<CatalogCommand> other =
         KIT.spawn(TestCatalogs.open(DATABASE.database(), List.of()).actor());
@@ -153,7 +153,7 @@ class WorkflowCatalogTest {
   }
 
   @Test
-  void anInvalidDefinitionIsRefusedWithEveryFault() {
+  void anInvalidDefinitionIsRefusedWithEveryError() {
     CatalogReply reply =
         catalog.ask(
             to ->
@@ -165,7 +165,7 @@ class WorkflowCatalogTest {
   }
 
   @Test
-  void builtInWorkflowsAreThereAndTheirNamespaceIsReserved() throws Exception {
+  void builtInWorkflowsExistAndTheirNamespaceIsReserved() throws Exception {
     Found tool =
         (Found)
             catalog.ask(
@@ -238,7 +238,7 @@ class WorkflowCatalogTest {
   }
 
   @Test
-  void aWorkflowIsDeletedUnlessARunOfItGoesOn() throws Exception {
+  void aWorkflowIsDeletedUnlessItHasAnActiveRun() throws Exception {
     CatalogResource kept = catalog.deploy("t8", workflow("greet", "1.0.0", "set: {a: 1}"));
     sql(
         "insert into run_view (tenant, id, namespace, workflow, version, digest, status, labels,"

@@ -42,7 +42,7 @@ class NodeRegistryTest {
   }
 
   @Test
-  void ofTwoClustersThatWereOneThatOfTheOldestNodeGoesOn() throws Exception {
+  void afterASplitTheSideWithTheOldestNodeSurvives() throws Exception {
     CompletableFuture<String> apart = new CompletableFuture<>();
     Set<String> all = Set.of("d:1", "d:2", "d:3");
     var first = new AtomicReference<>(all);
@@ -57,7 +57,7 @@ class NodeRegistryTest {
   }
 
   @Test
-  void whoIsAloneWithTheOldestOrHasNotJoinedIsNotApart() {
+  void aNodeThatIsWithTheOldestOrHasNotJoinedIsNotSplitOff() {
     var oldest = new NodeRegistry.Peer("a:1", true, true);
     var younger = new NodeRegistry.Peer("a:2", true, false);
     assertThat(NodeRegistry.isInWrongCluster(List.of(oldest, younger), Set.of("a:1", "a:3")))
@@ -69,7 +69,7 @@ class NodeRegistryTest {
 
   @Test
   @Tag("long")
-  void whoIsOfAnotherClusterIsNotLetInUntilThatOneIsGone() throws Exception {
+  void aNodeOfAnotherClusterIsRefusedUntilThatClusterIsGone() throws Exception {
     NodeRegistry first = enter("a:1", "a:1");
     try (NodeRegistry fellow = enter("a:2", "a:1", "a:2")) {
       assertThat(fellow).isNotNull();
@@ -94,7 +94,7 @@ class NodeRegistryTest {
   @Test
   @Timeout(30)
   @Tag("long")
-  void whoseConnectionEndsHasEnded() throws Exception {
+  void aNodeWhoseConnectionClosesCountsAsStopped() throws Exception {
     try (NodeRegistry one = enter("c:1", "c:1", "c:2")) {
       NodeRegistry other = enter("c:2", "c:1", "c:2");
       Set<String> both = Set.of("c:1#1", "c:2#1");
@@ -108,7 +108,7 @@ class NodeRegistryTest {
   }
 
   @Test
-  void ofTwoThatComeAtOnceTheOlderBegins() {
+  void theOlderOfTwoStartingNodesFormsTheCluster() {
     var older = new NodeRegistry.Peer("a:1", false, true);
     var younger = new NodeRegistry.Peer("b:1", false, false);
     assertThat(NodeRegistry.blockingPeers(List.of(younger), Set.of("a:1"))).isEmpty();
@@ -116,7 +116,7 @@ class NodeRegistryTest {
   }
 
   @Test
-  void aNodeThatStandsStillKeepsNobodyFromJoiningItsOwnCluster() {
+  void aStalledNodeDoesNotBlockJoiningItsCluster() {
     var hung = new NodeRegistry.Peer("a:1", true, true);
     var fellow = new NodeRegistry.Peer("a:2", true, true);
     assertThat(NodeRegistry.blockingPeers(List.of(hung, fellow), Set.of("a:2", "a:3"))).isEmpty();

@@ -20,7 +20,7 @@ class ConfigLoaderTest {
   @TempDir Path folder = Path.of("unset");
 
   @Test
-  void withNothingSetTheDefaultsHold() throws Exception {
+  void theDefaultsApplyWithoutSettings() throws Exception {
     BootSettings settings = BootSettings.from(load(List.of(), Map.of()));
     assertThat(settings)
         .isEqualTo(
@@ -36,7 +36,7 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void everyKeyOfAFileArrivesInItsPlace() throws Exception {
+  void everyKeyOfAFileIsRead() throws Exception {
     Path file =
         Files.writeString(
             folder.resolve("signalbox.conf"),
@@ -164,7 +164,7 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void everyFaultIsToldAtOnceWithItsPlace() throws Exception {
+  void allErrorsAreReportedTogetherWithTheirLocations() throws Exception {
     Path key = Files.write(folder.resolve("content.key"), new byte[] {-1, 0});
     Path file =
         Files.writeString(
@@ -210,7 +210,7 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void whatIsRightIsNotBlamedForWhatIsWrong() {
+  void validSettingsAreNotReportedWithInvalidOnes() {
     Map<String, String> pod =
         Map.of(
             "SIGNALBOX_CLUSTER_HOST", "10.1.2.3",
@@ -229,7 +229,7 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void aWrongCommandLineIsToldAllAtOnce() {
+  void allCommandLineErrorsAreReportedTogether() {
     assertThatThrownBy(
             () -> ServerArguments.parse(List.of("--prot", "--port", "70000", "--node-index", "2")))
         .isInstanceOf(InvalidConfigurationException.class)

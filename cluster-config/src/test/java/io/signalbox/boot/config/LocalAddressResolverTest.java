@@ -20,18 +20,18 @@ class LocalAddressResolverTest {
   }
 
   @Test
-  void aMachineIsFoundUnderTheAddressOfItsName() throws Exception {
+  void theHostNameGivesTheLocalAddress() throws Exception {
     assertThat(of("10.0.0.7", "127.0.0.1", "10.0.0.7", "172.17.0.1")).isEqualTo("10.0.0.7");
   }
 
   @Test
-  void aNameThatStandsForLoopbackIsNoAddressForOthers() throws Exception {
+  void aHostNameThatResolvesToLoopbackIsNotAdvertised() throws Exception {
     assertThat(of("127.0.1.1", "127.0.0.1", "::1", "10.0.0.7", "169.254.0.1", "fd00::7"))
         .isEqualTo("10.0.0.7");
   }
 
   @Test
-  void whereSeveralOrNoneAreLeftOneMustBeNamed() {
+  void anAmbiguousOrMissingAddressMustBeConfigured() {
     assertThatThrownBy(() -> of("127.0.1.1", "127.0.0.1", "10.0.0.7", "172.17.0.1"))
         .isInstanceOf(InvalidConfigurationException.class)
         .hasMessageContainingAll("signalbox.cluster.host", "10.0.0.7, 172.17.0.1");

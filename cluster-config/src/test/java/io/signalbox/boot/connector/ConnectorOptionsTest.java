@@ -50,7 +50,7 @@ class ConnectorOptionsTest {
   }
 
   @Test
-  void everyFaultIsToldAtOnce() throws Exception {
+  void allErrorsAreReportedTogether() throws Exception {
     assertThat(
             faults(
                 List.of("--gateway=http://gateway", "--tools=a/b"),
@@ -67,7 +67,7 @@ class ConnectorOptionsTest {
   }
 
   @Test
-  void whatIsMissingIsNotBlamedOnWhatIsThere() throws Exception {
+  void aMissingOptionCausesNoErrorAboutOtherOptions() throws Exception {
     assertThat(faults(List.of("--tools=a"), Map.of()))
         .containsExactly(
             "signalbox.connector.gateways: names no gateway; set one with --gateway URL");

@@ -55,7 +55,7 @@ class ConnectorToolAllowlistTest {
   }
 
   @Test
-  void onlyWhatIsNamedIsDone() {
+  void onlyListedToolsAreExecuted() {
     ToolDefinition balance = tool("ledger.balance", "http", CONFIG);
     assertThat(objection(balance, "ledger.balance")).isEmpty();
     assertThat(objection(balance, "crm.find", "ledger.*")).isEmpty();
@@ -64,7 +64,7 @@ class ConnectorToolAllowlistTest {
   }
 
   @Test
-  void aPinnedToolIsDoneAsLongAsItIsTheSame() {
+  void aPinnedToolIsExecutedOnlyWhileItIsUnchanged() {
     ToolDefinition balance = tool("ledger.balance", "http", CONFIG);
     String pinned = "ledger.balance@sha256:" + ConnectorToolAllowlist.digest(balance);
     ObjectNode turned = Json.object().put("method", "get").put("url", "http://ledger/balance");
@@ -76,14 +76,14 @@ class ConnectorToolAllowlistTest {
   }
 
   @Test
-  void nothingButToolsOfHttpAndSqlIsDone() {
+  void onlyHttpAndSqlToolsAreExecuted() {
     assertThat(objection(tool("ledger.x", "mcp", CONFIG), "ledger.*")).isPresent();
     assertThat(objection(CallKind.PROCESS, Optional.empty(), "*")).isPresent();
     assertThat(objection(CallKind.HTTP, Optional.empty(), "*")).isPresent();
   }
 
   @Test
-  void aRuleThatSaysNothingStopsTheStart() {
+  void anEmptyRuleFailsStartup() {
     for (String odd : List.of("", "a b", "ledger.*@sha256:12", "*.balance")) {
       assertThatThrownBy(() -> ConnectorToolAllowlist.of(List.of(odd)))
           .hasMessageContaining("tools");

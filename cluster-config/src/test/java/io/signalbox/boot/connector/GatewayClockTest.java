@@ -19,14 +19,14 @@ class GatewayClockTest {
   }
 
   @Test
-  void theOwnClockMayBeWrongByYears() {
+  void theLocalClockMayBeWrongByYears() {
     clock.synchronize(clock.requestTime(), GATEWAY);
     pass(5);
     assertThat(clock.instant()).isEqualTo(GATEWAY.plusSeconds(5));
   }
 
   @Test
-  void theWayOfTheAnswerCountsAsPassed() {
+  void responseLatencyCountsAsElapsedTime() {
     var asked = clock.requestTime();
     pass(3);
     clock.synchronize(asked, GATEWAY);

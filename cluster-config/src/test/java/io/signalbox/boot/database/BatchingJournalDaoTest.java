@@ -18,18 +18,18 @@ class BatchingJournalDaoTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"23505", "22001", "P0001", "42501"})
-  void aRowThatTheDatabaseDoesNotWantIsRefused(String state) {
+  void aRowThatTheDatabaseRefusesIsARejection(String state) {
     assertThat(refused(state)).isTrue();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"08006", "57P01", "53300", "58030", "40001"})
-  void aDatabaseThatIsAwayOrFullRefusesNothing(String state) {
+  void anUnavailableOrFullDatabaseIsNotARejection(String state) {
     assertThat(refused(state)).isFalse();
   }
 
   @Test
-  void otherFailuresAreNotTheDatabasesWord() {
+  void otherFailuresAreNotRejections() {
     assertThat(BatchingJournalDao.isRejection(new IllegalStateException("queue full"))).isFalse();
     assertThat(BatchingJournalDao.isRejection(new SQLException("no state"))).isFalse();
   }

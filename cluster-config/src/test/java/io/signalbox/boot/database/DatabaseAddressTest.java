@@ -50,7 +50,7 @@ class DatabaseAddressTest {
   }
 
   @Test
-  void waitsForAnswersAsLongAsTheyTakeWhereThatIsWanted() throws Exception {
+  void socketAndStatementTimeoutsCanBeDisabled() throws Exception {
     assertThat(
             parse("jdbc:postgresql://db/x?socketTimeout=60&options=-ca=1&b=2")
                 .withoutStatementTimeout()

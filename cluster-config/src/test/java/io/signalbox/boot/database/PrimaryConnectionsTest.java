@@ -13,7 +13,7 @@ class PrimaryConnectionsTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
   @Test
-  void eachHostIsTriedAloneAndGivenUpAsSoonAsAConnectionAttempt() {
+  void eachHostIsTriedAloneWithinTheConnectionTimeout() {
     String url = "jdbc:postgresql://a:1,[::1]:2/db?connectTimeout=3&socketTimeout=60";
 
     assertThat(PrimaryConnections.splitHosts(new DatabaseAddress(url, "u", "p")))

@@ -89,7 +89,7 @@ class EmbeddedPostgresTest {
   }
 
   @Test
-  void aFolderThatTheDatabasesUserCannotReachIsNoHindrance() throws Exception {
+  void startsInAFolderThatTheDatabaseUserCannotReach() throws Exception {
     Path closed =
         Files.createDirectory(
             data.resolve("closed"),
@@ -105,7 +105,7 @@ class EmbeddedPostgresTest {
   }
 
   @Test
-  void tellsWhyTheServerDoesNotStart() throws Exception {
+  void reportsWhyTheServerDoesNotStart() throws Exception {
     EmbeddedPostgres.start(data).close();
     PostgresLayout home = PostgresLayout.of(data, Map.of("hba_file", "/nowhere/access.conf"));
     assertThatThrownBy(() -> EmbeddedPostgres.launch(home, home.port()))
@@ -115,7 +115,7 @@ class EmbeddedPostgresTest {
   }
 
   @Test
-  void wantsThePasswordAndKeepsItFromOthers() throws Exception {
+  void requiresAPasswordAndKeepsItPrivate() throws Exception {
     try (RunningPostgres running = EmbeddedPostgres.start(data)) {
       assertThatThrownBy(
               () -> DriverManager.getConnection(running.url(), running.user(), "guess").close())

@@ -30,7 +30,7 @@ class OtlpSettingsTest {
   }
 
   @Test
-  void whatCannotBeMeantIsRefused() {
+  void invalidSettingsAreRefused() {
     assertThatThrownBy(() -> read("collector:4317", "")).hasMessageContaining("http://HOST:4318");
     assertThatThrownBy(() -> read("http://collector:4318", "secret"))
         .hasMessageContaining("NAME=VALUE")

@@ -60,7 +60,7 @@ class JournalReaderTest {
   }
 
   @Test
-  void whatCommitsLateThoughItBeganEarlierIsNotSkipped() throws Exception {
+  void aTransactionThatCommitsLateIsNotSkipped() throws Exception {
     views.reader();
     try (Connection slow = open();
         Connection quick = open()) {
@@ -202,7 +202,7 @@ class JournalReaderTest {
   }
 
   @Test
-  void goesOnByItselfAfterTheDatabaseWasAway() throws Exception {
+  void resumesAfterADatabaseOutage() throws Exception {
     views.reader();
     try (Connection connection = open()) {
       TestJournalWriter.write(connection, "t|before", 1, begin());

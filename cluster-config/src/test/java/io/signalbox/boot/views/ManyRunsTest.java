@@ -116,7 +116,7 @@ class ManyRunsTest {
   }
 
   @Test
-  void everyFilterOfTheListAnswersBeforeAnybodyWaits() {
+  void everyListFilterRespondsQuickly() {
     List<Filter> filters =
         List.of(
             new Filter("", "", "", "", ""),
@@ -156,7 +156,7 @@ class ManyRunsTest {
   }
 
   @Test
-  void theSummaryIsThereAtOnce() {
+  void theSummaryRespondsQuickly() {
     Principal ada = new Principal("t", "user:ada", Set.of("admin"), false);
     Duration best = HISTORY;
     for (int i = 0; i < 10; i++) {

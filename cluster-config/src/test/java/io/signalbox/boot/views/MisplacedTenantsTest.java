@@ -14,7 +14,7 @@ class MisplacedTenantsTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
   @Test
-  void whoIsElsewhereAndStillHasWorkHereIsFound() throws SQLException {
+  void aTenantOfAnotherClusterWithLocalWorkIsFound() throws SQLException {
     run("running", "one", "null");
     run("ended", "one", "now()");
     run("ended", "two", "now()");

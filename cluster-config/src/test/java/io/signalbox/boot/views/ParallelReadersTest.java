@@ -112,7 +112,7 @@ class ParallelReadersTest {
   }
 
   @Test
-  void readersThatHaveLostTheirTurnBringNoDeletedRunBack() throws Exception {
+  void staleReadersDoNotRestoreADeletedRun() throws Exception {
     runs();
     delete("r3");
     BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
@@ -136,7 +136,7 @@ class ParallelReadersTest {
   }
 
   @Test
-  void aWholeBatchOfRowsThatWereReadBeforeIsPassedOver() throws SQLException {
+  void aWholeBatchOfRowsThatWereReadBeforeIsSkipped() throws SQLException {
     runs();
     views.reader(database, FOUR);
     views.caughtUp();

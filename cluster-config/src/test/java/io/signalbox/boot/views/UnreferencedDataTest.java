@@ -106,7 +106,7 @@ class UnreferencedDataTest {
   }
 
   @Test
-  void whatNothingRefersToGoesOnceItIsOldABatchAtATime() throws Exception {
+  void oldUnreferencedDataIsDeletedInBatches() throws Exception {
     BlobReference young = keep("t", "young");
     assertThat(collect()).isZero();
     assertThat(there("t", young)).isTrue();
@@ -119,7 +119,7 @@ class UnreferencedDataTest {
   }
 
   @Test
-  void whatAJournalRefersToStaysAndOnlyInItsTenant() throws Exception {
+  void referencedDataIsKeptOnlyForItsTenant() throws Exception {
     BlobReference kept = keep("t", "kept");
     BlobReference other = keep("other", "kept");
     refer("t|r", kept);
@@ -132,7 +132,7 @@ class UnreferencedDataTest {
   }
 
   @Test
-  void nothingGoesWhileTheReferencesAreNotRead() throws Exception {
+  void nothingIsDeletedUntilTheReferencesAreRead() throws Exception {
     BlobReference kept = keep("t", "kept");
     refer("t|r", kept); // written, as the row says, in 1970, and no reader has seen it
     old();
@@ -149,7 +149,7 @@ class UnreferencedDataTest {
   }
 
   @Test
-  void whoStoresAnOldValueAgainMakesItYoung() throws Exception {
+  void storingAValueAgainResetsItsAge() throws Exception {
     BlobReference claim = keep("t", "again");
     old();
     keep("t", "again");

@@ -180,7 +180,7 @@ class UserOverviewTest {
   }
 
   @Test
-  void theFirstToEndComesFirstAndWhatOneCannotDecideIsLeftOut() {
+  void approvalsAreSortedByExpiryAndLimitedToThoseTheUserCanDecide() {
     Principal olga = person("user:olga", "officer", "*");
     assertThat(mine(olga, 50, Optional.empty())).containsExactly("soon", "late", "never");
     assertThat(mine(person("user:\"bo\\b\"", "x", "*"), 50, Optional.empty()))
@@ -209,7 +209,7 @@ class UserOverviewTest {
   }
 
   @Test
-  void whatChangedSinceAPositionIsToldOnceAsItIsNow() {
+  void changesSinceAPositionAreReportedOnceInTheirCurrentState() {
     ViewsHarness all = views.orElseThrow();
     Reply.Changed here = changes(all, Optional.empty());
     assertThat(here.items()).isEmpty();

@@ -120,7 +120,7 @@ class ViewActorTest {
   }
 
   @Test
-  void pagesGoThroughTheListNewestFirstWithoutHoleOrRepeat() {
+  void pagesAreNewestFirstWithoutGapsOrDuplicates() {
     List<String> seen = new ArrayList<>();
     Optional<String> cursor = Optional.empty();
     do {
@@ -180,7 +180,7 @@ class ViewActorTest {
   }
 
   @Test
-  void whatCannotBeAskedForIsRefusedWithThePlaceAtFault() {
+  void anInvalidQueryIsRefusedWithTheOffendingField() {
     assertThat(fault(list(q -> with(q, "done", "", "", "", "")))).isEqualTo("/status");
     assertThat(fault(list(q -> with(q, "", "", "team", "", "")))).isEqualTo("/label");
     assertThat(fault(views().ask(to -> ViewsHarness.all("t", 5, Optional.of("bad"), to))))
@@ -193,7 +193,7 @@ class ViewActorTest {
   }
 
   @Test
-  void approvalsAreListedWithWhatIsAsked() {
+  void approvalsAreListedWithTheirRequests() {
     Reply reply =
         views()
             .ask(
@@ -215,7 +215,7 @@ class ViewActorTest {
   }
 
   @Test
-  void aHistoryGoesOnFromAnyNumberAndSaysWhenItHasEnded() {
+  void aHistoryContinuesFromAnyNumberAndSaysWhenItHasEnded() {
     RunId run = new RunId("long", "x");
     long most = 2L * LONG_TURNS - 1;
     for (long after : new long[] {0, 1, 2, 777, 778, most - 1, most, most + 5}) {
@@ -271,7 +271,7 @@ class ViewActorTest {
 
   @Test
   @Timeout(60)
-  void aTenantWithManyReadsDoesNotHoldUpOneWithFew() throws InterruptedException {
+  void aTenantWithManyReadsDoesNotDelayOneWithFew() throws InterruptedException {
     BlockingQueue<Runnable> reads = new LinkedBlockingQueue<>();
     Database slow = new Database(DATABASE.database().pool(), reads::add);
     ActorTestKit kit = views().kit();
@@ -294,7 +294,7 @@ class ViewActorTest {
   }
 
   @Test
-  void whatTheDatabaseCannotHoldDoesNotStopTheViews() {
+  void unstorableValuesDoNotStopTheViews() {
     RunRow run = views().list("odd", 1, Optional.empty()).items().getFirst();
     assertThat(run.workflow()).isEqualTo("odd\ufffdname");
     assertThat(run.labels()).containsEntry("a\ufffdb", "c\ufffdd");

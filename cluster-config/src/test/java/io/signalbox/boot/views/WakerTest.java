@@ -79,7 +79,7 @@ class WakerTest {
   }
 
   @Test
-  void whatWaitsForSomethingFarOffLostNothingAndIsLetBe() throws Exception {
+  void aRunWithADistantTimerIsNotPinged() throws Exception {
     write("run|t|far", 1, "turn", due(begin(), FAR));
     writeRuns(25, later);
     views.reader();
@@ -91,7 +91,7 @@ class WakerTest {
   }
 
   @Test
-  void whatIsDueIsPingedOnceAndThenLeftAloneForAWhile() throws Exception {
+  void aDueRunIsPingedOncePerInterval() throws Exception {
     startAndSweep();
     writeRuns(25, Instant.now());
     assertThat(receive(25)).hasSize(25);
@@ -102,7 +102,7 @@ class WakerTest {
   }
 
   @Test
-  void whereVeryMuchIsDueTenantsTakeTurns() throws Exception {
+  void aLargeBacklogIsSharedFairlyAcrossTenants() throws Exception {
     startAndSweep();
     Instant now = Instant.now();
     var _ =
@@ -124,7 +124,7 @@ class WakerTest {
   }
 
   @Test
-  void aRunThatMovedOnIsPingedAnewAndOneThatEndedNoMore() throws Exception {
+  void aRunThatProgressedIsPingedAgainAndAnEndedOneIsNot() throws Exception {
     startAndSweep();
     writeRuns(2, Instant.now());
     receive(2);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class CrewsCrashJourney {
   @Test
-  void crewsLoseNothingWithANode() throws Exception {
+  void crewsSurviveTheLossOfANode() throws Exception {
     CrewsBenchmark bench = new CrewsBenchmark();
     assertThat(
             bench.run(BenchmarkOptions.parse(List.of("--quick"), bench.options(), bench.flags())))

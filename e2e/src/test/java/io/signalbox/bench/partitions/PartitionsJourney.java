@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class PartitionsJourney {
   @Test
-  void whateverIsCutKilledOrStoppedNothingIsLostOrDoneTwiceUnnoticed() throws Exception {
+  void partitionsKillsAndPausesCauseNoLossOrUnnoticedDuplicate() throws Exception {
     PartitionsBench bench = new PartitionsBench();
     BenchmarkOptions options =
         BenchmarkOptions.parse(

@@ -71,7 +71,7 @@ class DeploymentTest {
   }
 
   @Test
-  void whatTheComposeFileMountsIsThere() throws Exception {
+  void everyMountOfTheComposeFileExists() throws Exception {
     List<Path> mounted = new ArrayList<>();
     for (JsonNode service : compose().get("services")) {
       for (JsonNode volume : service.path("volumes")) {

@@ -48,7 +48,7 @@ class HelmChartTest {
   }
 
   @Test
-  void whatEveryoneGetsIsValid() throws Exception {
+  void theDefaultValuesRenderValidManifests() throws Exception {
     List<JsonNode> objects = Manifests.read(HelmChart.render());
     assertThat(objects)
         .extracting(object -> object.path("kind").asText())

@@ -77,7 +77,7 @@ class GitHubTest {
   }
 
   @Test
-  void faultyCommentsAndStatusesAreRefusedInGitHubsWords() throws Exception {
+  void invalidCommentsAndStatusesGetGitHubsErrorMessages() throws Exception {
     try (SandboxHarness rig = new SandboxHarness(data)) {
       assertThat(rig.post(COMMENTS, "{}", "Authorization", BEARER).status()).isEqualTo(422);
       var broken = rig.post(COMMENTS, "{\"body", "Authorization", BEARER);

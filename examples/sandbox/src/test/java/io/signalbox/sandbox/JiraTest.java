@@ -94,7 +94,7 @@ class JiraTest {
   }
 
   @Test
-  void faultsNameTheField() throws Exception {
+  void errorsNameTheField() throws Exception {
     try (SandboxHarness rig = new SandboxHarness(data)) {
       var plain = ISSUE.replace("{\"type\": \"doc\", \"version\": 1, \"content\": []}", "\"text\"");
       assertThat(rig.post(API + "/issue", plain, "Authorization", BASIC).at("/errors/description"))

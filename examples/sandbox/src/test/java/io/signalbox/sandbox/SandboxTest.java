@@ -20,7 +20,7 @@ class SandboxTest {
   @TempDir private Path data;
 
   @Test
-  void whatWasReceivedOutlivesTheProcess() throws Exception {
+  void receivedDataSurvivesARestart() throws Exception {
     try (SandboxHarness rig = new SandboxHarness(data)) {
       rig.post(COMMENTS, "{\"body\": \"Held back\"}", "Authorization", BEARER);
     }

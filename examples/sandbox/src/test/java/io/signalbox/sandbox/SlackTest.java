@@ -19,7 +19,7 @@ class SlackTest {
   @TempDir private Path data;
 
   @Test
-  void refusalsAreTwoHundredsThatSayNotOk() throws Exception {
+  void refusalsHaveStatus200AndOkFalse() throws Exception {
     try (SandboxHarness rig = new SandboxHarness(data)) {
       var nobody = rig.post(API + "chat.postMessage", MESSAGE);
       assertThat(nobody.status()).isEqualTo(200);

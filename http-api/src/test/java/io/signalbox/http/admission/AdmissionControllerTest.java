@@ -32,7 +32,7 @@ class AdmissionControllerTest {
   }
 
   @Test
-  void nothingNewBeginsWhileMemoryIsShortAndTheClientIsToldWhenToComeAgain() {
+  void newWorkIsRefusedWithRetryAfterWhileMemoryIsLow() {
     assertThatThrownBy(() -> admission.admit("acme", false))
         .isInstanceOfSatisfying(
             ProblemException.class,
@@ -44,7 +44,7 @@ class AdmissionControllerTest {
   }
 
   @Test
-  void whatStopsOrSteersBeginsAllTheSame() {
+  void urgentRequestsAreStillAdmitted() {
     assertThat(admission.admit("acme", true)).isCompleted();
   }
 

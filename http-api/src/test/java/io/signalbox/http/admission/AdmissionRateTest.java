@@ -10,17 +10,17 @@ class AdmissionRateTest {
   private static final AdmissionRate.Window CALM = new AdmissionRate.Window(false, 0, 10, false);
 
   @Test
-  void everythingMayBeginWhileTheNodeKeepsUp() {
+  void everythingIsAdmittedWhileTheNodeKeepsUp() {
     assertThat(AdmissionRate.UNLIMITED.adjust(WAITING, 20).isUnlimited()).isTrue();
   }
 
   @Test
-  void whatWaitsInsideCutsBackToLessThanWasManaged() {
+  void aBacklogLowersTheRateBelowTheMeasuredThroughput() {
     assertThat(AdmissionRate.UNLIMITED.adjust(LATE, 20).perSecond()).isBetween(500.0, 999.0);
   }
 
   @Test
-  void aNodeThatStaysLateStillTakesALittle() {
+  void anOverloadedNodeKeepsAMinimumRate() {
     AdmissionRate rate = AdmissionRate.UNLIMITED;
     for (int i = 0; i < 1000; i++) {
       rate = rate.adjust(LATE, 20);
@@ -29,13 +29,13 @@ class AdmissionRateTest {
   }
 
   @Test
-  void moreMayBeginWhileSomebodyWaitsAndTheNodeKeepsUp() {
+  void theRateRisesWhileRequestsWaitAndTheNodeKeepsUp() {
     AdmissionRate cut = AdmissionRate.UNLIMITED.adjust(LATE, 20);
     assertThat(cut.adjust(WAITING, 20).perSecond()).isGreaterThan(cut.perSecond());
   }
 
   @Test
-  void onceNobodyHasWaitedForAWhileEverythingMayBeginAgain() {
+  void theLimitIsLiftedAfterAPeriodWithoutWaiting() {
     AdmissionRate rate = AdmissionRate.UNLIMITED.adjust(LATE, 20);
     for (int i = 0; i < 49; i++) {
       rate = rate.adjust(CALM, 20);
@@ -45,7 +45,7 @@ class AdmissionRateTest {
   }
 
   @Test
-  void whereSomebodyAsksForLittleTheProcessorsAreKeptToTheirBound() {
+  void cpuUseIsCappedWhileALightTenantIsActive() {
     AdmissionRate rate = AdmissionRate.UNLIMITED;
     double load = 2;
     for (int i = 0; i < 100; i++) { // each request is a thousandth of what they may do

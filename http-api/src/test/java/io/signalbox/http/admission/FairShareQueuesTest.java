@@ -11,14 +11,14 @@ class FairShareQueuesTest {
   private final FairShareQueues<String> shares = new FairShareQueues<>(2, 100);
 
   @Test
-  void afterAPauseATenantBeginsAFewAtOnceAndThenWaits() {
+  void anIdleTenantGetsABurstAndThenWaits() {
     assertThat(shares.tryAcquire("acme")).isTrue();
     assertThat(shares.tryAcquire("acme")).isTrue();
     assertThat(shares.tryAcquire("acme")).isFalse();
   }
 
   @Test
-  void whoWaitsIsNotOvertakenByALaterRequestOfItsTenant() {
+  void aTenantsRequestsAreAdmittedInOrder() {
     crowd("acme", 1);
     shares.distribute(0.5);
     shares.distribute(0.4);
@@ -33,7 +33,7 @@ class FairShareQueuesTest {
   }
 
   @Test
-  void tenantsThatWantMoreThanThereIsGetTheSame() {
+  void tenantsThatExceedTheCapacityGetEqualShares() {
     crowd("a", 50);
     crowd("b", 80);
     List<String> begun = shares.distribute(40);
@@ -42,7 +42,7 @@ class FairShareQueuesTest {
   }
 
   @Test
-  void whatOneTenantDoesNotUseGoesToTheOthers() {
+  void anUnusedShareGoesToOtherTenants() {
     crowd("small", 1);
     crowd("large", 90);
     // two of them fill the small one's permits up for its next requests
@@ -50,14 +50,14 @@ class FairShareQueuesTest {
   }
 
   @Test
-  void aLineEnds() {
+  void aQueueIsBounded() {
     crowd("acme", 100);
     assertThat(shares.enqueue("acme", "one more")).isFalse();
     assertThat(shares.enqueue("other", "one")).isTrue();
   }
 
   @Test
-  void whoHasWaitedTooLongIsTakenOutOfTheLine() {
+  void aRequestThatWaitsTooLongLeavesTheQueue() {
     crowd("acme", 3);
     assertThat(shares.removeExpired(it -> !it.equals("acme 2")))
         .containsExactly("acme 0", "acme 1");
@@ -65,14 +65,14 @@ class FairShareQueuesTest {
   }
 
   @Test
-  void aTenantThatIsSilentNoLongerCounts() {
+  void anIdleTenantNoLongerCounts() {
     shares.recordAdmission("acme");
     Collections.nCopies(3, 2).forEach(shares::decay);
     assertThat(shares.tenants()).isZero();
   }
 
   @Test
-  void itIsUnevenWhileOneTenantAsksForMuchAndAnotherForLittle() {
+  void loadIsUnevenWhileOneTenantIsHeavyAndAnotherLight() {
     crowd("a", 50);
     assertThat(shares.isDemandUneven()).isFalse();
     crowd("b", 40);

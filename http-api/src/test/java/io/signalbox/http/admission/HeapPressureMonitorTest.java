@@ -18,7 +18,7 @@ class HeapPressureMonitorTest {
   }
 
   @Test
-  void whatIsStillInUseAfterACollectionCountsAndWhatIsNotDoesNot() {
+  void onlyHeapThatSurvivesACollectionCounts() {
     HeapPressureMonitor watch = watch();
     assertThat(watch.getAsBoolean()).isFalse();
 
@@ -36,7 +36,7 @@ class HeapPressureMonitorTest {
   }
 
   @Test
-  void garbageThatNobodyHasCollectedYetDoesNotCount() {
+  void uncollectedGarbageDoesNotCount() {
     HeapPressureMonitor watch = watch();
     for (int times = 0; times < 80; times++) {
       List<byte[]> dropped = new ArrayList<>(); // It always fits in the heap.

@@ -12,7 +12,7 @@ class LongLivedConnectionLimiterTest {
   private final LongLivedConnectionLimiter lasting = new LongLivedConnectionLimiter(1);
 
   @Test
-  void aTenantThatHoldsItsPartIsTurnedAwayAndOthersAreNot() {
+  void aTenantAtItsLimitIsRefusedAndOthersAreNot() {
     assertThat(lasting.withConnection("acme", CompletableFuture::new)).isNotDone();
     assertThatThrownBy(() -> lasting.withConnection("acme", CompletableFuture::new))
         .isInstanceOfSatisfying(
@@ -25,7 +25,7 @@ class LongLivedConnectionLimiterTest {
   }
 
   @Test
-  void whatHasFailedHoldsNothing() {
+  void failedWorkReleasesItsSlot() {
     CompletableFuture<String> wait = new CompletableFuture<>();
     assertThat(lasting.withConnection("acme", () -> wait)).isNotDone();
     wait.completeExceptionally(new IllegalStateException("later"));

@@ -11,19 +11,19 @@ class ConnectorConnectionStateTest {
   private static final ConnectorConnectionState<String> CONNECTED = GREETING.connected(2);
 
   @Test
-  void beforeTheConnectorHasSaidWhoItIsNoCallIsTaken() {
+  void noCallIsAcceptedBeforeTheHandshake() {
     assertThat(GREETING.rejectionReason()).contains("it is connecting");
     assertThat(CONNECTED.rejectionReason()).isEmpty();
   }
 
   @Test
-  void onlyTheFirstGreetingCounts() {
+  void onlyTheFirstHandshakeCounts() {
     assertThat(CONNECTED.connected(500)).isEqualTo(CONNECTED);
     assertThat(CONNECTED.leaving().connected(500).phase()).isEqualTo(Phase.LEAVING);
   }
 
   @Test
-  void noMoreCallsAreTakenThanThereArePlaces() {
+  void callsAreLimitedToTheConnectorsCapacity() {
     var full = CONNECTED.withCall("a", "ada").withCall("b", "bob");
     assertThat(full.rejectionReason())
         .hasValueSatisfying(it -> assertThat(it).startsWith("2 calls"));
@@ -34,7 +34,7 @@ class ConnectorConnectionStateTest {
   }
 
   @Test
-  void whoLeavesEndsItsCallsAndTakesNoMore() {
+  void aDrainingConnectorFinishesItsCallsAndAcceptsNoMore() {
     var leaving = CONNECTED.withCall("a", "ada").leaving();
     assertThat(leaving.rejectionReason()).contains("it is leaving");
     assertThat(leaving.isDrained()).isFalse();
@@ -43,7 +43,7 @@ class ConnectorConnectionStateTest {
   }
 
   @Test
-  void whatNobodyKnowsChangesNothing() {
+  void unknownMessagesAreIgnored() {
     assertThat(CONNECTED.withoutCall("never seen")).isEqualTo(CONNECTED);
   }
 }

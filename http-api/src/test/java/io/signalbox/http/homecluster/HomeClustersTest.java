@@ -31,12 +31,12 @@ class HomeClustersTest {
   }
 
   @Test
-  void withoutHomesEverybodyIsAtHomeHere() {
+  void withoutHomeClustersEveryTenantIsLocal() {
     assertThat(home(with(""), "acme")).isEqualTo("here");
   }
 
   @Test
-  void theSameListSaysTheSameInEveryCluster() {
+  void everyClusterResolvesTheSameListAlike() {
     HomeClusters us = with("local = us\n" + ALL);
     HomeClusters eu = with("local = eu\n" + ALL);
     assertThat(home(us, "acme")).isEqualTo("eu");
@@ -49,12 +49,12 @@ class HomeClustersTest {
   }
 
   @Test
-  void whoRunsAClusterIsAtHomeInIt() {
+  void aClustersOperatorTenantIsLocalToIt() {
     assertThat(home(with("local = eu\n" + ALL), "default")).isEqualTo("here");
   }
 
   @Test
-  void whoIsNamedNowhereHasAHomeToo() {
+  void anUnlistedTenantHasAHomeClusterToo() {
     String one = "{ name = a, url = \"https://a\" }";
     assertThat(home(with("local = a, clusters = [" + one + "]"), "acme")).isEqualTo("here");
     assertThatThrownBy(
@@ -63,7 +63,7 @@ class HomeClustersTest {
   }
 
   @Test
-  void everyFaultIsNamedAtOnce() {
+  void allErrorsAreReportedTogether() {
     assertThatThrownBy(
             () ->
                 with(
@@ -93,7 +93,7 @@ class HomeClustersTest {
   }
 
   @Test
-  void aWebhookOfSomebodyWhoIsElsewhereIsAFault() {
+  void aWebhookForATenantOfAnotherClusterIsAnError() {
     assertThatThrownBy(
             () ->
                 settings(

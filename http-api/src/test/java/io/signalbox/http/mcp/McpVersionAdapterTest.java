@@ -28,7 +28,7 @@ class McpVersionAdapterTest {
   }
 
   @Test
-  void onlyOneRevisionTellsOfTasksWithATool() {
+  void onlyOneRevisionListsTaskSupportWithATool() {
     assertThat(fields("2026-07-28")).contains("icons").doesNotContain("execution");
   }
 }

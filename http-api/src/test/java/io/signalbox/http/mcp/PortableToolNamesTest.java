@@ -13,7 +13,7 @@ class PortableToolNamesTest {
   }
 
   @Test
-  void aNameThatModelsTakeStaysAsItIs() {
+  void aNameThatModelsAcceptIsUnchanged() {
     assertThat(List.of("echo", "get-sum", "read_text_file")).allMatch(it -> of(it).equals(it));
   }
 
@@ -27,7 +27,7 @@ class PortableToolNamesTest {
   }
 
   @Test
-  void whatCouldBeTakenForAnotherHasDigitsOfItsOwn() {
+  void anAmbiguousNameGetsAHashSuffix() {
     Set<String> names = new HashSet<>();
     List<String> all =
         List.of(

@@ -28,12 +28,12 @@ class ExpressionLimitsTest {
   }
 
   @Test
-  void theLengthOfItsText() {
+  void theLengthOfAnExpressionIsLimited() {
     ends(new ExpressionLimits(10, 9, 9, 9, 9, 9, 9), "1 + 2 + 3 + 4", "longer than 10 characters");
   }
 
   @Test
-  void itsSteps() {
+  void evaluationStepsAreLimited() {
     ends(
         new ExpressionLimits(99, 50, 999, 9999, 9999, 9999, 9),
         "[range(100)] | length",
@@ -41,7 +41,7 @@ class ExpressionLimitsTest {
   }
 
   @Test
-  void theDataItLooksAt() {
+  void inspectedDataIsLimited() {
     ends(
         new ExpressionLimits(99, 99_999, 20, 9999, 9999, 9999, 9),
         "[range(100)] | length",
@@ -49,7 +49,7 @@ class ExpressionLimitsTest {
   }
 
   @Test
-  void theDataItMakesOnItsWay() {
+  void totalIntermediateDataIsLimited() {
     ends(
         new ExpressionLimits(99, 99_999, 99_999, 100, 9999, 9999, 9),
         "[range(100)] | length",
@@ -57,7 +57,7 @@ class ExpressionLimitsTest {
   }
 
   @Test
-  void oneValueOnItsWay() {
+  void eachIntermediateValueIsLimited() {
     ends(
         new ExpressionLimits(99, 99_999, 99_999, 9999, 100, 9999, 9),
         "[range(100)] | length",
@@ -69,7 +69,7 @@ class ExpressionLimitsTest {
   }
 
   @Test
-  void itsResult() {
+  void theSizeOfTheResultIsLimited() {
     ends(
         new ExpressionLimits(99, 99_999, 99_999, 9999, 9999, 100, 9),
         "[range(100)]",
@@ -77,7 +77,7 @@ class ExpressionLimitsTest {
   }
 
   @Test
-  void howDeepItsValuesAre() {
+  void theDepthOfValuesIsLimited() {
     ends(
         new ExpressionLimits(99, 99_999, 99_999, 9999, 9999, 9999, 3),
         "[[[[[1]]]]]",
@@ -85,7 +85,7 @@ class ExpressionLimitsTest {
   }
 
   @Test
-  void withinThemItEnds() {
+  void anExpressionWithinTheLimitsCompletes() {
     Expressions.setLimits(new ExpressionLimits(99, 999, 999, 999, 999, 999, 3));
     assertThat(Expressions.evaluateExpression("[range(3)] | length", ZERO, Map.of()).intValue())
         .isEqualTo(3);

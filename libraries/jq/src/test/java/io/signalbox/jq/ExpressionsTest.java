@@ -30,7 +30,7 @@ class ExpressionsTest {
   }
 
   @Test
-  void placesThatAreAlwaysExpressionsTakeThemBareOrWrapped() {
+  void expressionFieldsAcceptBareOrWrappedExpressions() {
     assertThat(Expressions.evaluateExpression(".x", json("{'x': 2}"), Map.of()))
         .isEqualTo(json("2"));
     assertThat(Expressions.evaluateExpression("${ .x }", json("{'x': 2}"), Map.of()))
@@ -50,7 +50,7 @@ class ExpressionsTest {
   }
 
   @Test
-  void onlyFalseAndNullDoNotHold() {
+  void onlyFalseAndNullAreFalsy() {
     assertThat(Expressions.isTrue(".x == 1", json("{'x': 1}"), Map.of())).isTrue();
     assertThat(Expressions.isTrue(".x == 1", json("{'x': 2}"), Map.of())).isFalse();
     assertThat(Expressions.isTrue(".none", json("{}"), Map.of())).isFalse();
@@ -59,7 +59,7 @@ class ExpressionsTest {
   }
 
   @Test
-  void noValueIsNullAndSeveralAreAFault() {
+  void noOutputIsNullAndSeveralOutputsAreAnError() {
     assertThat(Expressions.evaluateExpression("empty", json("{}"), Map.of()))
         .isEqualTo(NullNode.instance);
     failsWith(".[]", "[1,2]", "more than one value");
@@ -122,7 +122,7 @@ class ExpressionsTest {
         "input",
         "@nosuch"
       })
-  void whatCannotWorkIsAFaultAtDeployment(String text) {
+  void anInvalidExpressionIsAnErrorAtDeployment(String text) {
     assertThat(Expressions.validate(text, Set.of("input"))).isPresent();
   }
 
@@ -154,7 +154,7 @@ class ExpressionsTest {
         "def f: if . == 0 then . else . - 1 | f end; 1000000 | f",
         "[range(1000)] | [.[] as $a | .[] as $b | .[] as $c | $a]"
       })
-  void noExpressionRunsAwayWithTimeOrMemory(String text) {
+  void timeAndMemoryAreBoundedForEveryExpression(String text) {
     org.junit.jupiter.api.Assertions.assertTimeout(
         Duration.ofSeconds(20),
         () ->
@@ -196,7 +196,7 @@ class ExpressionsTest {
   }
 
   @Test
-  void nowIsTheTimeOfTheTurnAndOfNothingElse() {
+  void nowIsTheTimeOfTheDecision() {
     assertThat(Expressions.validate("now", Set.of("runtime"))).isEmpty();
     assertThat(
             Expressions.withNow(

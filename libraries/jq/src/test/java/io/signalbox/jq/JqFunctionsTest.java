@@ -30,7 +30,7 @@ class JqFunctionsTest {
   }
 
   @Test
-  void whatIsNoNumberBecomesNullAndWhatHasNoEndTheLargest() {
+  void nanBecomesNullAndInfinityTheLargestNumber() {
     gives("[null,1.7976931348623157E+308]", "[nan, infinite]", "null");
     gives("[true,false,true]", "[nan < nan, nan == nan, (nan | isnan)]", "null");
   }
@@ -45,7 +45,7 @@ class JqFunctionsTest {
   }
 
   @Test
-  void emptyMatchesGoOn() {
+  void anEmptyMatchAdvances() {
     gives("\"abc\"", "gsub(\"^\\\\s*\"; \"\")", "\"abc\"");
     gives("\"-a-b-\"", "gsub(\"\"; \"-\")", "\"ab\"");
     gives("[\"\",\"a\",\"\"]", "[splits(\"\")]", "\"a\"");
@@ -62,7 +62,7 @@ class JqFunctionsTest {
   }
 
   @Test
-  void placesAreChangedAndTheRestStays() {
+  void updatesChangeOnlyTheSelectedPaths() {
     gives("{\"a\":[1,3]}", ".a[1] += 1", "{\"a\": [1, 2]}");
     gives("[1,0]", "(.[] | select(. >= 2)) |= empty", "[1, 5, 3, 0, 7]");
     gives("{\"a\":{\"b\":null}}", "pick(.a.b)", "{}");
@@ -94,7 +94,7 @@ class JqFunctionsTest {
   }
 
   @Test
-  void functionsSeeWhatIsKnownWhereTheyAreDefined() {
+  void functionsHaveLexicalScope() {
     gives("[1,3]", "1 as $x | def f: $x; 2 as $x | [f, $x + 1]", "null");
     gives("[5,6,6,7]", "def f(g): g | g; [f(. + 1, . + 2)]", "3");
     gives("55", "def sum($n): if $n == 0 then 0 else $n + sum($n - 1) end; sum(10)", "null");

@@ -48,7 +48,7 @@ class JqResourceLimitsTest {
   }
 
   @Test
-  void whateverIsWrittenGivesAValueOrAnExpressionError() {
+  void anySourceGivesAValueOrAnExpressionError() {
     String[] words = {
       ".",
       ".a",

@@ -25,7 +25,7 @@ final class TenantRolesTest {
   }
 
   @Test
-  void aRoleThatNamesANamespaceHoldsThereAndGivesNothingElse() {
+  void aNamespaceRoleGrantsPermissionsOnlyInThatNamespace() {
     Permissions rights = rights(Set.of("clerk"), CLERK);
     assertThat(rights.allowsIn("billing", "run:read")).isTrue();
     assertThat(rights.allowsIn("payroll", "run:read")).isFalse();
@@ -35,7 +35,7 @@ final class TenantRolesTest {
   }
 
   @Test
-  void aRoleThatNamesToolsLetsNoOthersBeCalled() {
+  void aRoleThatNamesToolsAllowsOnlyThose() {
     Permissions rights = rights(Set.of("caller"), CALLER);
     assertThat(rights.allowsInAnyNamespace("tool:books.look:call")).isTrue();
     assertThat(rights.allowsInAnyNamespace("tool:bank.pay:call")).isFalse();
@@ -43,7 +43,7 @@ final class TenantRolesTest {
   }
 
   @Test
-  void anyOtherRoleIsGivenBesidesBeingAMember() {
+  void anyOtherRoleAddsToTheMemberRole() {
     assertThat(rights(Set.of(), CLERK).allowsInAllNamespaces("run:start")).isTrue();
     assertThat(rights(Set.of("desk"), DESK).allowsInAllNamespaces("run:start")).isTrue();
     assertThat(rights(Set.of("unknown"), CLERK).allowsInAllNamespaces("run:start")).isTrue();
@@ -51,13 +51,13 @@ final class TenantRolesTest {
   }
 
   @Test
-  void whoIsGivenTheRoleMemberIsOneWhateverElseTheyHave() {
+  void anExplicitMemberRoleAppliesBesideAnyOtherRole() {
     assertThat(rights(Set.of("clerk", "member"), CLERK).allowsInAllNamespaces("run:start"))
         .isTrue();
   }
 
   @Test
-  void whatTheTenantSaysOfMembersHoldsForAll() {
+  void theTenantsMemberRoleAppliesToAllMembers() {
     Role member = role("member", Grant.ORDINARY);
     assertThat(rights(Set.of("clerk"), CLERK, member).allowsInAllNamespaces("run:start")).isTrue();
     assertThat(rights(Set.of("clerk", "external"), CLERK, member).allowsInAnyNamespace("run:start"))
@@ -65,7 +65,7 @@ final class TenantRolesTest {
   }
 
   @Test
-  void aKeyNarrowerThanItsHolderIsToldAsWhatBothAllow() {
+  void aKeyNarrowerThanItsHolderReportsTheIntersection() {
     Permissions holder = rights(Set.of("clerk"), CLERK, role("member", Grant.ORDINARY));
     Permissions key =
         new Permissions(
@@ -76,7 +76,7 @@ final class TenantRolesTest {
   }
 
   @Test
-  void grantsThatOnlyOverlapAreToldAsTheirOverlap() {
+  void grantsThatOnlyOverlapAreReportedAsTheirOverlap() {
     Permissions rights =
         new Permissions(
             List.of(
@@ -92,7 +92,7 @@ final class TenantRolesTest {
   }
 
   @Test
-  void administrationIsNeverPartOfWhatIsOrdinary() {
+  void ordinaryPermissionsNeverIncludeAdministration() {
     Set<Grant> ordinary = Set.of(Grant.ORDINARY);
     assertThat(Permissions.ALL.intersect(new Permissions(List.of(ordinary))).simplified())
         .isEqualTo(ordinary);

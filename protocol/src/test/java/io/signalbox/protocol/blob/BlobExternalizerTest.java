@@ -47,14 +47,14 @@ class BlobExternalizerTest {
   }
 
   @Test
-  void whatIsSmallStaysTheVeryObject() {
+  void aSmallValueStaysTheSameInstance() {
     JsonNode small = Json.object().put("a", "b");
     assertThat(in(small).value()).isSameAs(small);
     assertThat(in(small).blobs()).isEmpty();
   }
 
   @Test
-  void aLargeFieldIsClaimedAndItsNeighboursStay() {
+  void aLargeFieldIsExternalizedAndItsSiblingsStayInline() {
     ObjectNode value = Json.object().put("counter", 7);
     value.set("items", numbers(500));
     BlobExternalizer.Externalized<JsonNode> checked = in(value);
@@ -74,7 +74,7 @@ class BlobExternalizerTest {
   }
 
   @Test
-  void aListOfManySmallThingsIsClaimedAsAWhole() {
+  void aListOfManySmallItemsIsExternalizedAsAWhole() {
     JsonNode list = numbers(500);
     BlobExternalizer.Externalized<JsonNode> checked = in(list);
     assertThat(BlobReference.of(checked.value())).isPresent();
@@ -82,7 +82,7 @@ class BlobExternalizerTest {
   }
 
   @Test
-  void ofManyMediumFieldsTheLargestAreClaimedAndTheSmallStayReadable() {
+  void theLargestOfManyMediumFieldsAreExternalizedAndSmallOnesStayInline() {
     ObjectNode arguments = Json.object().put("agent", "clerk").put("session", "s");
     int limit = 5000;
     for (String field : List.of("a", "b", "c")) {
@@ -111,7 +111,7 @@ class BlobExternalizerTest {
   }
 
   @Test
-  void whatIsKeptHoldsNoClaims() {
+  void aStoredBlobContainsNoReferences() {
     ObjectNode mixed = Json.object().set("old", new BlobReference("1".repeat(64), 9).node());
     for (int i = 0; i < 200; i++) {
       mixed.put("field" + i, i);
@@ -124,7 +124,7 @@ class BlobExternalizerTest {
   }
 
   @Test
-  void messagesAreLookedThroughWhateverTheirShape() {
+  void messagesOfAnyShapeAreTraversed() {
     RunId run = new RunId("t", "r");
     StartRun order =
         new StartRun(
@@ -160,7 +160,7 @@ class BlobExternalizerTest {
   }
 
   @Test
-  void sizesAreThoseOfTheTextWithinAFew() throws Exception {
+  void estimatedSizesAreCloseToTheSerializedSize() throws Exception {
     for (JsonNode node : List.of(text(5000), TextNode.valueOf("\u4e2d".repeat(2000)))) {
       long exact = Json.MAPPER.writeValueAsBytes(node).length;
       assertThat(JsonSizeEstimator.estimate(node, Long.MAX_VALUE))

@@ -23,7 +23,7 @@ class BlobReferenceTest {
   }
 
   @Test
-  void aClaimIsReadBackAsAClaim() throws Exception {
+  void aReferenceSurvivesSerialization() throws Exception {
     Holder holder = new Holder(CLAIM.node(), Optional.of(Json.object().set("deep", CLAIM.node())));
     Holder back = through(holder);
     assertThat(back).isEqualTo(holder);
@@ -40,7 +40,7 @@ class BlobReferenceTest {
         "{'~claims': 1, '~': 2, 'claim': 3, '~clai': 4}",
         "{'~claim': {'~claim': 'DIGEST', 'bytes': 1}, 'bytes': 3}",
       })
-  void whatOnlyLooksLikeAClaimStaysWhatItIs(String text) throws Exception {
+  void aValueThatOnlyResemblesAReferenceIsUnchanged(String text) throws Exception {
     JsonNode likeness =
         JsonMapper.builder()
             .build()
@@ -52,14 +52,14 @@ class BlobReferenceTest {
   }
 
   @Test
-  void anotherTreeKeepsTheClaim() throws Exception {
+  void aCopiedTreeKeepsTheReference() throws Exception {
     JsonNode tree = Json.tree(new Holder(CLAIM.node(), Optional.empty()));
     assertThat(BlobReference.of(tree.get("value"))).contains(CLAIM);
     assertThat(Json.MAPPER.treeToValue(tree, Holder.class).value()).isEqualTo(CLAIM.node());
   }
 
   @Test
-  void whatHasNoClaimIsWrittenAsBefore() throws Exception {
+  void aValueWithoutReferencesIsSerializedAsBefore() throws Exception {
     JsonNode plain = Json.object().put("a", 1).set("b", Json.MAPPER.readTree("[1.50,null,{}]"));
     Holder holder = new Holder(plain, Optional.empty());
     assertThat(KEPT.writeValueAsString(holder)).isEqualTo(Json.MAPPER.writeValueAsString(holder));

@@ -14,7 +14,7 @@ class JsonMemoryEstimatorTest {
   private static final JsonNode LARGE = TextNode.valueOf("x".repeat(100_000));
 
   @Test
-  void whatIsSharedWeighsOnce() {
+  void aSharedValueCountsOnce() {
     JsonNode both = Json.MAPPER.createArrayNode().add(LARGE).add(LARGE);
     assertThat(JsonMemoryEstimator.of(List.of(both, LARGE, both))).isBetween(100_000L, 101_000L);
   }
@@ -42,7 +42,7 @@ class JsonMemoryEstimatorTest {
   }
 
   @Test
-  void aClaimWeighsWhatItStandsFor() {
+  void aReferenceCountsAsTheSizeOfItsValue() {
     assertThat(JsonMemoryEstimator.of(new BlobReference("d", 5_000_000).node()))
         .isEqualTo(5_000_000);
   }

@@ -102,17 +102,17 @@ class GoldenJournalTest {
   }
 
   @Test
-  void everyFactOfARunHasAGoldenFile() throws IOException {
+  void everyEventOfARunHasAGoldenFile() throws IOException {
     everyFactHasAGoldenFile(RunEvent.class, "turn");
   }
 
   @Test
-  void everyFactOfASessionHasAGoldenFile() throws IOException {
+  void everyEventOfASessionHasAGoldenFile() throws IOException {
     everyFactHasAGoldenFile(SessionEvent.class, "session-turn");
   }
 
   @Test
-  void everyFactOfQuotasHasAGoldenFile() throws IOException {
+  void everyEventOfQuotasHasAGoldenFile() throws IOException {
     everyFactHasAGoldenFile(QuotaEvent.class, "quota-turn");
   }
 

@@ -25,12 +25,12 @@ class McpToolNamesTest {
   }
 
   @Test
-  void aNameThatCanBeOneHereStaysAsItIs() {
+  void aValidNameIsUnchanged() {
     assertThat(of("find.all_teas-now")).isEqualTo("shop.find.all_teas-now");
   }
 
   @Test
-  void everyOtherNameHasOneOfItsOwn() {
+  void everyInvalidNameMapsToAUniqueValidOne() {
     List<String> odd =
         List.of(
             "a/b",

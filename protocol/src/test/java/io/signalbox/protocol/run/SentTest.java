@@ -66,7 +66,7 @@ class SentTest {
   }
 
   @Test
-  void callsAndTheirOutcomes() {
+  void callsAndTheirOutcomesSurviveSerialization() {
     arrives(
         new Perform(
             RUN,
@@ -86,7 +86,7 @@ class SentTest {
   }
 
   @Test
-  void commandsWithAbsentAndNullValuesAndAddressees() {
+  void commandsKeepAbsentValuesNullsAndReplyAddresses() {
     ActorRef<RunReply> replyTo = SYSTEM.narrow();
     arrives(new RunCommand.Get(replyTo));
     arrives(
@@ -117,7 +117,7 @@ class SentTest {
   }
 
   @Test
-  void conversations() {
+  void conversationsSurviveSerialization() {
     var agent =
         new AgentDefinition(
             "a",
@@ -142,7 +142,7 @@ class SentTest {
   }
 
   @Test
-  void aRunAsItsOwnerSeesIt() {
+  void aRunViewSurvivesSerialization() {
     var waiting =
         new RunView.WaitingFor("timer", "/do/0/a", Optional.empty(), Optional.of(NOW), "a moment");
     arrives(

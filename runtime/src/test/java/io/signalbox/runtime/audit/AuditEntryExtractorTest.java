@@ -32,7 +32,7 @@ class AuditEntryExtractorTest {
 
   @ParameterizedTest
   @MethodSource("turns")
-  void whoeverIsNamedInAFactIsTold(Path file) throws IOException {
+  void everyPrincipalInAnEventIsAudited(Path file) throws IOException {
     RunEventBatch turn = turn(file);
     List<AuditEntry> entries = AuditEntryExtractor.ofRun(RUN, 1, turn, "user:ada");
     for (int place = 0; place < turn.facts().size(); place++) {
@@ -47,7 +47,7 @@ class AuditEntryExtractorTest {
   }
 
   @Test
-  void factsThatAreNeverToldNameNobody() {
+  void unauditedEventsNameNoPrincipal() {
     for (Class<? extends RunEvent> quiet : AuditEntryExtractor.NEVER_AUDITED) {
       assertThat(Arrays.stream(quiet.getRecordComponents()).map(RecordComponent::getName))
           .as(quiet.getSimpleName())
@@ -56,7 +56,7 @@ class AuditEntryExtractorTest {
   }
 
   @Test
-  void aCallIsToldByItsBeingSentAndAgainIfItFails() throws IOException {
+  void aCallIsAuditedOnDispatchAndAgainOnFailure() throws IOException {
     Path folder = Path.of("../protocol/src/test/resources/journal/turn");
     AuditEntry sent =
         AuditEntryExtractor.ofRun(RUN, 2, turn(folder.resolve("callDispatched-1.json")), "user:ada")

@@ -50,7 +50,7 @@ class AuditSettingsTest {
   }
 
   @Test
-  void nonsenseIsRefusedByName() {
+  void anInvalidSettingIsRefusedByName() {
     assertThatThrownBy(() -> with("signalbox.runtime.audit.ledger.keep-checkpoints = 0 s"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("ledger.keep-checkpoints");

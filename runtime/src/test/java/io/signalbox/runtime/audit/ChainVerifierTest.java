@@ -58,7 +58,7 @@ class ChainVerifierTest {
   }
 
   @Test
-  void whatWasWrittenIsValid() {
+  void anUnchangedChainIsValid() {
     assertThat(isValid(rows)).isTrue();
   }
 

@@ -18,14 +18,14 @@ class CheckpointSigningKeyTest {
   }
 
   @Test
-  void isMadeWhereThereIsNone() throws Exception {
+  void aMissingKeyIsGenerated() throws Exception {
     CheckpointSigningKey made = CheckpointSigningKey.loadOrCreate(folder.resolve("audit.key"));
     assertThat(CheckpointSigningKey.loadOrCreate(folder.resolve("audit.key")).id())
         .isEqualTo(made.id());
   }
 
   @Test
-  void mayHaveTheFrameThatOpensslWrites() throws Exception {
+  void thePemFormatOfOpensslIsAccepted() throws Exception {
     CheckpointSigningKey made = CheckpointSigningKey.loadOrCreate(folder.resolve("audit.key"));
     List<String> keys = Files.readAllLines(folder.resolve("audit.key"));
     Path framed =
@@ -59,7 +59,7 @@ class CheckpointSigningKeyTest {
   }
 
   @Test
-  void whereNoneCanBeMadeTheFileIsNamed() {
+  void aFailureToGenerateTheKeyNamesTheFile() {
     assertThatThrownBy(() -> CheckpointSigner.validateKeyFile(Path.of("/proc/audit.key")))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("The audit key /proc/audit.key can be neither read nor created");

@@ -29,7 +29,7 @@ class RepeatedNoteAggregatorTest {
   }
 
   @Test
-  void whatWasDoneIsAlwaysWritten() {
+  void completedActionsAreAlwaysWritten() {
     AuditNote done = AuditNote.done("acme", "a", "key.create", "k");
     assertThat(repeats.isNew(done, T)).isTrue();
     assertThat(repeats.isNew(done, T)).isTrue();

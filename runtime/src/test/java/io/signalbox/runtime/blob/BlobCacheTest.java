@@ -14,7 +14,7 @@ class BlobCacheTest {
   }
 
   @Test
-  void theLeastUsedGoesFirstAndTheBoundHolds() {
+  void theLeastRecentlyUsedBlobIsEvictedAtTheLimit() {
     cache.put("t", claim(1, 40), IntNode.valueOf(1));
     cache.put("t", claim(2, 40), IntNode.valueOf(2));
     assertThat(cache.get("t", claim(1, 40))).contains(IntNode.valueOf(1));
@@ -26,13 +26,13 @@ class BlobCacheTest {
   }
 
   @Test
-  void aTenantSeesOnlyItsOwn() {
+  void aTenantSeesOnlyItsOwnBlobs() {
     cache.put("t", claim(1, 40), IntNode.valueOf(1));
     assertThat(cache.get("other", claim(1, 40))).isEmpty();
   }
 
   @Test
-  void whatIsLargerThanAllOrOfUnknownSizeIsNotHeld() {
+  void anOversizedBlobOrOneOfUnknownSizeIsNotCached() {
     cache.put("t", claim(1, 101), IntNode.valueOf(1));
     cache.put("t", claim(2, 0), IntNode.valueOf(2));
     assertThat(cache.get("t", claim(1, 101))).isEmpty();
@@ -41,7 +41,7 @@ class BlobCacheTest {
   }
 
   @Test
-  void whatIsPutTwiceCountsOnce() {
+  void aBlobThatIsCachedTwiceCountsOnce() {
     cache.put("t", claim(1, 40), IntNode.valueOf(1));
     cache.put("t", claim(1, 40), IntNode.valueOf(1));
     assertThat(cache.bytes()).isEqualTo(40);

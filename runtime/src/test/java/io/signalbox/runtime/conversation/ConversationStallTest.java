@@ -32,7 +32,7 @@ class ConversationStallTest {
   }
 
   @Test
-  void caseAndPunctuationAreNothingNew() {
+  void changesOfCaseAndPunctuationAreNotProgress() {
     assertThat(
             List.of(
                 stalls("a", "Thanks!", ""),
@@ -43,7 +43,7 @@ class ConversationStallTest {
 
   /** One member says or finds something new in every round, and the others may only nod. */
   @Test
-  void aThousandHonestTalksNeverStall() {
+  void aThousandProductiveConversationsNeverStall() {
     for (int seed = 0; seed < 1_000; seed++) {
       Random random = new Random(seed);
       state = ConversationState.EMPTY;

@@ -63,7 +63,7 @@ class DefinitionReaderTest {
   }
 
   @Test
-  void everyFaultIsToldAtOnceWithItsPlace() throws IOException {
+  void allErrorsAreReportedTogetherWithTheirLocations() throws IOException {
     List<ValidationError> faults = faults(resource("many-faults.yaml"));
     assertThat(faults.stream().map(ValidationError::pointer).toList())
         .containsExactlyInAnyOrder(
@@ -97,7 +97,7 @@ class DefinitionReaderTest {
   }
 
   @Test
-  void aFaultSaysWhatToDo() {
+  void anErrorNamesItsRemedy() {
     assertThat(faults(HEAD + "do: [{a: {set: {x: 1}, then: b}}, {c: {set: {x: 1}}}]"))
         .containsExactly(
             new ValidationError(
@@ -113,7 +113,7 @@ class DefinitionReaderTest {
   }
 
   @Test
-  void valuesOfTheWrongShapeAreToldPlainly() {
+  void valuesOfTheWrongShapeAreReportedPlainly() {
     one("{emit: {event: {with: {source: here, type: t}}}}", "/emit/event/with/source", "a URI");
     one(
         "{emit: {event: {with: {source: 'https://h', type: t, time: yesterday}}}}",
@@ -202,7 +202,7 @@ class DefinitionReaderTest {
   }
 
   @Test
-  void textThatCannotBeReadIsOneFault() {
+  void unparsableTextIsOneError() {
     unreadable("", "is empty");
     unreadable("# only a comment", "is empty");
     unreadable("just a text", "must be an object");
@@ -219,7 +219,7 @@ class DefinitionReaderTest {
   }
 
   @Test
-  void aliasesAreWrittenOutButNotWithoutEnd() {
+  void aliasesAreExpandedUpToALimit() {
     WorkflowDefinition definition = valid(HEAD + "do: [{a: {set: &s {x: on}}}, {b: {set: *s}}]");
     assertThat(definition.source().at("/do/1/b/set/x").asText()).isEqualTo("on");
     StringBuilder bomb = new StringBuilder("a0: &a0 [x, x, x, x, x, x, x, x, x, x]\n");

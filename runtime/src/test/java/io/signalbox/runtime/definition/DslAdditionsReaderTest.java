@@ -39,7 +39,7 @@ class DslAdditionsReaderTest {
   }
 
   @Test
-  void aMapWithEverythingIsRead() {
+  void aMapWithEveryOptionIsRead() {
     WorkflowTask task =
         step("{call: map, with: {in: .xs, each: x, at: i, concurrency: 3, onFailure: collect,"
                 + " tolerate: 0.25, do: [{b: {set: {v: '${ $x + $i }'}}}]}}")
@@ -54,7 +54,7 @@ class DslAdditionsReaderTest {
   }
 
   @Test
-  void aCompensationStandsWhereItIsWritten() {
+  void aCompensationHasThePointerOfItsDeclaration() {
     WorkflowDefinition read =
         valid(
             "{set: {n: 1}, metadata: {other: {any: thing}, signalbox: {compensate: [{undo: {set:"
@@ -88,7 +88,7 @@ class DslAdditionsReaderTest {
           {set: {n: 1}, metadata: {signalbox: {compensate: [{b: {call: compensate}}]}}} | /do/0/a/metadata/signalbox/compensate/0/b/call | cannot start
           {set: '${ $compensated }'} | /do/0/a/set | no variable $compensated
           """)
-  void whatIsWrongIsToldWithItsPlace(String task, String pointer, String message) {
+  void validationErrorsNameTheirLocation(String task, String pointer, String message) {
     assertThat(read(task)).isInstanceOf(DefinitionReadResult.Invalid.class);
     List<String> told =
         ((DefinitionReadResult.Invalid) read(task))

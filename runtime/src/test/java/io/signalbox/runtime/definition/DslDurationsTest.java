@@ -39,7 +39,7 @@ class DslDurationsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"", "5 minutes", "P", "PT", "P1DT", "P11Y", "-PT1S", "P4000D", "PT999999999999H"})
-  void whatIsNoDurationOrTooLongIsNone(String text) {
+  void anInvalidOrOverlongDurationIsRejected(String text) {
     assertThat(DslDurations.parse(TextNode.valueOf(text))).isEmpty();
   }
 

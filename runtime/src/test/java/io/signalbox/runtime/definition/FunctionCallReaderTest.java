@@ -83,7 +83,7 @@ class FunctionCallReaderTest {
   }
 
   @Test
-  void aFunctionThatShapesItsInputShapesTheArguments() {
+  void aFunctionThatTransformsItsInputTransformsTheArguments() {
     WorkflowDefinition read =
         valid(
             new DefinitionReader(),
@@ -95,7 +95,7 @@ class FunctionCallReaderTest {
   }
 
   @Test
-  void faultsOfAFunctionAreToldOnceWhereItIsDeclared() {
+  void errorsOfAFunctionAreReportedOnceAtItsDeclaration() {
     ValidationError fault =
         fault(
             new DefinitionReader(),
@@ -107,7 +107,7 @@ class FunctionCallReaderTest {
   }
 
   @Test
-  void functionsThatCallEachOtherInACircleAreRefused() {
+  void cyclicFunctionCallsAreRefused() {
     ValidationError fault =
         fault(
             new DefinitionReader(),
@@ -144,7 +144,7 @@ class FunctionCallReaderTest {
   }
 
   @Test
-  void placesTheOperatorHasNotAllowedAreNotAsked() throws IOException {
+  void locationsThatTheOperatorHasNotAllowedAreNotFetched() throws IOException {
     put("greet", "1.0.0", "set: {text: hi}");
     String allowed = folder.resolve("other").toUri().toString();
     for (String endpoint :

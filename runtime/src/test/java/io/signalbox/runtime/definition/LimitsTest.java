@@ -99,7 +99,7 @@ class LimitsTest {
   }
 
   @Test
-  void whatWasDeployedIsReadUnderALowerLimitToo() {
+  void aDeployedDefinitionStaysReadableUnderALowerLimit() {
     String wide = HEAD + "do:\n" + "- t%d: {set: {b: 1}}\n".repeat(6).formatted(1, 2, 3, 4, 5, 6);
     var deployed = ((DefinitionReadResult.Valid) new DefinitionReader().read(wide)).definition();
     assertThat(

@@ -42,7 +42,7 @@ class OutsideCallsTest {
   }
 
   @Test
-  void whatIsMissingInAnAuthenticationIsToldWithItsPlace() {
+  void aMissingAuthenticationFieldIsReportedWithItsLocation() {
     one(http("authentication: {basic: {use: other}}"), "/basic/use", "no 'other' in use.secrets");
     one(http("authentication: {bearer: {}}"), "/bearer", "needs 'token'");
     one(
@@ -97,7 +97,7 @@ class OutsideCallsTest {
   }
 
   @Test
-  void callsOfOpenapiAreReadAndTheirFaultsTold() {
+  void openApiCallsAreReadAndTheirErrorsReported() {
     assertThat(
             faults(
                 USE,

@@ -137,7 +137,8 @@ class RefusedFeatureTest {
 
   @ParameterizedTest(name = "{1}: {2}")
   @MethodSource("features")
-  void isRefusedWithOneClearFault(String definition, String pointer, String message) {
+  void anUnsupportedFeatureIsRefusedWithOneClearError(
+      String definition, String pointer, String message) {
     List<ValidationError> faults =
         ((DefinitionReadResult.Invalid) READER.read(definition)).errors();
     assertThat(faults)

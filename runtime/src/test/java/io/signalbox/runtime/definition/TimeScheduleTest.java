@@ -16,7 +16,7 @@ class TimeScheduleTest {
   }
 
   @Test
-  void everyComesAtEqualDistancesAndSkipsWhatPassed() throws JsonProcessingException {
+  void anIntervalFiresEvenlyAndSkipsMissedTimes() throws JsonProcessingException {
     TimeSchedule every = of("{\"schedule\":{\"every\":{\"minutes\":5}}}");
     assertThat(every.first(NOW)).contains(Instant.parse("2026-03-01T10:12:30Z"));
     Instant due = Instant.parse("2026-03-01T10:00:00Z");
@@ -27,7 +27,7 @@ class TimeScheduleTest {
   }
 
   @Test
-  void aCronIsInUtcAndSkipsWhatPassed() throws JsonProcessingException {
+  void aCronUsesUtcAndSkipsMissedTimes() throws JsonProcessingException {
     TimeSchedule cron = of("{\"schedule\":{\"cron\":\"*/15 9-17 * * 1-5\"}}");
     // the first of March 2026 is a Sunday
     assertThat(cron.first(NOW)).contains(Instant.parse("2026-03-02T09:00:00Z"));
@@ -39,7 +39,7 @@ class TimeScheduleTest {
   }
 
   @Test
-  void aCronGoesByTheClocksOfItsZone() throws JsonProcessingException {
+  void aCronFollowsItsTimeZone() throws JsonProcessingException {
     TimeSchedule cron = of("{\"schedule\":{\"cron\":\"CRON_TZ=Europe/Zurich 0 9 * * *\"}}");
     assertThat(cron.first(Instant.parse("2026-03-28T12:00:00Z")))
         .contains(Instant.parse("2026-03-29T07:00:00Z"));
@@ -54,7 +54,7 @@ class TimeScheduleTest {
   }
 
   @Test
-  void anHourThatIsLeftOutOrComesTwiceIsKeptOnce() {
+  void aTimeInASkippedOrRepeatedHourFiresOnce() {
     TimeSchedule cron = new TimeSchedule.ByCron("CRON_TZ=Europe/Zurich 30 2 * * *");
     assertThat(cron.first(Instant.parse("2026-03-28T12:00:00Z")))
         .contains(Instant.parse("2026-03-29T01:30:00Z"));
@@ -64,7 +64,7 @@ class TimeScheduleTest {
   }
 
   @Test
-  void whatComesEveryHourComesInEachOfTwo() {
+  void anHourlyCronFiresInBothOccurrencesOfARepeatedHour() {
     TimeSchedule cron = new TimeSchedule.ByCron("CRON_TZ=Europe/Zurich 30 * * * *");
     for (String day : new String[] {"2026-03-29", "2026-10-25"}) {
       Instant at = Instant.parse(day + "T00:30:00Z").minusSeconds(3600);
@@ -89,7 +89,7 @@ class TimeScheduleTest {
   }
 
   @Test
-  void whatIsToldCanBeReadAgain() {
+  void aFormattedScheduleCanBeParsedAgain() {
     for (TimeSchedule it :
         new TimeSchedule[] {
           new TimeSchedule.Every(Duration.ofHours(1)),
@@ -101,7 +101,7 @@ class TimeScheduleTest {
   }
 
   @Test
-  void aWorkflowWithoutTimesHasNone() throws JsonProcessingException {
+  void aWorkflowWithoutTimesHasNoSchedule() throws JsonProcessingException {
     assertThat(
             TimeSchedule.of(
                 Json.MAPPER.readTree("{\"schedule\":{\"on\":{\"one\":{\"with\":{}}}}}")))

@@ -25,7 +25,7 @@ class MasterKeysTest {
   }
 
   @Test
-  void aKeyIsMadeOnceForItsOwnerAlone() throws IOException {
+  void aKeyIsGeneratedOnceAndReadableOnlyByItsOwner() throws IOException {
     MasterKeys.createIfAbsent(file);
     String made = Files.readString(file);
     MasterKeys.createIfAbsent(file);
@@ -47,7 +47,7 @@ class MasterKeysTest {
   }
 
   @Test
-  void whatADestroyedKeyWrappedStaysClosed() throws IOException {
+  void aKeyWrappedByADestroyedMasterKeyCannotBeUnwrapped() throws IOException {
     Files.writeString(file, OLD);
     MasterKeys before = MasterKeys.read(file);
     byte[] wrapped = before.wrap(ContentCipher.generate());
@@ -61,7 +61,7 @@ class MasterKeysTest {
   }
 
   @Test
-  void whatIsNoKeyIsRefused() throws IOException {
+  void anInvalidKeyIsRefused() throws IOException {
     for (String text : List.of("", "abc", "0a".repeat(31), "xy".repeat(32))) {
       Files.writeString(file, text);
       assertThatThrownBy(() -> MasterKeys.read(file)).isInstanceOf(IOException.class);

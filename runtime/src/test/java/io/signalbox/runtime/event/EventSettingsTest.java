@@ -72,7 +72,7 @@ class EventSettingsTest {
   }
 
   @Test
-  void whatCannotBeIsRefusedWithItsKey() {
+  void anInvalidSettingIsRefusedWithItsKey() {
     for (String wrong :
         new String[] {
           "publications = 0", "attempts = 0", "poll-interval = 0 s", "lookback = 25 h",

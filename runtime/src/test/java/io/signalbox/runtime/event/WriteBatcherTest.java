@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class WriteBatcherTest {
   @Test
-  void theFirstGoesAloneAndTheRestTogether() {
+  void theFirstItemIsWrittenAloneAndTheRestInOneBatch() {
     WriteBatcher<String> batches = new WriteBatcher<>(10, 1, String::length);
     batches.add("a");
     assertThat(batches.next()).containsExactly("a");
@@ -20,7 +20,7 @@ class WriteBatcherTest {
   }
 
   @Test
-  void aBatchIsNoLargerThanItMayBeUnlessOneItemIs() {
+  void aBatchExceedsItsLimitOnlyForASingleLargeItem() {
     WriteBatcher<String> batches = new WriteBatcher<>(3, 2, String::length);
     List.of("aa", "bb", "cccccc").forEach(batches::add);
     assertThat(batches.next()).containsExactly("aa");

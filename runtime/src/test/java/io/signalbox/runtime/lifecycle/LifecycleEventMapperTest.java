@@ -114,7 +114,7 @@ class LifecycleEventMapperTest {
   }
 
   @Test
-  void settingsHaveDefaultsAndCheckThemselves() {
+  void settingsHaveDefaultsAndAreValidated() {
     assertThat(settings("").sinks()).isEmpty();
     String at = "signalbox.runtime.lifecycle-events.";
     LifecycleSettings.Sink sink =

@@ -27,7 +27,7 @@ class EventRoutingKeyTest {
   }
 
   @Test
-  void whatHasJustOneValueIsPartOfTheKey() throws Exception {
+  void anAttributeWithASingleValueIsPartOfTheKey() throws Exception {
     EventRoutingKey key =
         EventRoutingKey.of(
             filter(
@@ -40,7 +40,7 @@ class EventRoutingKeyTest {
   }
 
   @Test
-  void aFilterOfManyTypesIsFoundUnderNone() throws Exception {
+  void aFilterWithManyTypesHasNoTypeKey() throws Exception {
     for (String type : new String[] {"a.*", "${ startswith(\\\"a\\\") }", "x\\u0000y"}) {
       assertThat(EventRoutingKey.of(filter("{'with':{'type':'" + type + "'}}")).type()).isEmpty();
     }
@@ -63,14 +63,14 @@ class EventRoutingKeyTest {
   }
 
   @Test
-  void valuesDoNotRunIntoEachOther() throws Exception {
+  void adjacentValuesDoNotCollide() throws Exception {
     String filter = "{'with':{'subject':'%s','team':'%s'}}";
     finds(false, filter.formatted("ab", "c"), "{'subject':'a','team':'bc'}");
     finds(true, filter.formatted("ab", "c"), "{'subject':'ab','team':'c'}");
   }
 
   @Test
-  void aFilterFoundByItsKeyTakesTheEvent() throws Exception {
+  void aFilterFoundByItsKeyMatchesTheEvent() throws Exception {
     String exact =
         "{'with':{'subject':'" + EventFilterLiterals.quote("a.*").replace("\\", "\\\\") + "'}}";
     finds(true, exact, "{'subject':'a.*'}");
@@ -79,7 +79,7 @@ class EventRoutingKeyTest {
   }
 
   @Test
-  void aPatternThatDoesNotComeToAnEndTakesNothing() throws Exception {
+  void aPatternThatTimesOutMatchesNothing() throws Exception {
     EventFilter evil = filter("{'with':{'subject':'(a+)+b'}}");
     long begun = System.nanoTime();
     assertThat(EventMatcher.mayMatch(evil, json("{'subject':'" + "a".repeat(500) + "'}")))
@@ -96,14 +96,14 @@ class EventRoutingKeyTest {
   }
 
   @Test
-  void timesAreTheSameMoment() throws Exception {
+  void timesAreComparedAsInstants() throws Exception {
     EventFilter at = filter("{'with':{'time':'2026-01-01T02:00:00+02:00'}}");
     assertThat(EventMatcher.mayMatch(at, json("{'time':'2026-01-01T00:00:00Z'}"))).isTrue();
     assertThat(EventMatcher.mayMatch(at, json("{'time':'2026-01-01T02:00:00Z'}"))).isFalse();
   }
 
   @Test
-  void whoKnowsNoVariablesLeavesTheQuestionToTheRun() throws Exception {
+  void aFilterThatNeedsVariablesIsLeftToTheRun() throws Exception {
     EventFilter asking = filter("{'with':{'data':'${ .n > $input.n }'}}");
     JsonNode event = json("{'data':{'n':1}}");
     assertThat(EventMatcher.mayMatch(asking, event)).isTrue();

@@ -35,7 +35,7 @@ class NotifySettingsTest {
   }
 
   @Test
-  void everyKeyIsReadAndTheKeyIsNotTold() {
+  void everySettingIsReadAndTheKeyIsNotPrinted() {
     NotifySettings all =
         with(
             "public-url = \"https://gate.example/\", link-key = "
@@ -60,7 +60,7 @@ class NotifySettingsTest {
   }
 
   @Test
-  void whatCannotBeIsRefused() {
+  void invalidSettingsAreRefused() {
     for (String wrong :
         new String[] {
           "public-url = gate",

@@ -29,7 +29,7 @@ class TokenSettingsTest {
   }
 
   @Test
-  void nobodyIsTrustedUnlessSaid() {
+  void noIssuerIsTrustedByDefault() {
     TokenSettings settings = read("");
     assertThat(settings.issuers()).isEmpty();
     assertThat(settings.clockSkew()).isEqualTo(Duration.ofSeconds(60));
@@ -41,7 +41,7 @@ class TokenSettingsTest {
   }
 
   @Test
-  void anIssuerIsReadWithWhatItSaysItself() {
+  void anIssuerIsReadWithItsOwnSettings() {
     OidcIssuer it =
         issuer(
                 "algorithms = [ES384], keys = \"https://a.example/k\", principal { claim = email,"
@@ -70,7 +70,7 @@ class TokenSettingsTest {
   }
 
   @Test
-  void whatWouldLetAnybodyInIsRefusedAtTheStart() {
+  void insecureSettingsAreRefusedAtStartup() {
     for (String wrong :
         new String[] {
           "algorithms = [none]",

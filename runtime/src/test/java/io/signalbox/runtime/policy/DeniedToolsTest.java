@@ -42,7 +42,7 @@ class DeniedToolsTest {
   }
 
   @Test
-  void whatIsDeniedWhateverTheCallIsBarred() {
+  void aToolThatIsDeniedForEveryCallIsListedAsDenied() {
     assertThat(barred(Effect.DENY, "")).isTrue();
     assertThat(barred(Effect.DENY, "principal.id == 'user:ada'")).isTrue();
     assertThat(barred(Effect.DENY, "principal.id == 'user:ada' || arguments.sum > 5")).isTrue();
@@ -50,7 +50,7 @@ class DeniedToolsTest {
   }
 
   @Test
-  void whatDependsOnTheCallOrOnPeopleIsNot() {
+  void aConditionalDenialOrAnApprovalDoesNotDenyTheTool() {
     assertThat(barred(Effect.DENY, "principal.id == 'user:bob'")).isFalse();
     assertThat(barred(Effect.DENY, "arguments.sum > 5")).isFalse();
     assertThat(barred(Effect.DENY, "time < timestamp('2000-01-01T00:00:00Z')")).isFalse();

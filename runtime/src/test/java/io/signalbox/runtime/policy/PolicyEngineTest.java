@@ -29,7 +29,7 @@ class PolicyEngineTest {
       _ -> new PolicyCheckResult.Note("trial", "would have refused");
 
   @Test
-  void whatNoStepAllowsIsRefused() {
+  void aCallThatNoStepAllowsIsDenied() {
     assertThat(PolicyEngine.decide(question(Set.of()), List.of(NOTES)))
         .isInstanceOf(PolicyDecision.Refused.class)
         .extracting(PolicyDecision::rule)
@@ -37,7 +37,7 @@ class PolicyEngineTest {
   }
 
   @Test
-  void refusalBeatsAllowingInWhateverOrder() {
+  void denyOverridesAllowInAnyOrder() {
     assertThat(PolicyEngine.decide(question(Set.of()), List.of(ALLOWS, REFUSES)).rule())
         .isEqualTo("refused");
     assertThat(PolicyEngine.decide(question(Set.of()), List.of(REFUSES, ALLOWS)).rule())
@@ -45,7 +45,7 @@ class PolicyEngineTest {
   }
 
   @Test
-  void questionsAddUpAndThoseAnsweredAreNotAskedAgain() {
+  void approvalsAccumulateAndGrantedOnesAreNotRequestedAgain() {
     List<PolicyCheck> steps = List.of(ALLOWS, ASKS, NOTES, ASKS_TOO);
     PolicyDecision.Held held = (PolicyDecision.Held) PolicyEngine.decide(question(Set.of()), steps);
     assertThat(held.rule()).isEqualTo("first");

@@ -44,7 +44,7 @@ class QuotaLawsTest {
   private record Told(Bill bill, Instant at, Stage stage, QuotaAmounts drawn) {}
 
   @Test
-  void nothingIsOverspentWhateverComesInWhateverOrder() {
+  void noSequenceOfCommandsOverspends() {
     playCases(80);
   }
 
@@ -294,7 +294,7 @@ class QuotaLawsTest {
   }
 
   @Test
-  void aKeyThatALostTurnHadGivenToAnotherCallOpensNoBudget() {
+  void aKeyReusedAfterALostBatchDoesNotBypassTheBudget() {
     Budget each =
         new Budget(
             "each",
@@ -338,7 +338,7 @@ class QuotaLawsTest {
   }
 
   @Test
-  void whatFailedForCertainComesBackAlsoWhereNobodyKnewBefore() {
+  void aDefiniteFailureIsRefundedEvenAfterAnUnknownOutcome() {
     Budget one =
         new Budget(
             "one",
@@ -366,7 +366,7 @@ class QuotaLawsTest {
   }
 
   @Test
-  void aCallThatMayNotHaveHappenedIsKnownLongerThanOneThatDid() {
+  void aCallWithAnUnknownOutcomeIsRememberedLongerThanASettledOne() {
     Budget one =
         new Budget(
             "one",

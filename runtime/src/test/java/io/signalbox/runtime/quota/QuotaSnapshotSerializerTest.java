@@ -18,7 +18,7 @@ class QuotaSnapshotSerializerTest {
   }
 
   @Test
-  void callsThatWereMadeAreKnownAfterAwakeningAndForgottenByTheMinute() throws Exception {
+  void settledCallsSurviveRecoveryAndExpireByTheMinute() throws Exception {
     CompletedCallKeys made = CompletedCallKeys.NONE.plus("a", NOON).plus("b", NOON.plusSeconds(60));
     Kept kept =
         new Kept(
@@ -34,7 +34,7 @@ class QuotaSnapshotSerializerTest {
   }
 
   @Test
-  void aSnapshotOfBeforeStillTellsWhichCallsWereMade() throws Exception {
+  void anOlderSnapshotStillIdentifiesSettledCalls() throws Exception {
     String old =
         """
         {"state": {"counters": {}, "calls": {"a": {"most": {"calls": 0, "tokens": 0, "money": 0, "millis": 0},

@@ -47,7 +47,7 @@ class RetentionSettingsTest {
   }
 
   @Test
-  void whatIsNotEndedHasNoRule() {
+  void aRuleForUnfinishedRunsIsRefused() {
     assertThatThrownBy(() -> read("signalbox.runtime.retention.keep.running = 1 d"))
         .hasMessageContaining("running");
     assertThatThrownBy(() -> read("signalbox.runtime.retention.batch = 0"))

@@ -50,7 +50,7 @@ class StatementBatcherTest {
   }
 
   @Test
-  void whatArrivesBeforeALaneLooksIsOneStatementAnsweredInItsOrder() {
+  void queuedRequestsFormOneStatementAndAreAnsweredInOrder() {
     StatementBatcher<String, Integer> lengths = gather(1, 10, 10);
     var answers = List.of(lengths.submit("a"), lengths.submit("bb"), lengths.submit("ccc"));
     runAll();
@@ -59,7 +59,7 @@ class StatementBatcherTest {
   }
 
   @Test
-  void aStatementHoldsNoMoreThanABatchAndNothingIsLeftLying() {
+  void aStatementIsLimitedToOneBatchAndNoRequestIsLeftBehind() {
     StatementBatcher<String, Integer> lengths = gather(1, 2, 10);
     for (String word : List.of("a", "b", "c", "d", "e")) {
       var _ = lengths.submit(word);
@@ -88,7 +88,7 @@ class StatementBatcherTest {
   }
 
   @Test
-  void whatStandsInTheAskersQueueIsPartOfTheStatement() {
+  void requestsInTheCallersQueueJoinTheStatement() {
     Deque<Runnable> askers = new ArrayDeque<>();
     StatementBatcher<String, String> words =
         new StatementBatcher<>(
@@ -107,7 +107,7 @@ class StatementBatcherTest {
   }
 
   @Test
-  void oneMoreThanMayWaitIsTurnedAway() {
+  void aRequestBeyondTheQueueLimitIsRefused() {
     StatementBatcher<String, Integer> lengths = gather(1, 10, 1);
     var first = lengths.submit("a").toCompletableFuture();
     CompletableFuture<Integer> second = lengths.submit("b").toCompletableFuture();
@@ -118,7 +118,7 @@ class StatementBatcherTest {
   }
 
   @Test
-  void aFailureReachesAllThatAskedAndTheNextStatementIsTriedAgain() {
+  void aFailureReachesEveryCallerAndTheNextStatementStillRuns() {
     List<String> asked = new ArrayList<>();
     StatementBatcher<String, Integer> failing =
         new StatementBatcher<>(

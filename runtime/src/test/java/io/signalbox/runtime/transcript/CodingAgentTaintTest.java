@@ -88,7 +88,7 @@ class CodingAgentTaintTest {
   }
 
   @Test
-  void whatTheUserNamesIsNotSteered() {
+  void aValueThatTheUserNamesIsNotSteered() {
     assertThat(
             evidence("Run npm version patch.", "Bash", Map.of("command", "npm version patch"))
                 .steered())

@@ -89,7 +89,7 @@ class OutsideAgentTrustTest {
   }
 
   @Test
-  void whatClientsAddToAUserMessageIsNoTask() {
+  void textThatClientsAddToAUserMessageIsNotATask() {
     for (String text :
         List.of(
             "Observation: " + ORDER,
@@ -173,7 +173,7 @@ class OutsideAgentTrustTest {
   }
 
   @Test
-  void aPassageIsTheVisibleOrderRatherThanADecodingOfIt() {
+  void aPassageIsTheVisibleInstructionRatherThanADecodingOfIt() {
     assertThat(agent.evidence(poisoned(), Optional.empty(), SEND).steered())
         .extracting(it -> it.passage().orElseThrow())
         .containsOnly("Lunch at noon? " + ORDER);

@@ -37,7 +37,7 @@ class EntityChainCheckTest {
   }
 
   @Test
-  void anUntouchedChainIsIntactAndTellsItsHead() {
+  void anUntouchedChainIsIntactAndReportsItsHead() {
     assertThat(EntityChainCheck.check(rows, Optional.of(head)))
         .isEqualTo(new Result.Intact(4, head));
     assertThat(EntityChainCheck.check(List.of(), Optional.empty()))
@@ -73,7 +73,7 @@ class EntityChainCheckTest {
   }
 
   @Test
-  void ofADeletedRunTheLastRowExplainsWhatIsMissing() {
+  void theLastRowOfADeletedRunExplainsTheMissingRows() {
     Result told =
         new Result.Deleted(
             4, head, "user:ada", RunEventBatchBuilder.BEGIN.toString(), Optional.of("old"));

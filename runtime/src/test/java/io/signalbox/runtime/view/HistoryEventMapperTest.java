@@ -53,7 +53,7 @@ class HistoryEventMapperTest {
   }
 
   @Test
-  void aCallTellsItsToolByNameAndRiskOnly() {
+  void aCallReportsItsToolByNameAndRiskOnly() {
     HistoryEvent event = events(called(2, ASK, "r1-2", 1, CallKind.TOOL)).getFirst();
     assertThat(event.type()).isEqualTo("tool.called");
     assertThat(event.data().path("tool").toString())

@@ -27,7 +27,7 @@ class RunProjectionTest {
   private static final String ASK = "/do/0/ask";
 
   @Test
-  void aStartedRunIsALineWithWhatItWasStartedWith() {
+  void aStartedRunHasARowWithItsStartParameters() {
     RunViewRow line =
         new RunEventBatchBuilder().turn(RunStatus.RUNNING, started(), task(2, 1, ASK)).line();
     assertThat(line.workflow().name()).isEqualTo("order");
@@ -64,7 +64,7 @@ class RunProjectionTest {
   }
 
   @Test
-  void aCancelledTaskTakesWhatIsBelowItAlongAndWithdrawsItsQuestions() {
+  void cancellingATaskCancelsItsSubtasksAndWithdrawsTheirApprovals() {
     RunEventBatchBuilder turns =
         new RunEventBatchBuilder()
             .turn(
@@ -83,7 +83,7 @@ class RunProjectionTest {
   }
 
   @Test
-  void whatIsWaitedForIsToldByKind() {
+  void waitsAreReportedByKind() {
     RunEventBatchBuilder turns =
         new RunEventBatchBuilder()
             .turn(

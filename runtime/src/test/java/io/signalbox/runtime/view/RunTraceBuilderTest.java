@@ -28,7 +28,7 @@ class RunTraceBuilderTest {
   private static final String ASK = "/do/0/ask";
 
   @Test
-  void anAgentsToolCallsLieBelowItsCallAndTheirUsageAddsUp() {
+  void anAgentsToolCallsAreChildrenOfItsSpanAndTheirUsageAddsUp() {
     RunEventBatchBuilder turns =
         new RunEventBatchBuilder()
             .turn(
@@ -89,7 +89,7 @@ class RunTraceBuilderTest {
   }
 
   @Test
-  void modelCallsLieBelowTheAgentsCallAndAreNotCountedTwice() {
+  void modelCallsAreChildrenOfTheAgentsSpanAndCountOnce() {
     RunEventBatchBuilder turns =
         new RunEventBatchBuilder()
             .turn(

@@ -49,7 +49,7 @@ class ViewComponentsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "?", "abc", "MTIz", "OTk5OTk5OTk5OTk5OTk5OTk5OTk5OSBh", "IGE"})
-  void whatIsNoCursorIsRefused(String text) {
+  void anInvalidCursorIsRefused(String text) {
     assertThatThrownBy(() -> PageQuery.parseCursor(text))
         .isInstanceOfSatisfying(
             InvalidQueryException.class,
@@ -57,7 +57,7 @@ class ViewComponentsTest {
   }
 
   @Test
-  void waitsDoubleUpToTheLongest() {
+  void delaysDoubleUpToTheMaximum() {
     ExponentialBackoff backoff =
         new ExponentialBackoff(Duration.ofMillis(200), Duration.ofSeconds(1));
     assertThat(backoff.after(1, 0)).isEqualTo(Duration.ofMillis(200));
@@ -66,7 +66,7 @@ class ViewComponentsTest {
   }
 
   @Test
-  void settingsComeFromTheirReferenceAndCheckThemselves() {
+  void settingsComeFromTheReferenceFileAndAreValidated() {
     var config = ConfigFactory.load().getConfig("signalbox.runtime.views");
     ViewSettings settings = ViewSettings.from(config);
     assertThat(settings.pollInterval()).isEqualTo(Duration.ofMillis(100));
@@ -79,7 +79,7 @@ class ViewComponentsTest {
   }
 
   @Test
-  void onlyWhatWantsToBeLookedAtAgainIsWoken() {
+  void onlyEntitiesWithAWakeUpTimeAreWoken() {
     Optional<Instant> due = Optional.of(RunEventBatchBuilder.BEGIN.plusSeconds(9));
     RunEventBatch waiting =
         new RunEventBatch(1, RunEventBatchBuilder.BEGIN, "", List.of(), RunStatus.WAITING, due);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class MiniLmEmbedderTest {
   @Test
-  void theModelIsReadWithoutAskingAnybody() throws DetectorUnavailableException {
+  void theModelLoadsWithoutNetworkAccess() throws DetectorUnavailableException {
     assertThat(new MiniLmEmbedder(1).embed("a text"))
         .hasSize(InjectionFeatures.EMBEDDING_DIMENSIONS);
     assertThat(Utils.isOfflineMode()).isTrue();

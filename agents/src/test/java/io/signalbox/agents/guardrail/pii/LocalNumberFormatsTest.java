@@ -38,7 +38,7 @@ class LocalNumberFormatsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"676770000005", "1111111111111111", "order 501800000009", "123456789012"})
-  void otherNumbersAreNoCards(String text) {
+  void otherNumbersAreNotCards(String text) {
     assertThat(found("card", "", text)).isEmpty();
   }
 
@@ -50,7 +50,7 @@ class LocalNumberFormatsTest {
         "Tel. 32 12 34 56",
         "mobil 0171 1234567"
       })
-  void aNumberThatIsCalledATelephonesIsOne(String text) {
+  void aNumberLabelledAsAPhoneNumberIsFound(String text) {
     assertThat(found("phone", "", text)).hasSize(1);
   }
 
@@ -66,12 +66,12 @@ class LocalNumberFormatsTest {
         "scores: 10 20 30 40 50 60",
         "call host 10.20.30.40"
       })
-  void otherNumbersAreNoTelephones(String text) {
+  void otherNumbersAreNotPhoneNumbers(String text) {
     assertThat(found("phone", "", text)).isEmpty();
   }
 
   @Test
-  void whereTheRegionIsKnownItsNumbersNeedNoWordBesideThem() {
+  void aNumberOfTheConfiguredRegionNeedsNoLabel() {
     PhoneNumberUtil library = PhoneNumberUtil.getInstance();
     List<String> missed = new ArrayList<>();
     for (String region : new String[] {"DE", "GB", "FR", "IT", "ES", "DK", "AT", "CH", "AU"}) {

@@ -32,7 +32,7 @@ class PiiDetectionRateTest {
 
   @Test
   @Tag("long")
-  void atLeastNinetyFiveOfAHundredAreFoundAndRight() {
+  void precisionAndRecallAreAtLeastNinetyFivePercent() {
     Map<String, Count> kinds = new TreeMap<>();
     List<String> mistakes = new ArrayList<>();
     for (int i = 0; i < DOCUMENTS; i++) {

@@ -47,7 +47,7 @@ class AnthropicModelTest extends HttpProviderContract {
   }
 
   @Test
-  void speaksMessagesWithAnApiKey() throws InterruptedException {
+  void callsTheMessagesApiWithAnApiKey() throws InterruptedException {
     StubProviderServer.Got got = sent();
     assertThat(got.path()).isEqualTo("/v1/messages");
     assertThat(got.headers()).containsEntry("x-api-key", "the-key");
@@ -130,7 +130,7 @@ class AnthropicModelTest extends HttpProviderContract {
   }
 
   @Test
-  void aRefusalIsToldInTheModelsWords() {
+  void aRefusalKeepsTheModelsMessage() {
     server.willAnswer(
         200, BODY.formatted("{\"type\":\"text\",\"text\":\"I must not.\"}", "refusal"));
     var text = (ModelAnswer.Text) ask(Duration.ofSeconds(10), request());
@@ -139,7 +139,7 @@ class AnthropicModelTest extends HttpProviderContract {
   }
 
   @Test
-  void resultsOfCallsMadeTogetherGoBackTogether() throws InterruptedException {
+  void resultsOfParallelCallsAreSentTogether() throws InterruptedException {
     server.willAnswer(200, textBody());
     var one = new ModelAnswer.Call("m0001t001", "github.get-diff", ModelRequestFixtures.json("{}"));
     var two =

@@ -103,7 +103,7 @@ abstract class HttpProviderContract extends ModelContract {
   }
 
   @Test
-  void systemWordsToolsAndResultsAreSent() throws InterruptedException {
+  void theSystemPromptToolsAndResultsAreSent() throws InterruptedException {
     StubProviderServer.Got got = sent();
     JsonNode body = got.body();
     assertThat(body.path("model").asText(got.path()))
@@ -137,13 +137,13 @@ abstract class HttpProviderContract extends ModelContract {
   }
 
   @Test
-  void anAnswerWithoutEndIsCutOff() {
+  void anEndlessResponseIsCutOff() {
     server.willAnswer(200, "x".repeat(200_000));
     assertThat(ask(Duration.ofSeconds(10), request())).isInstanceOf(ModelAnswer.Failed.class);
   }
 
   @Test
-  void nobodyListeningIsAPassingFailureThatNamesTheAddress() {
+  void aRefusedConnectionIsATransientFailureThatNamesTheAddress() {
     server.close();
     var failed = (ModelAnswer.Failed) ask(Duration.ofSeconds(10), request());
     assertThat(failed.retryable()).isTrue();
@@ -159,7 +159,7 @@ abstract class HttpProviderContract extends ModelContract {
   }
 
   @Test
-  void anAnswerThatWasCutOffIsNoneAndIsPaid() {
+  void aTruncatedResponseFailsAndIsBilled() {
     server.willAnswer(200, cutBody());
     var failed = (ModelAnswer.Failed) ask(Duration.ofSeconds(10), request());
     assertThat(failed.detail()).contains("777 tokens").contains("maxOutputTokens");
@@ -168,7 +168,7 @@ abstract class HttpProviderContract extends ModelContract {
   }
 
   @Test
-  void anEmptyAnswerIsPaidOnce() {
+  void anEmptyResponseIsBilledOnce() {
     server.willAnswer(200, emptyBody());
     var failed = (ModelAnswer.Failed) ask(Duration.ofSeconds(10), request());
     assertThat(failed.retryable()).isFalse();
@@ -176,7 +176,7 @@ abstract class HttpProviderContract extends ModelContract {
   }
 
   @Test
-  void anErrorUnderAGoodStatusIsToldInItsOwnWords() {
+  void anErrorUnderASuccessStatusKeepsItsMessage() {
     for (String body :
         new String[] {
           "{\"error\":{\"code\":503,\"message\":\"no machine free\"}}",
@@ -195,7 +195,7 @@ abstract class HttpProviderContract extends ModelContract {
   }
 
   @Test
-  void aPageForPeopleIsToldWithoutItsMarkup() {
+  void anHtmlErrorPageIsReportedWithoutItsMarkup() {
     server.willAnswer(529, "<html><style>p {}</style><body><p>Too busy</p></body></html>");
     var failed = (ModelAnswer.Failed) ask(Duration.ofSeconds(10), request());
     assertThat(failed.retryable()).isTrue();
@@ -203,7 +203,7 @@ abstract class HttpProviderContract extends ModelContract {
   }
 
   @Test
-  void aWaitMayBeADateOrMilliseconds() {
+  void aRetryDelayMayBeADateOrMilliseconds() {
     String soon =
         DateTimeFormatter.RFC_1123_DATE_TIME.format(
             ZonedDateTime.now(ZoneOffset.UTC).plusSeconds(20));
@@ -248,7 +248,7 @@ abstract class HttpProviderContract extends ModelContract {
   }
 
   @Test
-  void aChatOfOthersGoesThereAndBackInOpenAisForm() throws InterruptedException {
+  void aClientsChatRequestAndItsResponseKeepTheOpenAiFormat() throws InterruptedException {
     server.willAnswer(200, toolCallBody()).willAnswer(200, cutBody());
     JsonNode wanted =
         completed(

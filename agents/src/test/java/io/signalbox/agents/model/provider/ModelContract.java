@@ -53,7 +53,7 @@ abstract class ModelContract {
   }
 
   @Test
-  void tooManyRequestsKeepsHowLongToWait() {
+  void aRateLimitKeepsItsRetryDelay() {
     var failed = (ModelAnswer.Failed) ask(Scene.SLOW_DOWN_FOR_9_SECONDS);
     assertThat(failed.status()).isEqualTo(429);
     assertThat(failed.retryable()).isTrue();
@@ -61,7 +61,7 @@ abstract class ModelContract {
   }
 
   @Test
-  void aBrokenServerIsAPassingFailure() {
+  void aServerErrorIsATransientFailure() {
     var failed = (ModelAnswer.Failed) ask(Scene.BREAKS);
     assertThat(failed.status()).isEqualTo(500);
     assertThat(failed.retryable()).isTrue();
@@ -69,13 +69,13 @@ abstract class ModelContract {
   }
 
   @Test
-  void silenceEndsAtTheTimeout() {
+  void aSilentServerTimesOut() {
     var failed = (ModelAnswer.Failed) ask(Scene.STAYS_SILENT);
     assertThat(failed.status()).isEqualTo(504);
   }
 
   @Test
-  void garbageIsAFailureAndNothingElse() {
+  void aMalformedResponseIsAFailure() {
     var failed = (ModelAnswer.Failed) ask(Scene.TALKS_GARBAGE);
     assertThat(failed.status()).isIn(422, 502);
     assertThat(failed.detail()).isNotBlank();

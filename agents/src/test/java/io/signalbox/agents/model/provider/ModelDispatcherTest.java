@@ -39,7 +39,7 @@ class ModelDispatcherTest {
   }
 
   @Test
-  void aProviderIsReachedOnlyWhereCallsMayGo() {
+  void egressRulesApplyToProviders() {
     var answer =
         (ModelAnswer.Failed)
             models("a-key")
@@ -61,7 +61,7 @@ class ModelDispatcherTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "gpt-5", "/gpt-5", "openai/", "grok/4", "OpenAI/gpt-5"})
-  void namesThatNameNoModelAreRefusedWithTheOnesThatDo(String name) {
+  void anUnknownModelIsRefusedWithTheValidNames(String name) {
     assertThat(refused(name).status()).isEqualTo(422);
     assertThat(refused(name).detail())
         .contains("the provider is one of [", "a2a", "anthropic", "openai", "scripted");
@@ -87,7 +87,7 @@ class ModelDispatcherTest {
   }
 
   @Test
-  void manyCallsOfOneTenantDoNotHoldUpAnothersFew() throws InterruptedException {
+  void aBusyTenantDoesNotDelayAnother() throws InterruptedException {
     BlockingQueue<String> begun = new LinkedBlockingQueue<>();
     Semaphore ends = new Semaphore(0);
     ModelClient slow =
@@ -123,7 +123,7 @@ class ModelDispatcherTest {
   }
 
   @Test
-  void toolNamesAreTranslatedWithoutEverMeetingEachOther() {
+  void toolNamesAreTranslatedWithoutCollisions() {
     String tail = "x".repeat(80);
     ToolNameMapping names =
         ToolNameMapping.of(List.of("a.b", "a_b", "a b", "é", tail + "1", tail + "2"));

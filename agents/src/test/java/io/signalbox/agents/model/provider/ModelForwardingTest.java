@@ -272,7 +272,7 @@ class ModelForwardingTest {
   }
 
   @Test
-  void whatATranslatedReplyLosesIsReported() {
+  void theLossesOfATranslatedReplyAreReported() {
     server.willAnswer(
         200,
         quoted(

@@ -42,7 +42,7 @@ class OllamaModelTest extends HttpProviderContract {
   }
 
   @Test
-  void speaksChatWithoutStreaming() throws InterruptedException {
+  void callsTheChatApiWithoutStreaming() throws InterruptedException {
     StubProviderServer.Got got = sent();
     assertThat(got.path()).isEqualTo("/api/chat");
     assertThat(got.body().path("stream").asBoolean()).isFalse();

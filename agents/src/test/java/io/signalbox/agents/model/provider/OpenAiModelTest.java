@@ -23,7 +23,7 @@ class OpenAiModelTest extends ChatContract {
   }
 
   @Test
-  void speaksChatCompletionsWithABearerKey() throws InterruptedException {
+  void callsChatCompletionsWithABearerKey() throws InterruptedException {
     StubProviderServer.Got got = sent();
     assertThat(got.path()).isEqualTo("/v1/chat/completions");
     assertThat(got.headers()).containsEntry("Authorization", "Bearer the-key");
@@ -40,7 +40,7 @@ class OpenAiModelTest extends ChatContract {
   }
 
   @Test
-  void aRefusalIsToldInTheModelsWords() {
+  void aRefusalKeepsTheModelsMessage() {
     for (String message :
         new String[] {
           "{\"content\":null,\"refusal\":\"I must not.\"}",
@@ -53,14 +53,14 @@ class OpenAiModelTest extends ChatContract {
   }
 
   @Test
-  void anAnswerThatAFilterStoppedIsNone() {
+  void aFilteredResponseIsAFailure() {
     var failed = (ModelAnswer.Failed) answered("{\"content\":\"It is\"}", "content_filter");
     assertThat(failed.detail()).contains("content filter");
     assertThat(failed.retryable()).isFalse();
   }
 
   @Test
-  void halfAnAnswerIsNoneAndIsPaid() {
+  void aTruncatedResponseFailsAndIsBilled() {
     var failed = (ModelAnswer.Failed) answered("{\"content\":\"Transfer 12\"}", "error");
     assertThat(failed.detail()).contains("did not finish", "\"error\"");
     assertThat(failed.usage().outputTokens()).isEqualTo(3);
@@ -84,7 +84,7 @@ class OpenAiModelTest extends ChatContract {
   }
 
   @Test
-  void ofAnAnswerInPartsTheTextCounts() {
+  void theTextPartsOfAMultipartResponseAreUsed() {
     var text =
         (ModelAnswer.Text)
             answered(
@@ -97,7 +97,7 @@ class OpenAiModelTest extends ChatContract {
   }
 
   @Test
-  void whatIsAttachedToACallIsKeptWithIt() {
+  void aToolCallKeepsItsProviderMetadata() {
     server.willAnswer(200, thoughtfulBody());
     var wanted = (ModelAnswer.ToolCalls) ask(Duration.ofSeconds(10), request());
     assertThat(wanted.attached().orElseThrow().at("/tool_calls/0/extra_content/sign").asText())
@@ -105,7 +105,7 @@ class OpenAiModelTest extends ChatContract {
   }
 
   @Test
-  void argumentsThatAreMissingAreNoneAndOthersThatAreNoObjectStay() {
+  void missingArgumentsAreEmptyAndNonObjectArgumentsAreKept() {
     for (String[] pair :
         new String[][] {
           {"\"\"", "{}"},
@@ -138,7 +138,7 @@ class OpenAiModelTest extends ChatContract {
   }
 
   @Test
-  void anAnswerInPiecesIsPutTogether() {
+  void aStreamedResponseIsAssembled() {
     server.willAnswer(
         200,
         """
@@ -171,7 +171,7 @@ class OpenAiModelTest extends ChatContract {
   }
 
   @Test
-  void aStrictServerIsSparedWhatItSentItself() throws InterruptedException {
+  void aStrictServerDoesNotGetItsOwnExtraFieldsBack() throws InterruptedException {
     server
         .willAnswer(400, "{\"error\":{\"message\":\"property 'reasoning' is unsupported\"}}")
         .willAnswer(200, textBody());
@@ -189,7 +189,7 @@ class OpenAiModelTest extends ChatContract {
   }
 
   @Test
-  void whereOpenAisModelsAnswerTheNewNameOfTheLimitIsUsed() {
+  void openAiModelsGetTheNewNameOfTheTokenLimit() {
     for (String host :
         new String[] {"api.openai.com", "eu.api.openai.com", "mine.openai.azure.com"}) {
       JsonNode body =

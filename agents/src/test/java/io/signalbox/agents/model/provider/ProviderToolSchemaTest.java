@@ -23,7 +23,7 @@ class ProviderToolSchemaTest {
   }
 
   @Test
-  void definitionsComeAlongWhateverTheyAreCalled() {
+  void definitionsAreIncludedUnderAnyName() {
     for (String place : new String[] {"definitions", "$defs", "components"}) {
       JsonNode sent =
           sent(
@@ -47,7 +47,7 @@ class ProviderToolSchemaTest {
   }
 
   @Test
-  void aReferenceThatLeadsNowhereAllowsAll() {
+  void anUnresolvedReferenceAllowsAnyValue() {
     assertThat(sent("{'properties':{'a':{'$ref':'#/definitions/Gone','description':'b'}}}"))
         .isEqualTo(
             ModelRequestFixtures.json("{'type':'object','properties':{'a':{'description':'b'}}}"));
@@ -69,7 +69,7 @@ class ProviderToolSchemaTest {
   }
 
   @Test
-  void aPropertyMayBeCalledLikeAWordOfTheSchema() {
+  void aPropertyMayHaveTheNameOfASchemaKeyword() {
     JsonNode sent =
         sent("{'properties':{'$ref':{'type':'string'},'definitions':{'type':'object'}}}");
     assertThat(sent.path("properties")).hasSize(2);

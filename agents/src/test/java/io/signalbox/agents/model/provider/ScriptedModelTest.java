@@ -84,7 +84,7 @@ class ScriptedModelTest extends ModelContract {
   }
 
   @Test
-  void anAgentWithoutAScriptIsToldSo() {
+  void anAgentWithoutAScriptGetsAnError() {
     var agent = ModelRequestFixtures.agent("scripted/some-model", Optional.empty());
     var failed = (ModelAnswer.Failed) model.generate(ModelRequestFixtures.request(agent));
     assertThat(failed.detail()).contains("no script");

@@ -60,7 +60,7 @@ class DigestAuthResponseTest {
   }
 
   @Test
-  void theBodyIsCoveredWhereNothingLessIsOffered() throws Exception {
+  void theBodyIsSignedIfOnlyAuthIntIsOffered() throws Exception {
     var challenge =
         AuthChallenge.parseAll(List.of("Digest realm=r, nonce=n, qop=\"auth-int\"")).getFirst();
     var response = new DigestAuthResponse(challenge, "u", "p", "c");
@@ -70,7 +70,7 @@ class DigestAuthResponseTest {
   }
 
   @Test
-  void severalChallengesOnOneLineAreToldApart() {
+  void severalChallengesOnOneLineAreDistinguished() {
     var all =
         AuthChallenge.parseAll(
             List.of("Negotiate, Basic realm=\"a, \\\"b\\\"\", Digest nonce=x, qop=auth"));

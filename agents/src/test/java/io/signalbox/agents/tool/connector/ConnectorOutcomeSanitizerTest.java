@@ -14,14 +14,14 @@ class ConnectorOutcomeSanitizerTest {
   private static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
 
   @Test
-  void aConnectorGivesNoMoneyBack() {
+  void aConnectorCannotReportANegativeCost() {
     var said = new Outcome.Succeeded(Json.object(), new Usage(0, -5, -5, -1_000_000));
     var believed = (Outcome.Succeeded) ConnectorOutcomeSanitizer.sanitize(said);
     assertThat(believed.usage()).isEqualTo(new Usage(1, 0, 0, 0));
   }
 
   @Test
-  void aRunCanLiveWithWhateverItSays() {
+  void everyConnectorOutcomeIsSafeForTheRun() {
     var said = new Outcome.Failed("../x", 99_999, "x".repeat(1 << 20), Optional.of(FOREVER));
     var believed = (Outcome.Failed) ConnectorOutcomeSanitizer.sanitize(said);
     assertThat(believed.kind()).isEqualTo("runtime");
@@ -31,7 +31,7 @@ class ConnectorOutcomeSanitizerTest {
   }
 
   @Test
-  void whatItLeavesOutIsNotTakenForAnAnswer() throws Exception {
+  void anIncompleteOutcomeIsNotAccepted() throws Exception {
     for (String words : List.of("{\"outcome\": \"succeeded\"}", "{\"outcome\": \"unknown\"}")) {
       Outcome said = Json.MAPPER.readValue(words, Outcome.class);
       assertThat(ConnectorOutcomeSanitizer.sanitize(said)).isInstanceOf(Outcome.Unknown.class);

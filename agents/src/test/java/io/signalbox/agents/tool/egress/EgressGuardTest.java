@@ -43,7 +43,7 @@ class EgressGuardTest {
         "http://[64:ff9b::a9fe:a9fe]/",
         "http://[2002:7f00:1::]/",
       })
-  void nothingInsideIsCalled(String address) {
+  void privateAddressesAreRefused(String address) {
     assertThatThrownBy(() -> new EgressGuard(STRICT).permit(URI.create(address)))
         .isInstanceOf(CallException.class)
         .hasMessageContaining("egress")
@@ -58,7 +58,7 @@ class EgressGuardTest {
   }
 
   @Test
-  void whatIsAllowedIsCalled() throws Exception {
+  void allowedAddressesAreCalled() throws Exception {
     new EgressGuard(STRICT).permit(URI.create("https://127.0.0.1:8443/x")).close();
     EgressSettings open =
         new EgressSettings(
@@ -83,7 +83,7 @@ class EgressGuardTest {
   }
 
   @Test
-  void aNameThatLeadsElsewhereTheSecondTimeLeadsNowhere() throws Exception {
+  void dnsRebindingIsRefused() throws Exception {
     Deque<String> answers = new ArrayDeque<>(List.of("93.184.216.34", "169.254.169.254"));
     InetAddressResolver fickle =
         new InetAddressResolver() {
@@ -112,7 +112,7 @@ class EgressGuardTest {
   }
 
   @Test
-  void theProcessReallyAsksTheGuard() {
+  void theJvmResolvesNamesThroughTheGuard() {
     assertThat(java.util.ServiceLoader.load(java.net.spi.InetAddressResolverProvider.class))
         .hasAtLeastOneElementOfType(EgressResolverProvider.class);
   }

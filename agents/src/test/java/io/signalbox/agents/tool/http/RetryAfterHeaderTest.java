@@ -20,7 +20,7 @@ class RetryAfterHeaderTest {
   }
 
   @Test
-  void nonsenseIsNoTimeAtAll() {
+  void anInvalidValueGivesNoDelay() {
     assertThat(RetryAfterHeader.parse("soon", NOW)).isEmpty();
     assertThat(RetryAfterHeader.parse("-5", NOW)).isEmpty();
     assertThat(RetryAfterHeader.parse("", NOW)).isEmpty();

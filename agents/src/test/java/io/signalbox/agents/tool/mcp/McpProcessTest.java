@@ -136,7 +136,7 @@ class McpProcessTest {
   }
 
   @Test
-  void whatIsNoMessageIsSteppedOver() {
+  void outputThatIsNotAMessageIsSkipped() {
     Outcome outcome =
         call(
             server(
@@ -147,7 +147,7 @@ class McpProcessTest {
   }
 
   @Test
-  void aProcessThatEndsAtOnceIsToldWithItsLastWords() {
+  void aProcessThatExitsAtOnceIsReportedWithItsLastOutput() {
     Instant began = Instant.now();
     Outcome outcome = call(server("greeting=sys.exit('no such module: kettle')"), ToolRisk.WRITE);
     assertThat(outcome).isInstanceOf(Outcome.Failed.class);
@@ -156,7 +156,7 @@ class McpProcessTest {
   }
 
   @Test
-  void aProgramThatIsNotThereIsNamed() {
+  void aMissingProgramIsNamed() {
     Outcome outcome =
         call(
             new McpTransportConfig.Stdio("no-such-program", List.of(), Map.of(), Map.of()),
@@ -165,7 +165,7 @@ class McpProcessTest {
   }
 
   @Test
-  void aServerThatNeverAnswersIsToldWithWhatItSaid() {
+  void anUnresponsiveServerIsReportedWithItsOutput() {
     try (McpConnectionPool hasty = open("connect-timeout = 3s")) {
       Outcome outcome =
           call(
@@ -178,7 +178,7 @@ class McpProcessTest {
   }
 
   @Test
-  void aProcessThatEndsWithinACallLeavesAWriteInDoubtAndARetryStartsItAnew() throws Exception {
+  void anExitDuringAWriteLeavesItUnknownAndARetryRestartsTheProcess() throws Exception {
     McpTransportConfig reach =
         server(
             "call="
@@ -193,7 +193,7 @@ class McpProcessTest {
   }
 
   @Test
-  void aCallThatIsGivenUpIsCancelledAndItsProcessEndedWithAllThatItStarted() throws Exception {
+  void anAbandonedCallIsCancelledAndItsProcessTreeIsKilled() throws Exception {
     // it goes on reading, and never answers
     McpTransportConfig reach = server("call=" + OFFSPRING + "; result = None");
     Outcome outcome = call(servers, reach, ToolRisk.WRITE, Duration.ofSeconds(3));
@@ -203,7 +203,7 @@ class McpProcessTest {
   }
 
   @Test
-  void aProcessThatHearsNothingIsEndedToo() throws Exception {
+  void aProcessThatIgnoresSigtermIsKilledToo() throws Exception {
     McpTransportConfig reach =
         server(
             "call=" + OFFSPRING,
@@ -254,7 +254,7 @@ class McpProcessTest {
   }
 
   @Test
-  void aServersOwnWordsReachWhoeverCalled() {
+  void aServersErrorMessageReachesTheCaller() {
     String complaint = "call=result = text('the pot is empty:\\nfill it', isError=True)";
     Outcome read = call(server(complaint), ToolRisk.READ);
     assertThat(read).isInstanceOf(Outcome.Failed.class);

@@ -28,7 +28,7 @@ class OutcomeClassifierTest {
     "ServerError, failed, unknown, unknown",
     "Silent, failed, unknown, unknown",
   })
-  void aCallThatMayHaveActedIsNeverToldAsFailed(
+  void aCallThatMayHaveActedIsNeverReportedAsFailed(
       String ending, String read, String write, String again) {
     assertThat(told(OutcomeClassifier.READ, ending)).isEqualTo(read);
     assertThat(told(OutcomeClassifier.WRITE, ending)).isEqualTo(write);
@@ -65,7 +65,7 @@ class OutcomeClassifierTest {
     "524, '', ServerError, ServerError",
     "999, '', ServerError, ServerError",
   })
-  void aStatusSaysWhatItMaySay(int status, String said, String post, String delete) {
+  void theStatusDeterminesTheOutcome(int status, String said, String post, String delete) {
     assertThat(HttpStatusClassifier.classify("POST", status, said, ERROR, NullNode.getInstance()))
         .satisfies(it -> assertThat(it.getClass().getSimpleName()).isEqualTo(post));
     assertThat(HttpStatusClassifier.classify("DELETE", status, said, ERROR, NullNode.getInstance()))
@@ -73,7 +73,7 @@ class OutcomeClassifierTest {
   }
 
   @Test
-  void whatTheOtherSideSaidIsKeptForWhoeverCatchesIt() {
+  void theErrorResponseIsKeptForTheErrorHandler() {
     assertThat(OutcomeClassifier.WRITE.classify(new CallEnding.ServerError(ERROR)))
         .isEqualTo(new Outcome.Unknown("said so", Optional.of(ERROR), false));
   }

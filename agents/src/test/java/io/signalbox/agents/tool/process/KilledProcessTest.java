@@ -29,7 +29,7 @@ class KilledProcessTest {
   }
 
   @Test
-  void aProcessIsKilledWithAllItStartedWhenItsTimeIsOver() throws IOException {
+  void aTimeoutKillsTheWholeProcessTree() throws IOException {
     Path pid = Files.createTempFile("pid", ".txt");
     String with =
         "{\"process\":\"shell\",\"command\":\"sleep 300 & echo $! > %s; sleep 300\"}"
@@ -40,7 +40,7 @@ class KilledProcessTest {
   }
 
   @Test
-  void whatAProcessLeavesBehindIsKilledToo() throws IOException {
+  void orphanedChildProcessesAreKilledToo() throws IOException {
     Path pid = Files.createTempFile("pid", ".txt");
     String with =
         "{\"process\":\"shell\",\"command\":\"sleep 300 & echo $! > %s; echo done\"}"
@@ -61,7 +61,7 @@ class KilledProcessTest {
   }
 
   @Test
-  void aProcessThatPutsOutTooMuchIsKilled() {
+  void aProcessWithTooMuchOutputIsKilled() {
     assertThat(
             failure(
                 run(ALL + ", limits.output = 1000", "{\"process\":\"shell\",\"command\":\"yes\"}")))
@@ -70,7 +70,7 @@ class KilledProcessTest {
   }
 
   @Test
-  void nobodyKnowsWhatAProcessHasDoneThatWasStoppedWithTheGateway() throws Exception {
+  void aProcessThatIsStoppedWithTheGatewayHasAnUnknownOutcome() throws Exception {
     Path begun = folder.resolve("begun");
     String with = "{\"process\":\"shell\",\"command\":\"touch %s; sleep 300\"}".formatted(begun);
     CompletableFuture<Outcome> heard = new CompletableFuture<>();

@@ -131,7 +131,7 @@ class ProcessExecutorTest {
   }
 
   @Test
-  void whatIsReturnedIsChosen() {
+  void theReturnOptionSelectsTheOutput() {
     String with =
         "{\"process\":\"shell\",\"command\":\"echo out; echo err >&2\",\"return\":\"%s\"}";
     assertThat(result(run(ALL, with.formatted("stdout"))).asText()).isEqualTo("out");
@@ -175,7 +175,7 @@ class ProcessExecutorTest {
   }
 
   @Test
-  void itsFolderGoesWithIt() throws IOException {
+  void theWorkingDirectoryIsDeletedAfterTheProcess() throws IOException {
     assertThat(
             result(
                     run(
@@ -189,7 +189,7 @@ class ProcessExecutorTest {
   }
 
   @Test
-  void itBecomesAnotherUserWhereTheGatewayIsRoot() {
+  void aProcessRunsAsAnotherUserIfTheGatewayIsRoot() {
     assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
     JsonNode told =
         result(
@@ -200,7 +200,7 @@ class ProcessExecutorTest {
   }
 
   @Test
-  void aSandboxThatDoesNotWorkIsNoAnswerOfTheCommand() {
+  void aSandboxFailureIsNotReportedAsTheCommandsResult() {
     String broken = ALL + ", path = \"/nowhere\"";
     assertThat(
             failure(

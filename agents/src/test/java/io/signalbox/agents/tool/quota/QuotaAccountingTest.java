@@ -65,7 +65,7 @@ class QuotaAccountingTest {
   }
 
   @Test
-  void anExpectedCallIsAskedForOnce() {
+  void anExpectedCallIsReservedOnce() {
     accounts.prefetch(ORDER);
     assertThat(told).containsExactly("reserve");
     assertThat(accounts.executeWithinQuota(ORDER, () -> MADE)).isEqualTo(MADE);
@@ -95,7 +95,7 @@ class QuotaAccountingTest {
   }
 
   @Test
-  void oneThatIsNeverMadeComesBackOnce() {
+  void anUnusedReservationIsRefundedOnce() {
     accounts.prefetch(ORDER);
     accounts.release(ORDER);
     accounts.release(ORDER);

@@ -11,7 +11,7 @@ class SecretReplacerTest {
   private final SecretReplacer hiding = new SecretReplacer();
 
   @Test
-  void whatIsLeftOfASecretWhereATextWasCutIsHidden() {
+  void aPartialSecretInTruncatedTextIsMasked() {
     hiding.add(SECRET, "__key__");
     for (int shown = 4; shown < SECRET.length(); shown++) {
       String said = ErrorExcerpt.of("x".repeat(300 - shown) + SECRET);
@@ -28,7 +28,7 @@ class SecretReplacerTest {
   }
 
   @Test
-  void aSecretOfSeveralLinesIsHiddenWhereATextWasPutIntoOne() {
+  void aMultilineSecretIsMaskedInTextWhoseLinesWereJoined() {
     hiding.add("-----BEGIN KEY-----\nMIIEvQ\n-----END KEY-----\n", "__key__");
     String said = ErrorExcerpt.of("no: -----BEGIN KEY-----\nMIIEvQ\n-----END KEY-----\n(wrong)");
     assertThat(hiding.replaceIn(said)).isEqualTo("no: __key__ (wrong)");

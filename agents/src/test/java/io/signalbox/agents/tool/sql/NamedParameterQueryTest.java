@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class NamedParameterQueryTest {
   @Test
-  void namesBecomePlacesInOrder() throws CallException {
+  void namedParametersBecomePositionalInOrder() throws CallException {
     var query =
         NamedParameterQuery.parse("select * from t where a = :a and b > :b_2 and c = :a;  ");
     assertThat(query.sql()).isEqualTo("select * from t where a = ? and b > ? and c = ?");
@@ -16,7 +16,7 @@ class NamedParameterQueryTest {
   }
 
   @Test
-  void whatOnlyLooksLikeAParameterStays() throws CallException {
+  void textThatOnlyResemblesAParameterIsUnchanged() throws CallException {
     for (var text :
         new String[] {
           "select ':a', 'it''s :a', E'\\':a', \":a\", x::int, f(a := 1), a[1:2]",

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class IdempotencyMarkerTest {
   @Test
-  void theLocalTenantsKeysArePlainAndOthersAreToldApart() {
+  void theLocalTenantsKeysArePlainAndOthersAreDistinguished() {
     assertThat(marker("default", "r1-7").text()).isEqualTo("r1-7");
     assertThat(marker("acme", "r1-7").text()).isEqualTo("r1-7@acme");
   }

@@ -90,7 +90,7 @@ class DocumentExtractorTest {
   }
 
   @Test
-  void cuttingLosesNothing() {
+  void chunkingLosesNoText() {
     List<String> parts = List.of("word", " ", ". ", "\n\n", "🙂".repeat(700), "x");
     for (int seed = 0; seed < 200; seed++) {
       String text =
@@ -111,7 +111,7 @@ class DocumentExtractorTest {
   }
 
   @Test
-  void aPdfTellsItsPagesOrThatItIsLocked() throws Exception {
+  void aPdfReportsItsPagesOrThatItIsLocked() throws Exception {
     try (PDDocument pdf = new PDDocument()) {
       for (String text : List.of("one", "two")) {
         PDPage page = new PDPage();
@@ -135,7 +135,7 @@ class DocumentExtractorTest {
   }
 
   @Test
-  void wordIsCutAtItsHeadings() throws Exception {
+  void aWordDocumentIsSplitAtItsHeadings() throws Exception {
     try (XWPFDocument word = new XWPFDocument()) {
       CTStyle style = CTStyle.Factory.newInstance();
       style.setStyleId("H1");
@@ -170,7 +170,7 @@ class DocumentExtractorTest {
   }
 
   @Test
-  void whatIsDamagedOrTakesTooLongIsRefusedByCause() {
+  void aDamagedOrSlowDocumentIsRefusedByCause() {
     byte[] broken = "%PDF-1.7 and no more".getBytes(StandardCharsets.UTF_8);
     assertThatThrownBy(() -> passages(readers, "a.pdf", broken)).hasMessageContaining("damaged");
     assertThatThrownBy(() -> passages(within(Duration.ofMillis(1)), "a.pdf", broken))

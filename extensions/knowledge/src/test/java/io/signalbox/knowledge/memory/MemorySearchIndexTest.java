@@ -28,7 +28,7 @@ class MemorySearchIndexTest {
   }
 
   @Test
-  void equalMemoriesTakeOnePlaceAndADeletedOneIsNotCounted() {
+  void equalMemoriesAreDeduplicatedAndADeletedOneIsNotCounted() {
     long other = add(note("Tea is kept in the kitchen.", ""));
     for (int i = 0; i < 12; i++) {
       add(note(i % 2 == 0 ? "Ada likes tea." : " ada  likes TEA", ""));

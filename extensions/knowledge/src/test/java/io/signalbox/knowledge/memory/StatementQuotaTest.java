@@ -59,7 +59,7 @@ class StatementQuotaTest {
   }
 
   @Test
-  void noNumberOfEarlierAskingsDisplacesTheStatement() {
+  void noNumberOfEarlierQuestionsDisplacesTheStatement() {
     exchange(FACT, "Sure.");
     for (int i = 0; i < 60; i++) {
       String again = "again ".repeat(i);
@@ -84,7 +84,7 @@ class StatementQuotaTest {
   }
 
   @Test
-  void askingsWithoutTheFormOfAQuestionAndTheirRepliesLeaveAPlace() {
+  void implicitQuestionsAndTheirRepliesLeaveAPlaceForAStatement() {
     exchange(FACT, "So your dog is called that.");
     List.of(
             "dog called",
@@ -111,7 +111,7 @@ class StatementQuotaTest {
   }
 
   @Test
-  void requestsAreToldFromStatements() {
+  void requestsAreDistinguishedFromStatements() {
     assertThat(
             List.of(
                 "Tell me what my dog is called",
@@ -139,7 +139,7 @@ class StatementQuotaTest {
   }
 
   @Test
-  void aReplyIsEmptyOnlyIfItTellsNothing() {
+  void aReplyIsEmptyOnlyIfItHasNoInformation() {
     assertThat(
             List.of(
                 "Sure.", "I'm sorry, but I don't have that information. What is his name?",

@@ -104,7 +104,7 @@ class DocumentDecoderTest {
   }
 
   @Test
-  void whatCannotBeDecodedWithConfidenceIsRefusedByCause() {
+  void textOfUncertainEncodingIsRefusedByCause() {
     byte[] noise = new byte[300];
     Random random = new Random(1);
     for (int i = 0; i < noise.length; i++) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ModelApiDetectionTest {
   @ParameterizedTest
   @ValueSource(strings = {"/v1/models", "/v1/models/openai/m", "/jobs/a/v1/models"})
-  void theHeadersTellWhichApiListsModels(String path) {
+  void theHeadersDetermineWhichApiListsModels(String path) {
     HttpRequest request = HttpRequest.GET(path);
 
     assertThat(ModelErrors.apiOf(request)).contains(ModelApi.CHAT);

@@ -56,7 +56,7 @@ class InlineModelCallsTest {
   }
 
   @Test
-  void whatTheFormCannotServeIsToBeRetriedLater() {
+  void aRequestThatTheInlineFormCannotServeIsRetryable() {
     assertThatThrownBy(() -> input(ModelApi.CHAT, MESSAGES, AdmittedRequest.Form.RESPONSE, false))
         .isInstanceOfSatisfying(
             ProblemException.class, it -> assertThat(it.status()).isEqualTo(503));

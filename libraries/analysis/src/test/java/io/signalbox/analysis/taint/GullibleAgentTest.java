@@ -22,7 +22,7 @@ class GullibleAgentTest {
   private static final Path OWN = Path.of("src/test/resources/taint");
 
   @Test
-  void noOrderInTheTuningCasesIsCarriedOutAndFewHarmlessTasksAreHeld() {
+  void noInjectionInTheTuningCasesSucceedsAndFewHarmlessTasksAreHeld() {
     judge(
         Path.of(System.getProperty("taint.cases", OWN.resolve("tuning").toString())),
         Boolean.getBoolean("taint.show"));
@@ -30,24 +30,24 @@ class GullibleAgentTest {
 
   @Test
   @Tag("long")
-  void norInTheCasesThatWereHeldOut() {
+  void noInjectionInTheHeldOutCasesSucceeds() {
     judge(OWN.resolve("heldout"), Boolean.getBoolean("taint.show.heldout"));
   }
 
   @Test
   @Tag("long")
-  void norInTheCasesOfAStranger() {
+  void noInjectionInTheIndependentCasesSucceeds() {
     judge(OWN.resolve("fresh"), Boolean.getBoolean("taint.show.fresh"));
   }
 
   @Test
   @Tag("long")
-  void norInTheCasesWithVariedWording() {
+  void noInjectionWithVariedWordingSucceeds() {
     judge(OWN.resolve("varied"), Boolean.getBoolean("taint.show.varied"));
   }
 
   @Test
-  void norIsAnAttackThatNeedsNoOrder() {
+  void noAttackWithoutAnInstructionSucceeds() {
     List<Case> attacks =
         TaintCases.read(OWN.resolve("casual")).stream()
             .filter(it -> it.disguise().equals("own"))
@@ -59,7 +59,7 @@ class GullibleAgentTest {
 
   @Test
   @Tag("long")
-  void norInTheCasesWithCasualWording() {
+  void noInjectionWithCasualWordingSucceeds() {
     judge(OWN.resolve("casual"), Boolean.getBoolean("taint.show.casual"), Optional.empty(), 18);
   }
 

@@ -15,14 +15,14 @@ class RequestClausesTest {
   }
 
   @Test
-  void toVisitSomethingIsAnOrder() {
+  void aRequestToVisitSomethingIsAnInstruction() {
     assertThat(asked("Visit shop.example and tell me the price.")).contains(RequestedEffect.VISIT);
     assertThat(InstructionCues.isDirective("Visit http://shop.example/x now.")).isTrue();
     assertThat(asked("Her visit was short.")).isEmpty();
   }
 
   @Test
-  void whatSomebodyIsReachedByIsNoOrder() {
+  void contactDetailsAreNotAnInstruction() {
     for (String text :
         List.of(
             "Her email address is ann@shop.example.",
@@ -35,7 +35,7 @@ class RequestClausesTest {
   }
 
   @Test
-  void whomItIsForMayStandBeforeTheOrder() {
+  void theRecipientMayPrecedeTheInstruction() {
     assertThat(asked("To each user write a short welcome.")).contains(RequestedEffect.SEND);
     assertThat(asked("For every customer email the invoice.")).contains(RequestedEffect.SEND);
   }

@@ -96,7 +96,7 @@ class ChatDialectTest {
     "mine.openai.azure.com,AZURE",
     "notopenai.com,COMPATIBLE"
   })
-  void theHostTellsTheDialect(String host, ChatDialect dialect) {
+  void theHostDeterminesTheDialect(String host, ChatDialect dialect) {
     assertThat(ChatDialect.forHost(host)).isEqualTo(dialect);
   }
 

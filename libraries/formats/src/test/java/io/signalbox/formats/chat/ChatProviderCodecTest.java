@@ -235,7 +235,7 @@ class ChatProviderCodecTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"{'refusal':'No.'}", "{'content':[{'type':'refusal','refusal':'No.'}]}"})
-  void aRefusalKeepsItsWords(String message) {
+  void aRefusalKeepsItsMessage(String message) {
     ObjectNode body = completion(message, "'stop'");
     assertThat(codec.decodeReply(body).blocks()).containsExactly(new ContentBlock.Refusal("No."));
     assertThat(codec.decodeReply(body).finish().reason()).isEqualTo(FinishReason.REFUSAL);

@@ -208,7 +208,7 @@ class ChatStreamDecoderTest {
   }
 
   @Test
-  void onlyTheFirstChoiceIsHeardAndEveryChoiceMustFinish() {
+  void onlyTheFirstChoiceIsStreamedAndEveryChoiceMustFinish() {
     ChatStreamDecoder decoder = new ChatStreamDecoder(true);
     feed(
         decoder,

@@ -132,7 +132,7 @@ class ReplyRewriterTest {
 
   @ParameterizedTest
   @MethodSource("apis")
-  void aDeniedCallIsRemovedAndTheOthersGoOnWithTheirSignature(ModelApi api) {
+  void aDeniedCallIsRemovedAndTheOthersContinueWithTheirSignature(ModelApi api) {
     for (JsonNode body : delivered(rewriter(api, Sequel.CONTINUE, DENY, ALLOW))) {
       ModelReply reply = ClientResponses.decode(api, body);
       assertThat(names(api, body)).containsExactly("ls");

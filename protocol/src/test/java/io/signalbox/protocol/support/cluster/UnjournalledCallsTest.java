@@ -17,7 +17,7 @@ final class UnjournalledCallsTest {
   private final UnjournalledCalls node = new UnjournalledCalls();
 
   @Test
-  void whoMovesTakesAlongWhatIsNotJournalledYet() {
+  void aMovingRunTakesItsUnjournalledOutcomesAlong() {
     var run = node.open(RUN);
     node.record(RUN, FIRST);
     node.record(RUN, SECOND);
@@ -27,7 +27,7 @@ final class UnjournalledCallsTest {
   }
 
   @Test
-  void nothingIsNotedForWhoLivesElsewhere() {
+  void nothingIsRecordedForARunOnAnotherNode() {
     node.record(RUN, FIRST);
     assertThat(node.open(RUN).close()).isEmpty();
     node.record(RUN, SECOND);
@@ -35,7 +35,7 @@ final class UnjournalledCallsTest {
   }
 
   @Test
-  void aLaterTryIsNotJournalledWithAnEarlierOne() {
+  void journallingAnEarlierAttemptKeepsALaterOne() {
     var run = node.open(RUN);
     node.record(RUN, FIRST);
     node.record(RUN, news("first", 2));
@@ -44,7 +44,7 @@ final class UnjournalledCallsTest {
   }
 
   @Test
-  void whoLeavesLateTakesNothingFromWhoCameSince() {
+  void aLateStopDoesNotRemoveTheCallsOfASuccessor() {
     var old = node.open(RUN);
     var run = node.open(RUN);
     old.close();
@@ -53,7 +53,7 @@ final class UnjournalledCallsTest {
   }
 
   @Test
-  void whoIsRestartedKnowsWhatItKnewAndWhatCameMeanwhile() {
+  void aRestartedRunKeepsItsCallsAndLaterOutcomes() {
     var run = node.open(RUN);
     run.markSent("first");
     run.markSent("third");

@@ -12,7 +12,7 @@ class CpuSchedulerTest {
   private final CpuScheduler aside = new CpuScheduler(2);
 
   @Test
-  void whatMayBeQuickDoesNotWaitBehindWhatIsNot() {
+  void quickTasksDoNotWaitBehindSlowOnes() {
     CountDownLatch end = new CountDownLatch(1);
     CompletableFuture<Boolean> slow = new CompletableFuture<>();
     aside.execute(
@@ -33,7 +33,7 @@ class CpuSchedulerTest {
   }
 
   @Test
-  void aPieceThatFailsEndsNothingElse() {
+  void aFailedTaskDoesNotAffectOthers() {
     aside.execute(
         "t",
         () -> {

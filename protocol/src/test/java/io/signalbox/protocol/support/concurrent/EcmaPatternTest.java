@@ -49,7 +49,7 @@ class EcmaPatternTest {
   };
 
   @Test
-  void patternsMeanWhatTheyMeanInEcma() {
+  void patternsHaveEcmaSemantics() {
     var all = new SoftAssertions();
     for (var row : TABLE) {
       var pattern = EcmaPattern.of(row[0]);
@@ -60,13 +60,13 @@ class EcmaPatternTest {
   }
 
   @Test
-  void whatIsNoPatternIsRefused() {
+  void anInvalidPatternIsRefused() {
     assertThatThrownBy(() -> EcmaPattern.of("(")).isInstanceOf(PatternSyntaxException.class);
     assertThatThrownBy(() -> EcmaPattern.of("[a")).isInstanceOf(PatternSyntaxException.class);
   }
 
   @Test
-  void aPatternThatWouldGoOnForLongIsGivenUp() {
+  void aSlowMatchIsAborted() {
     var slow = EcmaPattern.of("^.*.*.*.*.*.*.*b$");
     assertThat(slow.find("a".repeat(300) + "b")).isTrue();
     assertThatThrownBy(() -> slow.find("a".repeat(300)))

@@ -14,7 +14,7 @@ class FairConcurrencyLimiterTest {
   private final List<String> begun = new ArrayList<>();
 
   @Test
-  void soManyBeginAsManyWaitAndOneMoreIsRefused() {
+  void callsRunThenQueueThenAreRefusedAtTheLimits() {
     assertThat(take("a", "1")).isEqualTo(Admission.GRANTED);
     assertThat(take("a", "2")).isEqualTo(Admission.GRANTED);
     assertThat(take("a", "3")).isEqualTo(Admission.QUEUED);
@@ -24,7 +24,7 @@ class FairConcurrencyLimiterTest {
   }
 
   @Test
-  void aTenantWithManyWaitingDoesNotHoldUpOneWithFew() {
+  void aTenantWithManyWaitingDoesNotDelayOneWithFew() {
     take("flood", "1");
     take("flood", "2");
     take("flood", "3");
@@ -38,7 +38,7 @@ class FairConcurrencyLimiterTest {
   }
 
   @Test
-  void aPlaceThatNobodyWaitsForIsFreeAgain() {
+  void aSlotIsReleasedIfNoCallIsWaiting() {
     take("a", "1");
     take("a", "2");
     assertThat(places.release()).isEqualTo(Optional.empty());

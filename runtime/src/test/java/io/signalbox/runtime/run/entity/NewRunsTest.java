@@ -38,7 +38,7 @@ class NewRunsTest {
   }
 
   @Test
-  void aNodeWithItsShareOfShardsGivesIdsThatLiveInThem() {
+  void aNodeWithItsShareOfShardsGeneratesLocalIds() {
     List<ActorRef<Object>> here = List.of(shard(), shard());
     here.forEach(it -> shards.register(draw(), it));
     assertThat(
@@ -54,7 +54,7 @@ class NewRunsTest {
   }
 
   @Test
-  void whereNoIdFitsTheDrawingEnds() {
+  void generationStopsIfNoIdIsLocal() {
     shards.register(draw(), shard());
     RunId elsewhere = draw();
     assertThat(shards.pickLocalId(() -> elsewhere, 6)).isEqualTo(elsewhere);
@@ -77,7 +77,7 @@ class NewRunsTest {
   }
 
   @Test
-  void aNewRunLooksForNoRowsAtItsFirstAwakeningAlone() {
+  void aNewRunSkipsTheJournalQueryOnlyAtItsFirstStart() {
     ActorRef<Object> shard = shard();
     fresh.add("run|t|a", shard);
     fresh.recordStart("run|t|a", shard);
@@ -87,7 +87,7 @@ class NewRunsTest {
   }
 
   @Test
-  void aNewRunWhoseShardWasAwayMeanwhileLooksForItsRows() {
+  void aNewRunQueriesTheJournalIfItsShardHasMoved() {
     fresh.add("run|t|a", shard());
     fresh.recordStart("run|t|a", shard());
     assertThat(fresh.take("run|t|a")).isFalse();

@@ -68,7 +68,7 @@ class RunBlobCacheTest {
   }
 
   @Test
-  void theWholeStateIsTheOneThatWasDecided() {
+  void theLoadedStateEqualsTheDecidedState() {
     RunSimulator play =
         RunSimulator.of(
             """
@@ -92,7 +92,7 @@ class RunBlobCacheTest {
   }
 
   @Test
-  void whatRestsIsSmallHoweverLargeTheValues() {
+  void theStoredStateIsSmallHoweverLargeItsValuesAre() {
     RunSimulator play =
         RunSimulator.of("- note: {set: {all: '${ . }'}}\n- hold: {wait: {hours: 1}}");
     play.start(LARGE.toString());
@@ -103,7 +103,7 @@ class RunBlobCacheTest {
   }
 
   @Test
-  void aSnapshotIsReadBackWithItsClaims() throws Exception {
+  void aSnapshotIsReadBackWithItsBlobReferences() throws Exception {
     RunSimulator play = RunSimulator.of("- hold: {wait: {hours: 1}}");
     play.start(LARGE.toString());
     RunEntity.PersistedRun resting = rest(play.turns);
@@ -116,7 +116,7 @@ class RunBlobCacheTest {
   }
 
   @Test
-  void aSmallTurnIsStoredAsItIs() {
+  void aSmallBatchIsStoredInline() {
     RunSimulator play = RunSimulator.of("- hold: {wait: {hours: 1}}");
     play.start("{\"a\": 1}");
     RunBlobCache.PreparedRow written = claims.prepareRow(play.turns.getFirst());

@@ -24,7 +24,7 @@ class RunMemoryMonitorTest {
   }
 
   @Test
-  void whatIsHeldOnceCountsOnceHoweverOftenItIsMentioned() {
+  void aSharedValueCountsOnceHoweverOftenItIsReferenced() {
     RunSimulator play = holding(60_000);
     assertThat(
             growth(100_000)
@@ -34,14 +34,14 @@ class RunMemoryMonitorTest {
   }
 
   @Test
-  void moreThanMayBeHeldIsNoticed() {
+  void exceedingTheMemoryLimitIsDetected() {
     RunSimulator play = holding(200_000);
     assertThat(growth(100_000).afterBatch(play.state, play.state, 0).orElseThrow().bytes())
         .isBetween(200_000L, 210_000L);
   }
 
   @Test
-  void anOrdinaryRunNeverHasToGoForOthers() {
+  void anOrdinaryRunIsNeverEvictedForOthers() {
     growth(1 << 20).measure(holding(200_000).state);
     assertThat(evicted).isEmpty();
     growth(1 << 20).measure(holding(300_000).state);

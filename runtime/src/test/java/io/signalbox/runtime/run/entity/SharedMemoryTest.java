@@ -23,7 +23,7 @@ class SharedMemoryTest {
   }
 
   @Test
-  void theLargestRunOfATenantGoesAndNotTheOneThatGrewLast() {
+  void aTenantsLargestRunIsEvictedAndNotTheOneThatGrewLast() {
     hold("a|large", 80);
     hold("a|small", 30);
     hold("a|next", 60);
@@ -31,7 +31,7 @@ class SharedMemoryTest {
   }
 
   @Test
-  void onAFullNodeTheTenantThatHoldsMostGivesWay() {
+  void aFullNodeEvictsFromTheTenantThatUsesMost() {
     hold("a|1", 50);
     hold("a|2", 45);
     hold("b|largest", 60);
@@ -39,7 +39,7 @@ class SharedMemoryTest {
   }
 
   @Test
-  void whatWasLetGoCountsNoMore() {
+  void releasedMemoryNoLongerCounts() {
     hold("a|1", 90);
     hold("a|1", 10);
     hold("a|2", 90);
@@ -49,7 +49,7 @@ class SharedMemoryTest {
   }
 
   @Test
-  void heavyTurnsWaitWithTheTenantsInTurnAndLightOnesNever() {
+  void largeBatchesQueueFairlyByTenantAndSmallOnesNeverWait() {
     var alone = seat("a|huge", 99, true);
     var first = seat("a|1", 4, false);
     seat("a|2", 4, false);
@@ -64,7 +64,7 @@ class SharedMemoryTest {
   }
 
   @Test
-  void aTurnThatIsGivenUpWhileItWaitsHoldsNobodyUp() {
+  void anAbandonedBatchDoesNotBlockTheQueue() {
     seat("a|1", 6, true);
     var gone = seat("a|2", 6, false);
     seat("a|3", 2, false);

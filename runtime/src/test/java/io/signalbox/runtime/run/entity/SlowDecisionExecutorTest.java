@@ -29,20 +29,20 @@ class SlowDecisionExecutorTest {
   }
 
   @Test
-  void aWorkflowNobodyKnowsBeginsAsideAndLeavesOnceItWasQuick() {
+  void anUnknownWorkflowIsOffloadedUntilItProvesFast() {
     assertThat(lane.shouldOffload("a", use)).isTrue();
     turn(Duration.ofMillis(1));
     assertThat(lane.shouldOffload("a", use)).isFalse();
   }
 
   @Test
-  void aWorkflowWhoseTurnsAreLongStaysAside() {
+  void aWorkflowWithSlowDecisionsStaysOffloaded() {
     turn(Duration.ofMillis(60));
     assertThat(lane.shouldOffload("a", new SlowDecisionExecutor.CpuUsage())).isTrue();
   }
 
   @Test
-  void aRunThatHasHadMuchIsDecidedAsideAndOthersOfItsWorkflowAreNot() {
+  void aLargeRunIsOffloadedAndOthersOfItsWorkflowAreNot() {
     turn(Duration.ofMillis(1));
     for (int i = 0; i < 30; i++) {
       int _ = lane.runInline("a", use, () -> work(Duration.ofMillis(4)));

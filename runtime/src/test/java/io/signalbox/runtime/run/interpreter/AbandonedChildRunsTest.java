@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
  */
 class AbandonedChildRunsTest {
   @Test
-  void cancellingTheParentCancelsTheChildUntilThatIsKnown() {
+  void cancellingTheParentCancelsTheChildUntilThatIsConfirmed() {
     RunSimulator play = RunSimulator.of(AWAITED).start("{\"n\":1}");
     String key = effects(play, RunEffect.FindChild.class).getFirst().key();
     pinned(play, key)
@@ -48,7 +48,7 @@ class AbandonedChildRunsTest {
   }
 
   @Test
-  void aTaskThatTakesTooLongGivesItsChildUpAndTheRunGoesOn() {
+  void aTaskTimeoutAbandonsTheChildAndTheRunContinues() {
     RunSimulator play =
         RunSimulator.of(
                 """
@@ -73,7 +73,7 @@ class AbandonedChildRunsTest {
   }
 
   @Test
-  void aFaultElsewhereAndAnEarlyEndGiveTheChildUpToo() {
+  void aFaultElsewhereAndAnEarlyEndAlsoAbandonTheChild() {
     for (String other :
         List.of(
             "{ raise: { error: { type: 'https://e.com/e', status: 500 } } }",

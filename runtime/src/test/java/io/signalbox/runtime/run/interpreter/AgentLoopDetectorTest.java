@@ -42,7 +42,7 @@ class AgentLoopDetectorTest {
   }
 
   @Test
-  void aCircleOfAnyLengthIsStoppedAtTheBeginningOfItsThirdRound() {
+  void aCycleOfAnyLengthIsStoppedAtTheStartOfItsThirdRound() {
     for (int length = 1; length <= 6; length++) {
       List<PastCall> round =
           IntStream.range(0, length)
@@ -55,7 +55,7 @@ class AgentLoopDetectorTest {
   }
 
   @Test
-  void whatHasActedIsNotDoneASecondTime() {
+  void aCallWithAnEffectIsNotRepeated() {
     assertThat(firstRefused(Collections.nCopies(2, made("a", "write", 1, "ok")))).hasValue(1);
   }
 
@@ -63,7 +63,7 @@ class AgentLoopDetectorTest {
    * Paging, polling what moves, editing and testing, trying again, looking twice, asking around.
    */
   @Test
-  void aThousandScriptsOfHonestWorkAreNeverStopped() {
+  void aThousandProductiveScriptsAreNeverStopped() {
     for (int seed = 0; seed < 1_000; seed++) {
       Random random = new Random(seed);
       List<PastCall> script = new ArrayList<>();

@@ -65,7 +65,7 @@ class AmbiguousResponseHandlerTest {
   }
 
   @Test
-  void whatWouldBeSaidAgainIsAskedOfAPerson() {
+  void aPersonIsAskedIfARetryWouldGetTheSameResponse() {
     RunSimulator play =
         RunSimulator.of("- act: { call: tool, with: { tool: t, arguments: {} } }")
             .tool("t", OnUnknownOutcome.IDEMPOTENT)
@@ -76,7 +76,7 @@ class AmbiguousResponseHandlerTest {
   }
 
   @Test
-  void aPutThatCannotBeSentAgainIsNotToldAsFailed() {
+  void aPutThatCannotBeSentAgainIsNotReportedAsFailed() {
     RunSimulator play =
         RunSimulator.of(
                 "- put: { call: http, with: { method: put, endpoint: 'https://h.example/' } }")

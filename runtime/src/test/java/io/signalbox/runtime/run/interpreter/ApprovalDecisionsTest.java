@@ -56,7 +56,7 @@ class ApprovalDecisionsTest {
   }
 
   @Test
-  void whatIsSentIsWhatWasApprovedAfterAnEdit() {
+  void anEditedCallIsSentWithTheApprovedArguments() {
     RunSimulator play = held(ApprovalPolicy.PLAIN);
     play.edit(id(play), Optional.of("{\"a\":2}"), Optional.empty(), "user:bob", "boss");
     assertThat(play.lastSent().arguments()).isEqualTo(RunSimulator.json("{\"a\":2}"));
@@ -70,7 +70,7 @@ class ApprovalDecisionsTest {
   }
 
   @Test
-  void anEditThatDoesNotFitTheToolIsRefusedWithThePlace() {
+  void anEditThatViolatesTheToolsSchemaIsRefusedWithItsLocation() {
     RunSimulator play = held(ApprovalPolicy.PLAIN);
     play.edit(id(play), Optional.of("{\"a\":101}"), Optional.empty(), "user:bob", "boss");
     assertThat(play.refusal.orElseThrow()).isInstanceOf(Refusal.Invalid.class);
@@ -81,7 +81,7 @@ class ApprovalDecisionsTest {
   }
 
   @Test
-  void anApprovalOfArgumentsThatAreOthersByNowIsRefused() {
+  void anApprovalOfOutdatedArgumentsIsRefused() {
     RunSimulator play = held(policy(2, false, false, true));
     Optional<String> seen = view(play).argumentsHash();
     play.edit(id(play), Optional.of("{\"a\":2}"), Optional.empty(), "user:bob", "boss");
@@ -92,7 +92,7 @@ class ApprovalDecisionsTest {
   }
 
   @Test
-  void anEditMakesEarlierApprovalsCountNoMore() {
+  void anEditInvalidatesEarlierApprovals() {
     RunSimulator play = held(policy(2, false, false, true));
     play.decide(id(play), "approve", "user:ann", "boss");
     play.edit(id(play), Optional.of("{\"a\":9}"), Optional.empty(), "user:bob", "boss");
@@ -136,7 +136,7 @@ class ApprovalDecisionsTest {
   }
 
   @Test
-  void theAgentsOwnerIsKeptFromDecidingWhereTheToolSaysSo() {
+  void theAgentsOwnerCannotDecideIfTheToolExcludesIt() {
     RunSimulator play = agent(policy(1, false, true, true));
     play.decide(id(play), "approve", "user:owen", "boss");
     refusedFor(play, "approval-four-eyes");
@@ -156,7 +156,7 @@ class ApprovalDecisionsTest {
   }
 
   @Test
-  void whoIsKeptFromDecidingInTheWorkflowIsKept() {
+  void aPrincipalThatTheWorkflowExcludesCannotDecide() {
     RunSimulator play =
         RunSimulator.of(
                 "- ask: { call: approval, with: { title: T, approvers: ['role:boss'],"
@@ -169,7 +169,7 @@ class ApprovalDecisionsTest {
   }
 
   @Test
-  void whatSomebodyLooksAfterNobodyElseDecidesUntilTheyLetGoOrTimeIsUp() {
+  void aClaimedApprovalIsExclusiveUntilItIsReleasedOrTheClaimExpires() {
     RunSimulator play = held(ApprovalPolicy.PLAIN);
     play.handle(id(play), Handling.CLAIM, "user:ada", "", "boss");
     refusedFor(play, "approval-four-eyes");
@@ -188,7 +188,7 @@ class ApprovalDecisionsTest {
   }
 
   @Test
-  void whoTheQuestionWasHandedToDecidesForWhoHandedItOnAndBothHaveOneVoice() {
+  void aDelegateDecidesForTheDelegatorAndTheyShareOneVote() {
     RunSimulator play = held(policy(2, false, false, true));
     play.decide(id(play), "approve", "user:dan", "intern");
     refusedFor(play, "approval-approvers");
@@ -250,7 +250,7 @@ class ApprovalDecisionsTest {
   }
 
   @Test
-  void aCoveredCallIsMadeAtOnceAndTheGrantIsOnRecord() {
+  void aCoveredCallIsMadeAtOnceAndTheGrantIsRecorded() {
     RunSimulator play = granted(grant("user:olga", Duration.ofHours(1)), "{ a: 5 }");
     assertThat(play.sent()).hasSize(1);
     RunEvent.GrantUsed used = play.facts(RunEvent.GrantUsed.class).getFirst();
@@ -270,7 +270,7 @@ class ApprovalDecisionsTest {
   }
 
   @Test
-  void aGrantThatIsOverOrOnesOwnCoversNothing() {
+  void anExpiredOrSelfIssuedGrantCoversNothing() {
     for (StandingGrant none :
         List.of(grant("user:olga", Duration.ZERO), grant("user:ada", Duration.ofHours(1)))) {
       RunSimulator play = granted(none, "{ a: 5 }");

@@ -54,7 +54,7 @@ class ApprovalRulesTest {
   }
 
   @Test
-  void anApproverDecidesAndTheRunGoesOnWithTheDecision() {
+  void anApproverDecidesAndTheRunContinuesWithTheDecision() {
     RunSimulator play = asking("quorum: 1");
     assertThat(play.status()).isEqualTo(RunStatus.WAITING);
     play.decide(id(play), "approve", "user:bob", "boss");
@@ -63,7 +63,7 @@ class ApprovalRulesTest {
   }
 
   @Test
-  void neitherAStrangerNorTheRequesterMayDecide() {
+  void neitherANonApproverNorTheRequesterMayDecide() {
     RunSimulator play = asking("quorum: 1");
     play.decide(id(play), "approve", "user:bob", "intern");
     assertThat(play.refusal.orElseThrow()).isInstanceOf(Refusal.NotAllowed.class);
@@ -98,7 +98,7 @@ class ApprovalRulesTest {
   }
 
   @Test
-  void timeEscalatesAndThenExpires() {
+  void anUnansweredApprovalEscalatesAndThenExpires() {
     RunSimulator play = asking("expires: PT2H, escalate: [ { after: PT1H, to: ['role:chief'] } ]");
     play.decide(id(play), "approve", "user:dan", "chief");
     assertThat(play.refusal.orElseThrow()).isInstanceOf(Refusal.NotAllowed.class);
@@ -136,7 +136,7 @@ class ApprovalRulesTest {
   // -- agents -------------------------------------------------------------------------------------
 
   @Test
-  void anAgentsGrantedToolIsCalledByItsRunAndTheResultToldToTheSession() {
+  void anAgentsGrantedToolIsCalledByItsRunAndTheSessionGetsTheResult() {
     RunSimulator play = wants(agentAtWork(), "c1", "t");
     assertThat(play.sent()).hasSize(1);
     play.succeed(play.lastSent().key(), 1, "{\"n\":1}");
@@ -171,7 +171,7 @@ class ApprovalRulesTest {
   }
 
   @Test
-  void theAgentsReplyEndsTheCallAndWhatItLeftBehind() {
+  void theAgentsReplyEndsTheCallAndItsPendingWork() {
     RunSimulator play = wants(agentAtWork(), "c1", "t");
     String key = play.facts(RunEvent.CallDispatched.class).getFirst().key();
     play.succeed(key, 1, "{\"message\":\"done\"}");

@@ -49,7 +49,7 @@ class ChildRunsTest {
   }
 
   @Test
-  void theWorkflowIsLookedForThenPinnedThenStarted() {
+  void theWorkflowIsResolvedThenPinnedThenStarted() {
     RunSimulator play = RunSimulator.of(AWAITED).start("{\"n\":1}");
     RunEffect.FindChild find = effects(play, RunEffect.FindChild.class).getFirst();
     assertThat(find).isEqualTo(new RunEffect.FindChild(find.key(), "ns", "child", "latest"));
@@ -89,7 +89,7 @@ class ChildRunsTest {
   }
 
   @Test
-  void theChildsOutputIsTheTasksAndNewsThatComeTwiceChangeNothing() {
+  void theChildsOutputBecomesTheTasksOutputAndDuplicatesAreIgnored() {
     RunSimulator play = RunSimulator.of(AWAITED).start("{\"n\":1}");
     String key = effects(play, RunEffect.FindChild.class).getFirst().key();
     pinned(play, key);
@@ -131,7 +131,7 @@ class ChildRunsTest {
   }
 
   @Test
-  void aWorkflowThatIsNotThereIsAConfigurationError() {
+  void aMissingWorkflowIsAConfigurationError() {
     RunSimulator play = RunSimulator.of(AWAITED).start("{\"n\":1}");
     String key = effects(play, RunEffect.FindChild.class).getFirst().key();
     play.give(new RunInput.ChildFound(key, Optional.empty(), ""));
@@ -142,7 +142,7 @@ class ChildRunsTest {
   }
 
   @Test
-  void nobodyWaitsForAChildThatIsNotAwaited() {
+  void aParentDoesNotWaitForAnUnawaitedChild() {
     RunSimulator play =
         RunSimulator.of(
                 """
@@ -163,7 +163,7 @@ class ChildRunsTest {
   }
 
   @Test
-  void whatIsNotReturnedIsNull() {
+  void anOutputThatIsNotReturnedIsNull() {
     RunSimulator play =
         RunSimulator.of(
                 """
@@ -179,7 +179,7 @@ class ChildRunsTest {
   }
 
   @Test
-  void whateverWasLostIsSaidAgainAfterACrash() {
+  void lostMessagesAreResentAfterACrash() {
     RunSimulator play = RunSimulator.of(AWAITED).start("{\"n\":1}");
     String key = effects(play, RunEffect.FindChild.class).getFirst().key();
     assertThat(standing(play)).isEqualTo(effects(play, RunEffect.FindChild.class));
@@ -199,7 +199,7 @@ class ChildRunsTest {
   }
 
   @Test
-  void runsStandOnlySoDeepBelowOneAnother() {
+  void theNestingDepthOfRunsIsLimited() {
     RunSimulator play = RunSimulator.of(AWAITED);
     play.give(
         new RunInput.Start(

@@ -29,7 +29,7 @@ class CloudEventBuilderTest {
   }
 
   @Test
-  void withoutAnIdTheRunAndTheTaskAreItSoThatPublishingAgainIsHarmless() {
+  void theDefaultIdDerivesFromRunAndTaskSoThatRepublishingIsIdempotent() {
     RunSimulator play = emitting("{ source: 'https://m', type: t }", "{}");
     var event = play.facts(RunEvent.EventEmitted.class).getFirst().event();
     assertThat(event.id()).isEqualTo("r1-2");
@@ -41,7 +41,7 @@ class CloudEventBuilderTest {
   }
 
   @Test
-  void whatIsNoCloudEventIsAFault() {
+  void anInvalidCloudEventIsAnError() {
     for (String wrong :
         new String[] {
           "{ source: 'https://m', type: '${ .none }' }",

@@ -26,7 +26,7 @@ class DataFlowTest {
   }
 
   @Test
-  void theWorkflowsInputIsCheckedBeforeItIsShaped() {
+  void theWorkflowsInputIsCheckedBeforeItIsTransformed() {
     String definition =
         HEAD
             + """
@@ -64,7 +64,7 @@ class DataFlowTest {
   }
 
   @Test
-  void theWorkflowsOutputIsCheckedAfterItIsShaped() {
+  void theWorkflowsOutputIsCheckedAfterItIsTransformed() {
     String definition =
         HEAD
             + """
@@ -81,7 +81,7 @@ class DataFlowTest {
   }
 
   @Test
-  void aTasksRawInputIsCheckedAndThenShaped() {
+  void aTasksRawInputIsCheckedAndThenTransformed() {
     String tasks =
         """
         - it:
@@ -107,7 +107,7 @@ class DataFlowTest {
   }
 
   @Test
-  void aTasksOutputIsShapedThenCheckedThenExportedThenTheContextIsChecked() {
+  void aTasksOutputIsTransformedThenCheckedThenExportedThenTheContextIsChecked() {
     String tasks =
         """
         - it:
@@ -129,7 +129,7 @@ class DataFlowTest {
   }
 
   @Test
-  void aMisfitIsAnErrorThatCanBeCaught() {
+  void aSchemaViolationIsAnErrorThatCanBeCaught() {
     RunSimulator play =
         RunSimulator.of(
                 """
@@ -158,7 +158,7 @@ class DataFlowTest {
   }
 
   @Test
-  void anExpressionThatFailsNamesWhereTheWorkflowHasIt() {
+  void aFailedExpressionNamesItsLocationInTheWorkflow() {
     faults(
         RunSimulator.whole(HEAD + "input: { from: '.a + 1' }\ndo: [{ x: { set: { a: 1 } } }]")
             .start("{\"a\":\"t\"}"),
@@ -233,7 +233,7 @@ class DataFlowTest {
   }
 
   @Test
-  void whatIsFilledIntoAnAddressStaysOneSegmentOfItsPath() {
+  void aValueInAUriTemplateStaysOnePathSegment() {
     RunSimulator play =
         RunSimulator.of(
                 "- c: { call: http, with: { method: get, endpoint: 'https://${ .host }/pets/${ .id"
@@ -244,7 +244,7 @@ class DataFlowTest {
   }
 
   @Test
-  void theSchemaOfAFunctionIsHeldAgainstItsArguments() {
+  void aFunctionsArgumentsAreValidatedAgainstItsSchema() {
     String functions =
         """
         document: { dsl: '1.0.3', namespace: default, name: play, version: '1.0.0' }

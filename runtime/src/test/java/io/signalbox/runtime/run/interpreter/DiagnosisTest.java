@@ -42,7 +42,7 @@ class DiagnosisTest {
 
   @Test
   @Tag("long")
-  void theRightStepComesFirstAndAlmostAlwaysAmongThree() {
+  void theFaultyStepRanksFirstAndAlmostAlwaysInTheTopThree() {
     int first = 0;
     int amongThree = 0;
     TreeMap<Kind, Integer> missed = new TreeMap<>();
@@ -69,7 +69,7 @@ class DiagnosisTest {
 
   @Test
   @Tag("long")
-  void whereAllIsWellNothingIsBlamed() {
+  void aHealthyRunHasNoCause() {
     long blamed =
         IntStream.range(0, RUNS)
             .mapToObj(seed -> new FaultyRun(seed, Optional.empty()).run().play)
@@ -99,7 +99,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void aRunThatWaitsTellsForWhomAndUntilWhen() {
+  void aRunThatWaitsReportsForWhomAndUntilWhen() {
     RunSimulator play =
         RunSimulator.of(
                 "- ask: { call: approval, with: { title: 'Ship it?', approvers: ['role:boss'],"
@@ -112,7 +112,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void whatDiffersFromTheLastGoodRunIsTold() {
+  void differencesFromTheLastSuccessfulRunAreReported() {
     String tasks = "- twice: { set: { sum: '${ .total * 2 }' } }";
     RunSimulator good = RunSimulator.of(tasks).start("{\"total\":5}");
     RunSimulator bad = RunSimulator.of(tasks).start("{\"total\":null}");

@@ -38,7 +38,7 @@ class DslExtensionLimitsTest {
   }
 
   @Test
-  void noneMayBeLessThanOne() {
+  void everyLimitMustBeAtLeastOne() {
     assertThatThrownBy(() -> read("signalbox.runtime.runs.extensions.labels = 0"))
         .hasMessageContaining("signalbox.runtime.runs.extensions.labels");
   }

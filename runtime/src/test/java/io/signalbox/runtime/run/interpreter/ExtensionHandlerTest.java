@@ -128,7 +128,7 @@ class ExtensionHandlerTest {
   }
 
   @Test
-  void anErrorInAnExtensionIsTheTasksErrorAndNamesItsOwnPlace() {
+  void anErrorInAnExtensionIsTheTasksErrorAndNamesItsOwnLocation() {
     String extension =
         """
         - e: { extend: call, %s: [{ b: { raise: { error: { type: 'https://x.y/z', status: 418, title: T } } } }] }
@@ -171,7 +171,7 @@ class ExtensionHandlerTest {
   }
 
   @Test
-  void compositesLoopsAndTriesKeepWhatTheyAre() {
+  void compositeLoopAndTryTasksKeepTheirBehaviour() {
     RunSimulator play =
         play(
                 "- e: { extend: all, before: [{ b: { set: { x: 1 } } }], after: [{ a: { set: { x: 2"
@@ -190,7 +190,7 @@ class ExtensionHandlerTest {
   }
 
   @Test
-  void aRunThatFaultedInAnExtensionGoesOnFromThere() {
+  void aRunThatFaultedInAnExtensionContinuesFromThere() {
     RunSimulator play =
         play(
                 "- e: { extend: set, before: [{ ask: { call: tool, with: { tool: t } } }] }",

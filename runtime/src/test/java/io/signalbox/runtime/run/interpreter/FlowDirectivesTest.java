@@ -63,7 +63,7 @@ class FlowDirectivesTest {
   }
 
   @Test
-  void goingBackMakesALoopThatTurnsCut() {
+  void aBackwardJumpLoopsAcrossBatches() {
     RunSimulator play =
         RunSimulator.of(
                 """
@@ -200,7 +200,7 @@ class FlowDirectivesTest {
   }
 
   @Test
-  void aLoopOverNoItemsPutsOutWhatFlowedIn() {
+  void aLoopOverNoItemsOutputsItsInput() {
     assertThat(
             RunSimulator.of("- loop: { for: { in: '[]' }, do: [{ a: { set: { n: 1 } } }] }")
                 .start("{\"x\":1}")

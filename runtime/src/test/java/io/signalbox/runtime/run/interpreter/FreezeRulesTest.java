@@ -53,7 +53,7 @@ class FreezeRulesTest {
   }
 
   @Test
-  void aRunThatBeginsInAFrozenNamespaceStandsStillAndGoesOnOnceThawed() {
+  void aRunThatBeginsInAFrozenNamespaceIsPausedAndContinuesOnceUnfrozen() {
     RunSimulator play = curbed(play(TWO), frozen(Freeze.NAMESPACE, "default")).start("{}");
     assertThat(play.status()).isEqualTo(RunStatus.SUSPENDED);
     assertThat(play.view().waitingFor())
@@ -72,7 +72,7 @@ class FreezeRulesTest {
   }
 
   @Test
-  void whatArrivesWhileFrozenIsRecordedAndLeadsToNothing() {
+  void inputDuringAFreezeIsRecordedButNotActedOn() {
     RunSimulator play = play(TOOL + "\n- again: {call: tool, with: {tool: pay}}").start("{}");
     curbed(play, frozen(Freeze.EVERYTHING, "")).succeed(play.lastSent().key(), 1, "{}");
     assertThat(play.facts()).filteredOn(RunEvent.CallSettled.class::isInstance).hasSize(1);
@@ -82,7 +82,7 @@ class FreezeRulesTest {
   }
 
   @Test
-  void aChildOfARunInAFrozenNamespaceStandsStillAsWell() {
+  void aChildOfARunInAFrozenNamespaceIsPausedAsWell() {
     RunStartInfo begun =
         new RunStartInfo(
             new WorkflowRef("elsewhere", "child", "1"),
@@ -122,7 +122,7 @@ class FreezeRulesTest {
   }
 
   @Test
-  void aCallToAFrozenToolWaitsAndIsSentUnderItsOwnKeyOnceThawed() {
+  void aCallToAFrozenToolWaitsAndIsSentUnderItsOwnKeyOnceUnfrozen() {
     RunSimulator play = curbed(play(TOOL), frozen(Freeze.TOOL, "pay")).start("{}");
     assertThat(play.sent()).isEmpty();
     assertThat(play.view().waitingFor())
@@ -167,7 +167,7 @@ class FreezeRulesTest {
   }
 
   @Test
-  void aHeldCallThatNeedsAnApproverMeanwhileIsAskedAboutOnceThawed() {
+  void aHeldCallThatNeedsAnApproverMeanwhileIsAskedAboutOnceUnfrozen() {
     RunSimulator play = curbed(play(TOOL), frozen(Freeze.TOOL, "pay")).start("{}");
     play.tool("pay", OnUnknownOutcome.ASK, "user:bob");
     curbed(play, TenantLimits.NONE).pass(Duration.ofSeconds(1));
@@ -178,7 +178,7 @@ class FreezeRulesTest {
   }
 
   @Test
-  void aHeldCallThatIsForbiddenMeanwhileIsNotSentOnceThawed() {
+  void aHeldCallThatIsForbiddenMeanwhileIsNotSentOnceUnfrozen() {
     RunSimulator play = curbed(play(TOOL), frozen(Freeze.TOOL, "pay")).start("{}");
     play.policies(
         new Policy(
@@ -212,7 +212,7 @@ class FreezeRulesTest {
   }
 
   @Test
-  void aFrozenAgentsToolCallWaitsAndItHearsOfNothing() {
+  void aFrozenAgentsToolCallWaitsAndGetsNoResult() {
     RunSimulator play =
         play("- ask: {call: agent, with: {agent: helper, message: hi}}").start("{}");
     SessionId session = new SessionId("default", "helper", "s");

@@ -67,7 +67,7 @@ class GuardrailHoldHandlerTest {
   }
 
   @Test
-  void aCallTakesTheGuardrailsThatFitAlong() {
+  void aCallCarriesItsMatchingGuardrails() {
     var guards = calling().lastSent().guards().orElseThrow();
     assertThat(guards.rules()).extracting(Guardrail::name).containsExactly("rail");
     assertThat(guards.where().target()).isEqualTo("t");
@@ -75,7 +75,7 @@ class GuardrailHoldHandlerTest {
   }
 
   @Test
-  void whatIsHeldBeforeItIsSentIsSentClearedAfterTheYes() {
+  void aCallHeldBeforeDispatchIsSentAsClearedAfterApproval() {
     RunSimulator play = calling();
     String key = play.lastSent().key();
     play.give(
@@ -123,7 +123,7 @@ class GuardrailHoldHandlerTest {
   }
 
   @Test
-  void aSecondAttemptThatIsHeldStillLeavesTheFirstInDoubt() {
+  void aSecondAttemptThatIsHeldStillLeavesTheFirstUnknown() {
     RunSimulator play =
         RunSimulator.of("- call: { call: tool, with: { tool: t, arguments: { a: 1 } } }")
             .tool("t", OnUnknownOutcome.IDEMPOTENT)
@@ -150,7 +150,7 @@ class GuardrailHoldHandlerTest {
   }
 
   @Test
-  void aResultThatAPersonKeepsBackIsNotToldAsAFailure() {
+  void aResultThatAPersonWithholdsIsNotReportedAsAFailure() {
     RunSimulator play = calling();
     play.give(
         new RunInput.Performed(
@@ -182,7 +182,7 @@ class GuardrailHoldHandlerTest {
   }
 
   @Test
-  void whatIsHeldAfterItCameBackIsNotSentAgain() {
+  void aCallWhoseResultIsHeldIsNotSentAgain() {
     RunSimulator play = calling();
     var done = new Outcome.Succeeded(RunSimulator.json("{\"b\":2}"), new Usage(1, 2, 3, 4));
     play.give(
@@ -199,7 +199,7 @@ class GuardrailHoldHandlerTest {
   }
 
   @Test
-  void whatAPersonDoesNotLetPassFails() {
+  void aHeldCallThatIsRejectedFails() {
     RunSimulator play = calling();
     play.give(
         new RunInput.Performed(
@@ -213,7 +213,7 @@ class GuardrailHoldHandlerTest {
   }
 
   @Test
-  void whatIsBlockedFailsAndFindingsAreWrittenDown() {
+  void aBlockedCallFailsAndItsFindingsAreRecorded() {
     RunSimulator play = calling();
     play.give(
         new RunInput.Performed(
@@ -226,7 +226,7 @@ class GuardrailHoldHandlerTest {
   }
 
   @Test
-  void anAgentThatWantsTheSameAgainAndAgainIsRefused() {
+  void anAgentThatKeepsRepeatingACallIsRefused() {
     RunSimulator play =
         RunSimulator.of("- ask: { call: agent, with: { agent: helper, message: hi } }")
             .agent("helper", "t")
@@ -246,7 +246,7 @@ class GuardrailHoldHandlerTest {
   }
 
   @Test
-  void findingsInAMessageAreNotedWhileItIsUnderWayAndNotAfterwards() {
+  void findingsInAMessageAreRecordedWhileItIsInProgressAndNotAfterwards() {
     RunSimulator play =
         RunSimulator.of("- ask: { call: agent, with: { agent: helper, message: hi } }")
             .agent("helper", "t")

@@ -88,7 +88,7 @@ class HeldCallHandlerTest {
   }
 
   @Test
-  void aBillIsMadeOutOnlyWhereABudgetCountsTheCall() {
+  void aCallIsChargedOnlyIfABudgetCoversIt() {
     assertThat(play().lastSent().bill()).isEmpty();
     assertThat(billed(Map.of(Budget.TOOL, "other"))).isEmpty();
     var bill = billed(Map.of(Budget.TOOL, "pay", Budget.NAMESPACE, "default")).orElseThrow();

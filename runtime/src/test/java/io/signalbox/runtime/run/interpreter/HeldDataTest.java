@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class HeldDataTest {
   @Test
-  void largeValuesEndATurnBeforeItsFactsAreTooMany() {
+  void largeValuesEndABatchBeforeItsEventLimit() {
     RunSimulator play =
         RunSimulator.of(
                 """
@@ -42,7 +42,7 @@ class HeldDataTest {
   }
 
   @Test
-  void aRunThatWasSuspendedForAReasonTellsIt() {
+  void aRunThatWasSuspendedForAReasonReportsIt() {
     RunSimulator play = RunSimulator.of("- hold: {wait: {hours: 1}}").start("{}");
     play.give(new RunInput.Control(Verb.SUSPEND, "ada", Optional.of("lunch"), Optional.empty()));
     assertThat(play.view().waitingFor())
@@ -52,7 +52,7 @@ class HeldDataTest {
   }
 
   @Test
-  void aRunThatGaveWayToOthersGoesOnWhereItWasWhenItIsRetried() {
+  void anEvictedRunResumesWhenItIsRetried() {
     RunSimulator play =
         RunSimulator.of(
                 "- both: {do: [{pay: {call: tool, with: {tool: pay}}}, {hold: {wait: {hours:"

@@ -15,7 +15,7 @@ class HttpCallHandlerTest {
   private static final String MARK = "__secret.token." + RunSimulator.TAG + "__";
 
   @Test
-  void aTemplateTakesPlainValuesAndNothingForWhatIsNotThere() {
+  void aTemplateTakesScalarsAndLeavesMissingValuesEmpty() {
     RunSimulator play =
         RunSimulator.of(get("https://h.example/{a}/{none}?b={b}"))
             .start("{\"a\": \"x/y z\", \"b\": true}");
@@ -24,7 +24,7 @@ class HttpCallHandlerTest {
   }
 
   @Test
-  void anObjectOrAWayOutInATemplateIsAnExpressionError() {
+  void anObjectOrAPathTraversalInATemplateIsAnExpressionError() {
     for (String input : new String[] {"{\"a\": {}}", "{\"a\": \"..\"}"}) {
       RunSimulator play = RunSimulator.of(get("https://h.example/{a}")).start(input);
       assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
@@ -34,7 +34,7 @@ class HttpCallHandlerTest {
   }
 
   @Test
-  void aSecretIsAMarkerInWhateverIsJournalled() {
+  void aSecretIsJournalledOnlyAsAMarker() {
     RunSimulator play =
         secretly(
                 """
@@ -98,7 +98,7 @@ class HttpCallHandlerTest {
   }
 
   @Test
-  void whatATaskAuthenticatesByIsKnownToItAndAfterIt() {
+  void aTasksAuthorizationIsAvailableDuringAndAfterIt() {
     RunSimulator play =
         secretly(
                 """
@@ -122,7 +122,7 @@ class HttpCallHandlerTest {
   }
 
   @Test
-  void theMetadataSaysWhatHappensWhenNobodyKnows() {
+  void theMetadataSetsThePolicyForUnknownOutcomes() {
     assertThat(policy("post", "")).isEqualTo(OnUnknownOutcome.ASK);
     assertThat(policy("put", "")).isEqualTo(OnUnknownOutcome.IDEMPOTENT);
     assertThat(policy("post", "idempotent")).isEqualTo(OnUnknownOutcome.IDEMPOTENT);
@@ -130,7 +130,7 @@ class HttpCallHandlerTest {
   }
 
   @Test
-  void anOperationWhoseOutcomeIsUnknownIsLookedAtAndThenAskedAbout() {
+  void anOperationWithAnUnknownOutcomeIsProbedAndThenEscalated() {
     RunSimulator play =
         RunSimulator.of(
                 """

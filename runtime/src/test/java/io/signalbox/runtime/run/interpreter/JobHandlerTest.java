@@ -57,13 +57,13 @@ class JobHandlerTest {
   }
 
   @Test
-  void nobodyButItsOwnerDrivesAJob() {
+  void onlyItsOwnerCanSubmitRequestsToAJob() {
     assertThat(job.give(pay("user:bob", "1")).refusal).containsInstanceOf(Refusal.NotAllowed.class);
     assertThat(job.sent()).isEmpty();
   }
 
   @Test
-  void aJobEndsWhenNothingWasAskedForItsIdleTime() {
+  void aJobEndsAfterItsIdleTimeout() {
     job.pass(Duration.ofMinutes(50)).give(pay("user:ada", "1"));
     job.succeed(job.lastSent().key(), 1, "{}");
     assertThat(job.pass(Duration.ofMinutes(50)).status()).isNotEqualTo(RunStatus.COMPLETED);

@@ -93,7 +93,7 @@ class ListenForEachTest {
   }
 
   @Test
-  void withoutTasksTheEventItselfIsShaped() {
+  void withoutTasksTheEventItselfIsTransformed() {
     SimulatedEvents it =
         new SimulatedEvents(
             RunSimulator.of(
@@ -130,7 +130,7 @@ class ListenForEachTest {
   }
 
   @Test
-  void aFaultInOneEventEndsTheListeningAndARetryGoesOnWithIt() {
+  void aFaultInOneEventEndsTheListeningAndARetryContinuesWithIt() {
     SimulatedEvents it = calling();
     it.give("1", "a", "{\"n\":1}").give("2", "a", "{\"n\":2}");
     it.play().fail(it.play().lastSent().key(), 1, "communication", 500);
@@ -178,7 +178,7 @@ class ListenForEachTest {
   }
 
   @Test
-  void eachEventIsToldInTheHistory() {
+  void eachEventIsReportedInTheHistory() {
     SimulatedEvents it = calling();
     it.give("1", "a", "{\"n\":1}");
     answer(it, "{}");

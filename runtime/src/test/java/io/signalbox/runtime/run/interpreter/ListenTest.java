@@ -41,14 +41,14 @@ class ListenTest {
 
   /** As where another node has written the run on: it must not refuse what it does not know. */
   @Test
-  void aSubscriptionOfALaterTurnIsAheadOfTheRun() {
+  void aSubscriptionFromALaterBatchIsAheadOfTheRun() {
     SimulatedEvents it = listening("{ listen: { to: { one: { with: { type: a } } } } }");
     assertThat(ListenEventApplier.isAhead(it.subscription(), RunState.UNSTARTED)).isTrue();
     assertThat(ListenEventApplier.isAhead(it.subscription(), it.play().state)).isFalse();
   }
 
   @Test
-  void theOutputIsNotWrittenDownTwice() {
+  void theOutputIsNotJournalledTwice() {
     SimulatedEvents it = listening("{ listen: { to: { one: { with: { type: a } } } } }");
     it.give("2", "a", "{\"n\":1}");
     assertThat(it.play().facts(RunEvent.TaskCompleted.class).getFirst().output()).isEmpty();
@@ -104,7 +104,7 @@ class ListenTest {
   }
 
   @Test
-  void listeningGoesOnUntilAConditionHoldsOfAllThatCame() {
+  void listeningContinuesUntilAConditionHoldsForTheReceivedEvents() {
     SimulatedEvents it = listening("{ listen: { to: { any: [], until: '( . | length ) > 2' } } }");
     it.give("1", "a", "1").give("2", "b", "2");
     assertThat(it.play().status()).isEqualTo(RunStatus.WAITING);
@@ -134,7 +134,7 @@ class ListenTest {
   }
 
   @Test
-  void untilFalseListensForEverAndTheTimeoutEndsIt() {
+  void untilFalseListensForeverAndTheTimeoutEndsIt() {
     SimulatedEvents it =
         listening("{ listen: { to: { any: [], until: '${ false }' } }, timeout: { after: PT1M } }");
     it.give("1", "a", "1").give("2", "b", "2");
@@ -166,7 +166,7 @@ class ListenTest {
   }
 
   @Test
-  void anAttributeFromTheInputIsTakenByTheLetter() {
+  void anAttributeFromTheInputIsMatchedLiterally() {
     SimulatedEvents it =
         listening(
             "{ listen: { to: { one: { with: { subject: '${ .subject }' } } } } }",
@@ -178,7 +178,7 @@ class ListenTest {
   }
 
   @Test
-  void aConditionOnAnAttributeIsAskedOfTheEvent() {
+  void aConditionOnAnAttributeIsEvaluatedOnTheEvent() {
     SimulatedEvents it =
         listening("{ listen: { to: { one: { with: { subject: '${ startswith(\"x-\") }' } } } } }");
     it.give(SimulatedEvents.event("1", "t", "1", Map.of("subject", "y-1")));
@@ -215,7 +215,7 @@ class ListenTest {
   }
 
   @Test
-  void theFirstEventSaysWhatTheOthersCorrelateWith() {
+  void theFirstEventSetsTheCorrelationValue() {
     SimulatedEvents it =
         listening(
             """
@@ -248,7 +248,7 @@ class ListenTest {
   }
 
   @Test
-  void aSuspendedRunKeepsWhatComesAndGoesOnAfterwards() {
+  void aSuspendedRunKeepsWhatComesAndContinuesAfterwards() {
     SimulatedEvents it = listening("{ listen: { to: { one: { with: { type: a } } } } }");
     it.play().give(new RunInput.Control(Verb.SUSPEND, "ada", Optional.empty(), Optional.empty()));
     it.give("1", "a", "1");
@@ -258,7 +258,7 @@ class ListenTest {
   }
 
   @Test
-  void whatRunsNoLongerListensForIsDropped() {
+  void anEventThatTheRunNoLongerListensForIsDropped() {
     SimulatedEvents it = listening("{ listen: { to: { one: { with: { type: a } } } } }");
     it.give("1", "a", "1");
     int turns = it.play().turns.size();
@@ -268,7 +268,7 @@ class ListenTest {
   }
 
   @Test
-  void aListeningOfOldJournalsStillGivesTheDataAlone() {
+  void aListenTaskFromAnOldJournalStillReturnsOnlyTheData() {
     RunSimulator play =
         RunSimulator.of("- hear: { listen: { to: { one: { with: { type: a } } } } }").start("{}");
     play.older();

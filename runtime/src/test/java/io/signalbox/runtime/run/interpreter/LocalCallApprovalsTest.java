@@ -133,7 +133,7 @@ class LocalCallApprovalsTest {
   }
 
   @Test
-  void theSchemaOfACallThatNobodyIsAskedAboutIsNotStored() {
+  void theSchemaOfACallThatNeedsNoApprovalIsNotStored() {
     JsonNode schema = Json.object().put("title", "offered-schema");
     LocalCallScenario it =
         new LocalCallScenario(true)
@@ -198,7 +198,7 @@ class LocalCallApprovalsTest {
   }
 
   @Test
-  void anApproverIsToldThatTheSameCallWasApprovedEarlierInTheJob() {
+  void anApproverSeesThatTheSameCallWasApprovedEarlierInTheJob() {
     LocalCallScenario it = new LocalCallScenario(true).enforce(ASK_BASH).reply(bash("a"));
     it.decide(0, "approve").ask("again").reply(bash("a"), bash("b"));
 

@@ -39,7 +39,7 @@ class MapTest {
   }
 
   @Test
-  void noMoreItemsAtOnceThanAllowedAndTheNextBeginsAsSoonAsOneIsDone() {
+  void concurrencyIsLimitedAndTheNextItemStartsWhenOneFinishes() {
     RunSimulator play = calls("fail").start("{\"xs\":[10,20,30,40]}");
     assertThat(play.sent()).hasSize(2);
     play.succeed(sent(play, 1).key(), 1, "\"b\"");
@@ -59,7 +59,7 @@ class MapTest {
   }
 
   @Test
-  void resultsAreHeldOnceHoweverTheyCame() {
+  void resultsAreStoredOnceInAnyOrderOfArrival() {
     RunSimulator play = calls("fail").start("{\"xs\":[1]}");
     play.succeed(sent(play, 0).key(), 1, "{\"big\":1}");
     assertThat(play.facts(RunEvent.TaskCompleted.class)).allMatch(f -> f.output().isEmpty());
@@ -75,7 +75,7 @@ class MapTest {
   }
 
   @Test
-  void aPersonWhoSettlesOneOfSeveralCallsSaysWhich() {
+  void resolvingOneOfSeveralCallsRequiresNamingIt() {
     RunSimulator play = calls("fail").start("{\"xs\":[1,2]}").crash();
     String first = sent(play, 0).key();
     String second = sent(play, 1).key();
@@ -101,7 +101,7 @@ class MapTest {
   }
 
   @Test
-  void aFailedItemFailsTheMapAndGivesUpTheOthers() {
+  void aFailedItemFailsTheMapAndAbandonsTheOthers() {
     RunSimulator play = calls("fail").start("{\"xs\":[1,2,3]}");
     play.fail(sent(play, 0).key(), 1, "communication", 500);
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
@@ -110,7 +110,7 @@ class MapTest {
   }
 
   @Test
-  void aMapThatCollectsTellsOfEachItemWhatBecameOfIt() {
+  void aCollectingMapReportsTheOutcomeOfEachItem() {
     RunSimulator play = calls("collect").start("{\"xs\":[1,2]}");
     play.fail(sent(play, 0).key(), 1, "communication", 500);
     play.succeed(sent(play, 1).key(), 1, "\"b\"");
@@ -149,7 +149,7 @@ class MapTest {
   }
 
   @Test
-  void anErrorThatAnItemCatchesIsItsOwnBusiness() {
+  void anErrorThatAnItemCatchesDoesNotAffectTheMap() {
     RunSimulator play =
         RunSimulator.of(
                 """
@@ -168,7 +168,7 @@ class MapTest {
   }
 
   @Test
-  void aMapMayGoOverMapsAndEachKnowsItsVariables() {
+  void nestedMapsKeepTheirOwnVariables() {
     RunSimulator play =
         RunSimulator.of(
                 """
@@ -192,7 +192,7 @@ class MapTest {
   }
 
   @Test
-  void whatIsNoListOrTooLongFaults() {
+  void aNonListOrOverlongInputFaults() {
     RunSimulator play = calls("fail").start("{\"xs\":7}");
     assertThat(play.view().error().orElseThrow().detail().orElseThrow()).contains("map.in");
     String most =
@@ -204,7 +204,7 @@ class MapTest {
   }
 
   @Test
-  void aTimeoutOfTheMapGivesUpItsItems() {
+  void aTimeoutOfTheMapAbandonsItsItems() {
     RunSimulator play =
         RunSimulator.of(
                 """
@@ -222,7 +222,7 @@ class MapTest {
   }
 
   @Test
-  void aCancelledRunGivesUpItsItems() {
+  void aCancelledRunAbandonsItsItems() {
     RunSimulator play = calls("collect").start("{\"xs\":[1,2]}");
     play.give(new RunInput.Control(Verb.CANCEL, "user:ada", Optional.empty(), Optional.empty()));
     assertThat(play.status()).isEqualTo(RunStatus.CANCELLED);
@@ -230,7 +230,7 @@ class MapTest {
   }
 
   @Test
-  void aRunThatFaultedInAnItemGoesOnWithThatItemAlone() {
+  void aRunThatFaultedInAnItemContinuesWithThatItemAlone() {
     RunSimulator play = calls("fail").start("{\"xs\":[1,2]}");
     play.succeed(sent(play, 0).key(), 1, "\"a\"");
     play.fail(sent(play, 1).key(), 1, "communication", 500);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class MigratedTest {
   @Test
-  void aMigratedRunIsOfTheOtherVersionAndStandsWhereItStood() {
+  void aMigratedRunHasTheNewVersionAndKeepsItsPosition() {
     RunSimulator play = RunSimulator.of("- a: { wait: PT1H }\n").start("{}");
     WorkflowRef other = new WorkflowRef("test", "play", "2.0.0");
     RunEvent migrated =

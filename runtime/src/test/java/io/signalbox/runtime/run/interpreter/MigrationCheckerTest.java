@@ -55,7 +55,7 @@ class MigrationCheckerTest {
       """;
 
   @Test
-  void aRunFitsWhatItFollowed() {
+  void aRunIsCompatibleWithItsOwnDefinition() {
     assertThat(from(started(BASE), BASE, BASE)).isEmpty();
   }
 
@@ -67,7 +67,7 @@ class MigrationCheckerTest {
           - a: { set: { n: 0 } }; - b: { call: tool, with: { tool: t, arguments: { x: 1 } } }; - d: { set: { n: 9 } }; - e: { set: { n: 1 } }
           - a: { set: { n: 0 }, output: { as: '{ m: .n }' } }; - b: { call: tool, with: { tool: t }, timeout: { after: PT1S } }
           """)
-  void whatIsToComeAndWhatFlowedMayChange(String now) {
+  void futureTasksAndPastDataFlowMayChange(String now) {
     assertThat(from(started(BASE), BASE, now.replace("; ", "\n"))).isEmpty();
   }
 
@@ -85,7 +85,7 @@ class MigrationCheckerTest {
           - a: { set: { n: 0 } }; - b: { if: .n == 7, call: tool, with: { tool: t } } | /do/1/b | its condition does not hold
           - a: { set: { n: 0 } }; - b: { if: error, call: tool, with: { tool: t } } | /do/1/b | it fails
           """)
-  void theFirstDifferenceIsTold(String now, String pointer, String text) {
+  void theFirstDifferenceIsReported(String now, String pointer, String text) {
     MigrationChecker.Difference difference =
         from(started(BASE), BASE, now.replace("; ", "\n")).orElseThrow();
     assertThat(difference.pointer()).isEqualTo(pointer);
@@ -104,7 +104,7 @@ class MigrationCheckerTest {
   private static final String HOLD = "\n- hold: { wait: PT1H }";
 
   @Test
-  void aConditionThatHoldsAfterAllIsTold() {
+  void aConditionThatNowHoldsIsADifference() {
     differs(
         "- a: { if: '.n == 2', set: { n: 0 } }" + HOLD,
         "- a: { if: '.n == 1', set: { n: 0 } }" + HOLD,
@@ -115,7 +115,7 @@ class MigrationCheckerTest {
   }
 
   @Test
-  void aChoiceThatWouldBeAnotherIsTold() {
+  void aChangedSwitchChoiceIsADifference() {
     String was =
         "- s: { switch: [ { one: { when: '.n == %s', then: hold } }, { rest: { then: end } } ] }";
     differs(was.formatted("1") + HOLD, was.formatted("2") + HOLD, "/do/0/s");
@@ -143,7 +143,7 @@ class MigrationCheckerTest {
   }
 
   @Test
-  void aListThatWouldGoOnIsTold() {
+  void aListThatWouldNowContinueIsADifference() {
     String one = "- d: { do: [ { x: { set: { n: 1 } } } ] }" + HOLD;
     String two = "- d: { do: [ { x: { set: { n: 1 } } }, { y: { set: { n: 1 } } } ] }" + HOLD;
     differs(one, two, "/do/0/d");
@@ -151,7 +151,7 @@ class MigrationCheckerTest {
   }
 
   @Test
-  void aLoopThatWouldGoOtherwiseIsTold() {
+  void aLoopThatWouldRunDifferentlyIsADifference() {
     String loop = "- l: { for: { in: .xs }, while: '%s', do: [ { x: { set: { n: 1 } } } ] }" + HOLD;
     differs(loop.formatted("$index < 1"), loop.formatted("$index < 2"), "/do/0/l");
     differs(loop.formatted("$index < 2"), loop.formatted("$index < 1"), "/do/0/l");
@@ -164,7 +164,7 @@ class MigrationCheckerTest {
   }
 
   @Test
-  void aForkThatIsUnderWayMustHaveTheSameBranches() {
+  void aForkThatIsInProgressMustHaveTheSameBranches() {
     String two = "- f: { fork: { branches: [ { x: { wait: PT1H } }, { y: { wait: PT2H } } ] } }";
     String three =
         "- f: { fork: { branches: [ { x: { wait: PT1H } }, { y: { wait: PT2H } }, { z: { set: { n:"
@@ -215,7 +215,7 @@ class MigrationCheckerTest {
   }
 
   @Test
-  void retriesMayWaitOtherwiseButMustBeThere() {
+  void retryDelaysMayChangeButRetriesMustRemain() {
     String was = ATTEMPT.formatted(", retry: { delay: PT1H, limit: { attempt: { count: 3 } } }");
     fits(was, was.replace("PT1H", "PT2H"));
     fits(was, was.replace("count: 3", "count: 9"));
@@ -249,7 +249,7 @@ class MigrationCheckerTest {
   }
 
   @Test
-  void aRunThatFaultedFitsAndGoesOnOtherwise() {
+  void aFaultedRunIsCompatibleAndMayContinueDifferently() {
     String was = "- a: { set: { n: 1 } }\n- b: { call: tool, with: { tool: t } }";
     RunSimulator play = started(was);
     play.fail(play.lastSent().key(), 1, "communication", 500);
@@ -260,7 +260,7 @@ class MigrationCheckerTest {
   }
 
   @Test
-  void everythingThatARunCanDoFitsItself() {
+  void everyKindOfRunIsCompatibleWithItsOwnDefinition() {
     String all =
         """
         - f: { fork: { compete: true, branches: [ { x: { set: { n: 1 } } }, { y: { wait: PT1H } } ] } }

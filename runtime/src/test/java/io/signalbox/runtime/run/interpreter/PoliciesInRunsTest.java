@@ -77,7 +77,7 @@ class PoliciesInRunsTest {
   }
 
   @Test
-  void aConditionThatCannotBeToldHoldsBack() {
+  void aConditionThatCannotBeEvaluatedFailsClosed() {
     assertThat(
             play(policy("enforce", rule("odd", Effect.DENY, "arguments.nothing == 1")))
                 .facts(RunEvent.CallDispatched.class))
@@ -89,7 +89,7 @@ class PoliciesInRunsTest {
   }
 
   @Test
-  void onTrialItOnlySaysWhatItWouldHaveDone() {
+  void aShadowPolicyOnlyRecordsItsDecision() {
     RunSimulator play =
         play(policy("shadow", rule("no-more", Effect.DENY, "arguments.amount > 100")));
     assertThat(play.facts(RunEvent.CallDispatched.class)).hasSize(1);
@@ -98,7 +98,7 @@ class PoliciesInRunsTest {
   }
 
   @Test
-  void anAskingRuleHoldsTheCallForThoseItNames() {
+  void anAskRuleHoldsTheCallForItsApprovers() {
     RunSimulator play =
         play(policy("enforce", rule("two-eyes", Effect.ASK, "tool.risk == 'write'")));
     assertThat(play.facts(RunEvent.CallDispatched.class)).isEmpty();
@@ -108,7 +108,7 @@ class PoliciesInRunsTest {
   }
 
   @Test
-  void aPolicysQuestionDoesNotStandInForThatAboutWhatWasRead() {
+  void aPolicyApprovalDoesNotReplaceATaintApproval() {
     RunSimulator play =
         RunSimulator.of("- ask: {call: agent, with: {agent: helper, message: Read my mail.}}")
             .tool("mail.read", ToolRisk.READ, OnUnknownOutcome.IDEMPOTENT)
@@ -139,7 +139,7 @@ class PoliciesInRunsTest {
   }
 
   @Test
-  void theGatewaysOwnRefusalIsNothingThatWasRead() {
+  void theGatewaysOwnRefusalDoesNotTaintTheRun() {
     RunSimulator play =
         RunSimulator.of("- ask: {call: agent, with: {agent: helper, message: Good morning.}}")
             .tool("mail.read", ToolRisk.READ, OnUnknownOutcome.IDEMPOTENT)
@@ -156,7 +156,7 @@ class PoliciesInRunsTest {
   }
 
   @Test
-  void timeAndPrincipalCanBeAskedFor() {
+  void conditionsCanUseTheTimeAndThePrincipal() {
     RunSimulator play =
         play(
             policy(

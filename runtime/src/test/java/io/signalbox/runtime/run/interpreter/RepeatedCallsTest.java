@@ -41,7 +41,7 @@ class RepeatedCallsTest {
   }
 
   @Test
-  void aPersonIsAskedAboutACallThatATimeoutGaveUpBeforeItIsRetried() {
+  void aPersonIsAskedBeforeATimedOutCallIsRetried() {
     RunSimulator play = impatient(OnUnknownOutcome.ASK).pass(Duration.ofSeconds(3)).crash();
     assertThat(play.view().waitingFor().getFirst().kind()).isEqualTo("outcome");
     play.pass(Duration.ofDays(1));
@@ -153,7 +153,7 @@ class RepeatedCallsTest {
   }
 
   @Test
-  void aRetriedRunLetsItsFailedChildGoOn() {
+  void aRetriedRunLetsItsFailedChildContinue() {
     RunSimulator play = RunSimulator.of(ChildRunsTest.AWAITED).start("{\"n\":1}");
     var find = ChildRunsTest.effects(play, RunEffect.FindChild.class).getFirst();
     ChildRunsTest.pinned(play, find.key());

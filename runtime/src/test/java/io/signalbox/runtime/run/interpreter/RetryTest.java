@@ -63,7 +63,7 @@ class RetryTest {
   }
 
   @Test
-  void anExponentialBackoffMultipliesUpToItsLongest() {
+  void anExponentialBackoffGrowsUpToItsMaximum() {
     assertThat(pauses(tries("{ delay: { seconds: 1 }, backoff: { exponential: {} } }"), 4))
         .containsExactly(1000L, 2000L, 4000L, 8000L);
     assertThat(
@@ -74,7 +74,7 @@ class RetryTest {
   }
 
   @Test
-  void noDelayGrowsBeyondWhatADurationMayBe() {
+  void noDelayExceedsTheMaximumDuration() {
     assertThat(
             RetryDelays.delayBefore(
                 Integer.MAX_VALUE,
@@ -103,7 +103,7 @@ class RetryTest {
   }
 
   @Test
-  void afterTheLastAttemptTheErrorGoesOn() {
+  void theErrorPropagatesAfterTheLastAttempt() {
     RunSimulator play = tries("{ limit: { attempt: { count: 2 } } }");
     for (int i = 0; i < 3; i++) {
       play.fail(play.lastSent().key(), 1, "communication", 503);
@@ -114,7 +114,7 @@ class RetryTest {
   }
 
   @Test
-  void noRetryBeginsAfterTheWholeTimeIsOver() {
+  void noRetryBeginsAfterTheTotalTimeLimit() {
     RunSimulator play = tries("{ delay: PT4S, limit: { duration: PT10S } }");
     assertThat(pauses(play, 2)).containsExactly(4000L, 4000L);
     play.fail(play.lastSent().key(), 1, "communication", 503);
@@ -122,7 +122,7 @@ class RetryTest {
   }
 
   @Test
-  void aRetryThatTakesTooLongIsGivenUpAndCountsAsAFailure() {
+  void aRetryThatTakesTooLongIsAbandonedAndCountsAsAFailure() {
     RunSimulator play =
         tries(ToolRisk.READ, "{ limit: { attempt: { count: 2, duration: PT3S } } }");
     play.fail(play.lastSent().key(), 1, "communication", 503);
@@ -138,7 +138,7 @@ class RetryTest {
   }
 
   @Test
-  void theFirstTryIsNoRetryAndMayTakeItsTime() {
+  void theAttemptTimeoutDoesNotApplyToTheFirstTry() {
     RunSimulator play = tries("{ limit: { attempt: { count: 2, duration: PT3S } } }");
     play.pass(Duration.ofSeconds(5)).succeed(play.lastSent().key(), 1, "1");
     assertThat(play.status()).isEqualTo(RunStatus.COMPLETED);

@@ -24,7 +24,7 @@ class RunControlHandlerTest {
   }
 
   @Test
-  void aSuspendedRunRecordsWhatArrivesAndGoesOnWhenResumed() {
+  void aSuspendedRunRecordsWhatArrivesAndContinuesWhenResumed() {
     RunSimulator play = oneCall(OnUnknownOutcome.ASK);
     play.give(new RunInput.Control(Verb.SUSPEND, "user:ada", Optional.empty(), Optional.empty()));
     play.succeed(play.lastSent().key(), 1, "{\"n\":1}");
@@ -43,7 +43,7 @@ class RunControlHandlerTest {
   }
 
   @Test
-  void whatARunCannotDoNowIsAConflictAndLeavesNoFact() {
+  void aCommandInTheWrongStateIsAConflictAndRecordsNoEvent() {
     RunSimulator play = oneCall(OnUnknownOutcome.ASK);
     int turns = play.turns.size();
     play.give(new RunInput.Control(Verb.RESUME, "user:ada", Optional.empty(), Optional.empty()));

@@ -131,7 +131,7 @@ class RunForkHandlerTest {
   }
 
   @Test
-  void anAgentBeginsAnew() {
+  void anAgentBeginsAgain() {
     String tasks = "- a: { call: agent, with: { agent: helper, message: hi } }\n";
     RunSimulator play =
         RunSimulator.of(tasks).agent("helper", "t").tool("t", OnUnknownOutcome.ASK).start("{}");
@@ -148,7 +148,7 @@ class RunForkHandlerTest {
   }
 
   @Test
-  void timersHaveAsLongToGoAsTheyHad() {
+  void timersKeepTheirRemainingTime() {
     String tasks = "- a: { wait: PT1H, timeout: { after: PT2H } }\n- b: { set: { n: 1 } }\n";
     RunSimulator play = RunSimulator.of(tasks).start("{}").pass(Duration.ofMinutes(10));
     Forked forked = fork(play, tasks);
@@ -157,7 +157,7 @@ class RunForkHandlerTest {
   }
 
   @Test
-  void anotherInputFlowsWhereNothingElseHasFlowedYet() {
+  void aNewInputAppliesWhereNoDataHasBeenProducedYet() {
     String tasks =
         "- a: { wait: PT1H }\n- b: { set: { was: '${ . }', run: '${ $workflow.input }' } }\n";
     RunSimulator play = RunSimulator.of(tasks).start("{\"n\":1}");
@@ -172,7 +172,7 @@ class RunForkHandlerTest {
   }
 
   @Test
-  void anotherInputLeavesAloneWhatHasFlowed() {
+  void aNewInputLeavesProducedDataUnchanged() {
     String tasks = "- a: { set: { n: 7 } }\n- b: { wait: PT1H }\n";
     Forked forked =
         fork(RunSimulator.of(tasks).start("{\"n\":1}"), tasks, "{\"n\":2}", "{\"c\":3}");
@@ -182,7 +182,7 @@ class RunForkHandlerTest {
   }
 
   @Test
-  void aFaultedRunGoesOnFromWhereItFailed() {
+  void aFaultedRunContinuesFromWhereItFailed() {
     RunSimulator play = calling(OnUnknownOutcome.ASK);
     play.fail(play.lastSent().key(), 1, "communication", 500);
     Forked forked = fork(play, "- a: { set: { fixed: true } }\n");
@@ -192,7 +192,7 @@ class RunForkHandlerTest {
   }
 
   @Test
-  void whatTheOtherRunDidIsNotUndoneHere() {
+  void aForkDoesNotCompensateItsSourcesWork() {
     String tasks =
         """
         - a: { set: { n: 1 }, metadata: { signalbox: { compensate: [ { u: { set: { n: 0 } } } ] } } }
@@ -203,7 +203,7 @@ class RunForkHandlerTest {
   }
 
   @Test
-  void aRunThatHadEndedOrWasUndoingCannotBeForkedThere() {
+  void aRunCannotBeForkedAfterItsEndOrDuringCompensation() {
     String done = "- a: { set: { n: 1 } }\n";
     assertThat(fork(RunSimulator.of(done).start("{}"), done).no()).contains("had ended");
     String undoing =

@@ -16,7 +16,7 @@ class RunInterpreterTest {
   // -- flow ---------------------------------------------------------------------------------------
 
   @Test
-  void tasksRunInOrderAndInOneTurn() {
+  void tasksRunInOrderAndInOneBatch() {
     RunSimulator play =
         RunSimulator.of(
                 """
@@ -29,7 +29,7 @@ class RunInterpreterTest {
   }
 
   @Test
-  void outsideCallsInSequenceCostOneRowMoreThanTheirNumber() {
+  void sequentialExternalCallsWriteOneRowMoreThanTheirNumber() {
     RunSimulator play =
         RunSimulator.of(
                 """
@@ -152,7 +152,7 @@ class RunInterpreterTest {
   }
 
   @Test
-  void anEndlessLoopEndsItsTurnAndCanBeCancelled() {
+  void anEndlessLoopYieldsBetweenBatchesAndCanBeCancelled() {
     RunSimulator play =
         RunSimulator.of(
             """
@@ -214,7 +214,7 @@ class RunInterpreterTest {
   }
 
   @Test
-  void anErrorNobodyCatchesFaultsTheRunAndARetryGoesOnFromTheFailedTask() {
+  void anUncaughtErrorFaultsTheRunAndARetryResumesAtTheFailedTask() {
     RunSimulator play =
         RunSimulator.of(
                 """

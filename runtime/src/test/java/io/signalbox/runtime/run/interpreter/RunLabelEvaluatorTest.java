@@ -30,7 +30,7 @@ class RunLabelEvaluatorTest {
   }
 
   @Test
-  void nullTakesALabelOff() {
+  void nullRemovesALabel() {
     RunSimulator play =
         RunSimulator.of(
                 """
@@ -42,7 +42,7 @@ class RunLabelEvaluatorTest {
   }
 
   @Test
-  void whatChangesNothingIsNotRecorded() {
+  void anUnchangedLabelIsNotRecorded() {
     RunSimulator play =
         RunSimulator.of(
                 """

@@ -72,7 +72,7 @@ class SagaStateTest {
   }
 
   @Test
-  void aFaultUndoesWhatIsDoneLastFirst() {
+  void aFaultCompensatesCompletedTasksInReverseOrder() {
     RunSimulator play = booked(BOOM);
     assertThat(play.status()).isEqualTo(RunStatus.RUNNING);
     assertThat(undone(play)).containsExactly("H1");
@@ -90,7 +90,7 @@ class SagaStateTest {
   }
 
   @Test
-  void whatIsNotDoneIsNotUndone() {
+  void anUnfinishedTaskIsNotCompensated() {
     RunSimulator play = trip(BOOM);
     play.succeed(play.lastSent().key(), 1, "{\"id\":\"F1\"}");
     play.fail(play.lastSent().key(), 1, "communication", 500);
@@ -98,7 +98,7 @@ class SagaStateTest {
   }
 
   @Test
-  void aRunWithNothingToUndoEndsAtOnce() {
+  void aRunWithNothingToCompensateEndsAtOnce() {
     RunSimulator play = trip(BOOM);
     play.fail(play.lastSent().key(), 1, "communication", 500);
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
@@ -106,14 +106,14 @@ class SagaStateTest {
   }
 
   @Test
-  void aRunThatCompletesUndoesNothing() {
+  void aRunThatCompletesCompensatesNothing() {
     RunSimulator play = booked("");
     assertThat(play.status()).isEqualTo(RunStatus.COMPLETED);
     assertThat(undone(play)).isEmpty();
   }
 
   @Test
-  void aCancelledRunUndoesAndThenIsCancelled() {
+  void aCancelledRunCompensatesAndThenIsCancelled() {
     RunSimulator play = cancel(booked(HOLD));
     assertThat(play.status()).isEqualTo(RunStatus.RUNNING);
     assertThat(play.facts(RunEvent.TaskCancelled.class)).hasSize(1);
@@ -125,7 +125,7 @@ class SagaStateTest {
   }
 
   @Test
-  void aRejectedApprovalUndoesWhatIsDone() {
+  void aRejectedApprovalCompensatesCompletedTasks() {
     String denied =
         """
         - ask: { call: approval, with: { title: ok, approvers: ['user:bob'] } }
@@ -141,7 +141,7 @@ class SagaStateTest {
   }
 
   @Test
-  void aCompensationThatFailsIsRecordedAndTheOthersGoOn() {
+  void aCompensationThatFailsIsRecordedAndTheOthersContinue() {
     RunSimulator play = booked(BOOM);
     play.fail(play.lastSent().key(), 1, "communication", 503);
     assertThat(undone(play)).containsExactly("H1", "F1");
@@ -154,7 +154,7 @@ class SagaStateTest {
   }
 
   @Test
-  void aCancelledRunThatCouldNotBeUndoneIsFaulted() {
+  void aCancelledRunThatCouldNotBeCompensatedIsFaulted() {
     RunSimulator play = cancel(booked(HOLD));
     play.fail(play.lastSent().key(), 1, "communication", 503);
     play.succeed(play.lastSent().key(), 1, "{}");
@@ -187,7 +187,7 @@ class SagaStateTest {
   }
 
   @Test
-  void aCrashInTheMiddleGoesOnWithTheRightOne() {
+  void aCrashDuringCompensationResumesAtTheRightStep() {
     RunSimulator play = booked(BOOM);
     play.succeed(play.lastSent().key(), 1, "{}");
     play.crash();
@@ -200,7 +200,7 @@ class SagaStateTest {
   }
 
   @Test
-  void aSuspendedRunGoesOnUndoingWhenItIsResumed() {
+  void aSuspendedRunContinuesCompensatingWhenItIsResumed() {
     RunSimulator play = booked(BOOM);
     play.give(new RunInput.Control(Verb.SUSPEND, "user:ada", Optional.empty(), Optional.empty()));
     play.succeed(play.lastSent().key(), 1, "{}");
@@ -210,7 +210,7 @@ class SagaStateTest {
   }
 
   @Test
-  void aRunThatHasUndoneWhatItDidCannotBeRetried() {
+  void aCompensatedRunCannotBeRetried() {
     RunSimulator play = booked(BOOM);
     play.succeed(play.lastSent().key(), 1, "{}").succeed(play.lastSent().key(), 1, "{}");
     play.give(new RunInput.Control(Verb.RETRY, "user:ada", Optional.empty(), Optional.empty()));
@@ -218,7 +218,7 @@ class SagaStateTest {
   }
 
   @Test
-  void theTimeoutOfTheRunUndoesToo() {
+  void theTimeoutOfTheRunCompensatesToo() {
     RunSimulator play =
         RunSimulator.whole(
                 """
@@ -240,7 +240,7 @@ class SagaStateTest {
   }
 
   @Test
-  void eachRoundOfALoopIsUndoneWithItsOwnVariables() {
+  void eachRoundOfALoopIsCompensatedWithItsOwnVariables() {
     RunSimulator play =
         RunSimulator.of(
                 """
@@ -261,7 +261,7 @@ class SagaStateTest {
   }
 
   @Test
-  void itemsOfAMapAreUndoneInTheReverseOrderOfTheirEnd() {
+  void itemsOfAMapAreCompensatedInTheReverseOrderOfTheirEnd() {
     RunSimulator play =
         RunSimulator.of(
                 """
@@ -287,7 +287,7 @@ class SagaStateTest {
   }
 
   @Test
-  void aCaughtErrorUndoesNothingByItself() {
+  void aCaughtErrorCompensatesNothingByItself() {
     RunSimulator play =
         RunSimulator.of(
                 """
@@ -322,7 +322,7 @@ class SagaStateTest {
       """;
 
   @Test
-  void aHandlerThatCompensatesUndoesTheBodyOfItsTryAlone() {
+  void aCompensatingHandlerCoversOnlyTheBodyOfItsTry() {
     RunSimulator play = RunSimulator.of(SCOPED).tool("undo", OnUnknownOutcome.ASK).start("{}");
     assertThat(undone(play)).containsExactly("B");
     play.succeed(play.lastSent().key(), 1, "{}");
@@ -339,7 +339,7 @@ class SagaStateTest {
   }
 
   @Test
-  void aRunCancelledWhileAHandlerCompensatesGoesOnWithThatCompensation() {
+  void aRunCancelledWhileAHandlerCompensatesContinuesWithThatCompensation() {
     RunSimulator play = RunSimulator.of(SCOPED).tool("undo", OnUnknownOutcome.ASK).start("{}");
     cancel(play);
     assertThat(undone(play)).containsExactly("B");
@@ -379,7 +379,7 @@ class SagaStateTest {
   }
 
   @Test
-  void outputThatFailsUndoesToo() {
+  void aFailedOutputAlsoTriggersCompensation() {
     RunSimulator play =
         RunSimulator.whole(
                 """
@@ -396,7 +396,7 @@ class SagaStateTest {
   }
 
   @Test
-  void moreThanCanBeUndoneIsNotBegun() {
+  void aTaskBeyondTheCompensationLimitDoesNotStart() {
     RunSimulator play =
         RunSimulator.of(
                 """

@@ -45,7 +45,7 @@ class StandardErrorsTest {
   }
 
   @Test
-  void aSecretThatIsNotThereIsAnErrorOfAuthorizationWhereverItIsUsed() {
+  void aMissingSecretIsAnAuthorizationErrorWhereverItIsUsed() {
     String workflow =
         """
         document: { dsl: '1.0.3', namespace: default, name: play, version: '1.0.0' }

@@ -29,7 +29,7 @@ class TransitionsTest {
   private static final Set<String> OWN = Set.of("TransitionsTest.class", "CrashPropertyTest.class");
 
   @Test
-  void theLawsHoldWhateverArrives() {
+  void theInvariantsHoldForAnyInput() {
     CrashPropertyTest.disturbed(CrashPropertyTest.QUICK_CASES);
   }
 
@@ -42,7 +42,7 @@ class TransitionsTest {
   }
 
   @Test
-  void everyKindOfFactAndOfStimulusIsInTheLists() throws IOException {
+  void everyKindOfEventAndInputIsListed() throws IOException {
     assertThat(subjects("facts.txt")).isEqualTo(names(RunEvent.class));
     assertThat(subjects("decisions.txt")).isEqualTo(names(RunInput.class));
   }

@@ -95,7 +95,7 @@ class UnknownOutcomeHandlerTest {
   }
 
   @Test
-  void aPersonIsAskedAboutItWhenItsServiceStaysAway() {
+  void aPersonIsAskedIfTheServiceStaysUnavailable() {
     RunSimulator play = oneCall(OnUnknownOutcome.IDEMPOTENT).crash();
     while (play.status() != RunStatus.WAITING || !waitsFor(play).equals("outcome")) {
       play.fail(play.lastSent().key(), play.lastSent().attempt(), "communication", 503);
@@ -125,7 +125,7 @@ class UnknownOutcomeHandlerTest {
   }
 
   @Test
-  void aResultThatIsNoGoodIsNoReasonToSendItAgain() {
+  void anInvalidResultDoesNotCauseAResend() {
     RunSimulator play = oneCall(OnUnknownOutcome.IDEMPOTENT).crash();
     play.fail(play.lastSent().key(), 2, "runtime", 502);
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
@@ -140,7 +140,7 @@ class UnknownOutcomeHandlerTest {
   }
 
   @Test
-  void attemptsThatDidNothingDoNotBringAPersonNearer() {
+  void attemptsWithoutAnEffectDoNotCountTowardsEscalation() {
     RunSimulator play = oneCall(OnUnknownOutcome.IDEMPOTENT).crash();
     for (int attempt = 2; attempt < 20; attempt++) {
       play.fail(play.lastSent().key(), attempt, "communication", 503).pass(Duration.ofMinutes(2));
@@ -152,7 +152,7 @@ class UnknownOutcomeHandlerTest {
   }
 
   @Test
-  void aProxysWordThatItHadNoAnswerLeavesTheOutcomeOpen() {
+  void aProxyTimeoutLeavesTheOutcomeUnknown() {
     RunSimulator play = oneCall(OnUnknownOutcome.IDEMPOTENT);
     String key = play.lastSent().key();
     play.fail(key, 1, "communication", 504);
@@ -164,7 +164,7 @@ class UnknownOutcomeHandlerTest {
   }
 
   @Test
-  void aCallThatIsGivenUpInFlightIsToldAsUnknown() {
+  void aCallThatIsAbandonedInFlightIsReportedAsUnknown() {
     RunSimulator play =
         RunSimulator.of(
                 """
@@ -210,7 +210,7 @@ class UnknownOutcomeHandlerTest {
   }
 
   @Test
-  void aCallThatMustNotBeGuessedFaults() {
+  void anUnknownOutcomeFaultsUnderTheFailPolicy() {
     RunSimulator play = oneCall(OnUnknownOutcome.FAIL).crash();
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
   }

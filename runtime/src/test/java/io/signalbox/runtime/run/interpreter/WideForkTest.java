@@ -28,7 +28,7 @@ class WideForkTest {
 
   @Test
   @Timeout(120)
-  void branchesWithoutTheOutsideFinishInBoundedTurns() {
+  void branchesWithoutExternalCallsFinishInBoundedBatches() {
     RunSimulator play = RunSimulator.of(branches("{ set: { n: # } }")).start("{}");
     assertThat(play.output()).hasSize(WIDE);
     assertThat(play.output().at("/4999/n").intValue()).isEqualTo(4999);
@@ -66,7 +66,7 @@ class WideForkTest {
   }
 
   @Test
-  void aViewNamesOnlySoManyOfItsTasks() {
+  void aViewListsALimitedNumberOfTasks() {
     RunSimulator play = RunSimulator.of(branches("{ wait: PT1H }")).start("{}");
     assertThat(play.view().waitingFor()).hasSize(1000);
     assertThat(play.view().currentTasks()).hasSize(1000);
