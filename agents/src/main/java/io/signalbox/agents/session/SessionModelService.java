@@ -1,5 +1,6 @@
 package io.signalbox.agents.session;
 
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.agents.model.call.ModelAccounting;
 import io.signalbox.agents.model.provider.ModelClient;
 import io.signalbox.agents.model.provider.ModelRequest;
@@ -95,10 +96,7 @@ record SessionModelService(ModelClient model, ModelAccounting accounts, SessionS
 
   /** Converts the exception of a call that ended without an answer to a failure. */
   ModelAnswer.Failed toFailure(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = StageFailures.unwrap(failure);
     if (cause instanceof RefusalException refusal) {
       return new ModelAnswer.Failed(
               refusal.refusal() instanceof Refusal.NotAllowed

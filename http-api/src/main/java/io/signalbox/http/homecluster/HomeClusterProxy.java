@@ -1,5 +1,6 @@
 package io.signalbox.http.homecluster;
 
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -194,10 +195,7 @@ public final class HomeClusterProxy {
    */
   private ProblemException unreachable(HomeCluster home, Throwable failure) {
     count(home, "unreachable");
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = StageFailures.unwrap(failure);
     if (unreachableHomes.add(home.name())) {
       LOG.warn(
           "Home cluster {} at {} is unreachable: {}", home.name(), home.url(), cause.toString());

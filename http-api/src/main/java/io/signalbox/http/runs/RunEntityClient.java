@@ -1,5 +1,6 @@
 package io.signalbox.http.runs;
 
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.http.core.ModuleClient;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.protocol.Refusal;
@@ -97,7 +98,7 @@ public final class RunEntityClient {
             .thenApply(Optional::of)
             .exceptionallyCompose(
                 failure ->
-                    unwrap(failure) instanceof TimeoutException
+                    StageFailures.unwrap(failure) instanceof TimeoutException
                         ? Patterns.after(
                             RETRY_DELAY,
                             system,
@@ -169,10 +170,10 @@ public final class RunEntityClient {
         .thenApply(RunReply.Is::run)
         .exceptionallyCompose(
             failure -> {
-              if (unwrap(failure) instanceof TimeoutException timedOut) {
+              if (StageFailures.unwrap(failure) instanceof TimeoutException timedOut) {
                 return awaitStarted(run, deadline, timedOut);
               }
-              throw new CompletionException(unwrap(failure));
+              throw new CompletionException(StageFailures.unwrap(failure));
             });
   }
 
@@ -184,7 +185,7 @@ public final class RunEntityClient {
             failure ->
                 ProblemMapper.toProblem(failure).status() == 404
                     ? CompletableFuture.failedStage(timedOut)
-                    : CompletableFuture.failedStage(unwrap(failure)));
+                    : CompletableFuture.failedStage(StageFailures.unwrap(failure)));
   }
 
   private CompletionStage<RunView> awaitSettledUntil(RunId run, long deadline) {
@@ -200,21 +201,18 @@ public final class RunEntityClient {
         .thenApply(RunReply.Is::run)
         .exceptionallyCompose(
             failure -> {
-              if (unwrap(failure) instanceof TimeoutException) {
+              if (StageFailures.unwrap(failure) instanceof TimeoutException) {
                 // A shard region that is shutting down fails requests immediately, so pause before
                 // retrying. Otherwise a pause would only miss the end of the run.
                 return System.nanoTime() - earliestRetry >= 0
                     ? awaitSettledUntil(run, deadline)
                     : Patterns.after(RETRY_DELAY, system, () -> awaitSettledUntil(run, deadline));
               }
-              throw new CompletionException(unwrap(failure));
+              throw new CompletionException(StageFailures.unwrap(failure));
             });
   }
 
-  private static Throwable unwrap(Throwable failure) {
-    Throwable inner = failure.getCause();
-    return failure instanceof CompletionException && inner != null ? inner : failure;
-  }
+  
 
   private ModuleClient<RunCommand, RunReply> clientFor(RunId run) {
     return new ModuleClient<>(

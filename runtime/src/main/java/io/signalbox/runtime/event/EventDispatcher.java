@@ -1,5 +1,6 @@
 package io.signalbox.runtime.event;
 
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.blob.BlobStore;
@@ -150,10 +151,7 @@ final class EventDispatcher {
 
   private static Attempt classify(EventDelivery delivery, RunReply answer, Throwable failure) {
     if (failure != null) {
-      Throwable cause =
-          failure instanceof CompletionException && failure.getCause() != null
-              ? failure.getCause()
-              : failure;
+      Throwable cause = StageFailures.unwrap(failure);
       return cause instanceof NoSuchElementException
           ? new PermanentFailure(delivery, String.valueOf(cause.getMessage()))
           : new RetryableFailure(delivery, cause.toString());

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.event;
 
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
@@ -63,21 +64,17 @@ final class EventStore {
 
   /** Returns whether the failure is caused by invalid data instead of a database problem. */
   static boolean isDataError(Throwable failure) {
-    Throwable cause = cause(failure);
+    Throwable cause = StageFailures.unwrap(failure);
     return cause instanceof SQLException e
         && e.getSQLState() != null
         && e.getSQLState().startsWith("22");
   }
 
   static String reason(Throwable failure) {
-    return String.valueOf(cause(failure).getMessage()).lines().findFirst().orElse("");
+    return String.valueOf(StageFailures.unwrap(failure).getMessage()).lines().findFirst().orElse("");
   }
 
-  private static Throwable cause(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
-  }
+  
 
   CompletionStage<List<Outcome<Published>>> publish(List<EventCommand.Publish> batch) {
     Map<String, CompletableFuture<List<EventTrigger>>> triggersByTenant = new HashMap<>();

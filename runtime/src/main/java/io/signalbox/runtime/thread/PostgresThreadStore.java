@@ -1,5 +1,6 @@
 package io.signalbox.runtime.thread;
 
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
@@ -209,10 +210,7 @@ public final class PostgresThreadStore implements ThreadStore {
   }
 
   private static Throwable refusal(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = StageFailures.unwrap(failure);
     if (cause instanceof RejectedExecutionException) {
       return RefusalException.busy(cause.getMessage() + " Retry later.");
     }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.view;
 
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
 import io.signalbox.runtime.audit.CheckpointSigner;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -134,7 +135,7 @@ public final class JournalReader {
                 error ->
                     context
                         .getLog()
-                        .warn("Could not assign owners, retrying: {}", cause(error).toString()));
+                        .warn("Could not assign owners, retrying: {}", StageFailures.unwrap(error).toString()));
         timers.startSingleTimer(
             new FillOwners(), it.more() ? settings.pollInterval() : settings.maxBackoff());
       }
@@ -156,7 +157,7 @@ public final class JournalReader {
     startedAt = System.nanoTime();
     context.pipeToSelf(
         database.call(connection -> processor.apply(connection, prefetch)),
-        (result, failure) -> failure == null ? new BatchRead(result) : new Failed(cause(failure)));
+        (result, failure) -> failure == null ? new BatchRead(result) : new Failed(StageFailures.unwrap(failure)));
   }
 
   /** The pause between two runs leaves the lock to the batches. */
@@ -167,7 +168,7 @@ public final class JournalReader {
   }
 
   private void onReplayFailed(Throwable error) {
-    context.getLog().warn("Could not replay skipped runs, retrying: {}", cause(error).toString());
+    context.getLog().warn("Could not replay skipped runs, retrying: {}", StageFailures.unwrap(error).toString());
   }
 
   private void reportTampering(String description) {
@@ -198,9 +199,5 @@ public final class JournalReader {
     return 1;
   }
 
-  private static Throwable cause(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
-  }
+  
 }

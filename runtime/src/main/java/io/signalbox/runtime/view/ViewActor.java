@@ -1,5 +1,6 @@
 package io.signalbox.runtime.view;
 
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
@@ -166,7 +167,7 @@ public final class ViewActor {
   }
 
   private Reply toRefusal(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = StageFailures.unwrap(failure);
     if (cause instanceof InvalidQueryException invalid) {
       return new Reply.Refused(invalid.refusal());
     }

@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.approval;
 
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import io.signalbox.http.core.ApiCall;
@@ -114,7 +115,7 @@ public final class ApprovalLinkRoutes {
             (view, failure) ->
                 failure == null
                     ? markUsed(call, decisionValue, view)
-                    : rejectionPage(link, unwrap(failure)))
+                    : rejectionPage(link, StageFailures.unwrap(failure)))
         .thenCompose(Function.identity());
   }
 
@@ -160,7 +161,7 @@ public final class ApprovalLinkRoutes {
                   case Reply.Valid link ->
                       handler
                           .apply(link)
-                          .exceptionallyCompose(failure -> settledPage(unwrap(failure)));
+                          .exceptionallyCompose(failure -> settledPage(StageFailures.unwrap(failure)));
                   case Reply.Used used ->
                       invalidLinkPage(
                           call,
@@ -210,8 +211,5 @@ public final class ApprovalLinkRoutes {
     return completedStage(ApprovalLinkPage.errorPage(status, title, text));
   }
 
-  private static Throwable unwrap(Throwable failure) {
-    Throwable inner = failure.getCause();
-    return failure instanceof CompletionException && inner != null ? inner : failure;
-  }
+  
 }

@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.run;
 
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -81,10 +82,7 @@ public record BlobRoutes(ModuleClients modules, BlobStore blobs) {
         .thenApply(values -> values.getOrDefault(reference, reference.node()))
         .exceptionally(
             failure -> {
-              Throwable cause =
-                  failure instanceof CompletionException && failure.getCause() != null
-                      ? failure.getCause()
-                      : failure;
+              Throwable cause = StageFailures.unwrap(failure);
               throw cause instanceof MissingBlobException
                   ? missing(digest)
                   : new CompletionException(cause);
