@@ -1,6 +1,5 @@
 package io.signalbox.agents.session;
 
-import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.agents.model.call.ModelAccounting;
 import io.signalbox.agents.model.provider.ModelClient;
 import io.signalbox.agents.model.provider.ModelRequest;
@@ -14,12 +13,12 @@ import io.signalbox.protocol.agent.SessionEvent.MessageReceived;
 import io.signalbox.protocol.quota.LimitExceeded;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.protocol.trace.Traces;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;

@@ -1,17 +1,16 @@
 package io.signalbox.http.homecluster;
 
-import io.signalbox.protocol.support.concurrent.StageFailures;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.http.core.PathPrefix;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;

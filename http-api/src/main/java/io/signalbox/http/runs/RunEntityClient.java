@@ -1,6 +1,5 @@
 package io.signalbox.http.runs;
 
-import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.http.core.ModuleClient;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.protocol.Refusal;
@@ -14,6 +13,7 @@ import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.support.cluster.FreshEntityIds;
 import io.signalbox.protocol.support.cluster.LocalShards;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -211,8 +211,6 @@ public final class RunEntityClient {
               throw new CompletionException(StageFailures.unwrap(failure));
             });
   }
-
-  
 
   private ModuleClient<RunCommand, RunReply> clientFor(RunId run) {
     return new ModuleClient<>(

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.event;
 
-import io.signalbox.protocol.support.concurrent.StageFailures;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.blob.BlobStore;
@@ -9,6 +8,7 @@ import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.StartRun;
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.runtime.catalog.DefinitionCache;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Queue;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;

@@ -1,11 +1,11 @@
 package io.signalbox.runtime.event;
 
-import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.event.EventCommand.Reply;
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.runtime.catalog.DefinitionCache;
 import io.signalbox.runtime.event.PublicationWriter.Published;
 import io.signalbox.runtime.event.SubscriptionTable.Subscription;
@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /** The event router's database operations, which run outside the router's thread. */
@@ -71,10 +70,11 @@ final class EventStore {
   }
 
   static String reason(Throwable failure) {
-    return String.valueOf(StageFailures.unwrap(failure).getMessage()).lines().findFirst().orElse("");
+    return String.valueOf(StageFailures.unwrap(failure).getMessage())
+        .lines()
+        .findFirst()
+        .orElse("");
   }
-
-  
 
   CompletionStage<List<Outcome<Published>>> publish(List<EventCommand.Publish> batch) {
     Map<String, CompletableFuture<List<EventTrigger>>> triggersByTenant = new HashMap<>();

@@ -1,12 +1,12 @@
 package io.signalbox.runtime.thread;
 
-import io.signalbox.protocol.support.concurrent.StageFailures;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.HeldReplyStore;
 import io.signalbox.protocol.thread.ModelCallRecord;
@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;

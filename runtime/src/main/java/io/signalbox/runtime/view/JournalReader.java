@@ -1,7 +1,7 @@
 package io.signalbox.runtime.view;
 
-import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.runtime.audit.CheckpointSigner;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
@@ -10,7 +10,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -135,7 +134,9 @@ public final class JournalReader {
                 error ->
                     context
                         .getLog()
-                        .warn("Could not assign owners, retrying: {}", StageFailures.unwrap(error).toString()));
+                        .warn(
+                            "Could not assign owners, retrying: {}",
+                            StageFailures.unwrap(error).toString()));
         timers.startSingleTimer(
             new FillOwners(), it.more() ? settings.pollInterval() : settings.maxBackoff());
       }
@@ -157,7 +158,8 @@ public final class JournalReader {
     startedAt = System.nanoTime();
     context.pipeToSelf(
         database.call(connection -> processor.apply(connection, prefetch)),
-        (result, failure) -> failure == null ? new BatchRead(result) : new Failed(StageFailures.unwrap(failure)));
+        (result, failure) ->
+            failure == null ? new BatchRead(result) : new Failed(StageFailures.unwrap(failure)));
   }
 
   /** The pause between two runs leaves the lock to the batches. */
@@ -168,7 +170,10 @@ public final class JournalReader {
   }
 
   private void onReplayFailed(Throwable error) {
-    context.getLog().warn("Could not replay skipped runs, retrying: {}", StageFailures.unwrap(error).toString());
+    context
+        .getLog()
+        .warn(
+            "Could not replay skipped runs, retrying: {}", StageFailures.unwrap(error).toString());
   }
 
   private void reportTampering(String description) {
@@ -198,6 +203,4 @@ public final class JournalReader {
     ViewOffsetTable.recordFault(connection, String.valueOf(fault.getMessage()));
     return 1;
   }
-
-  
 }

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.view;
 
-import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
@@ -8,6 +7,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -19,7 +19,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;

@@ -1,6 +1,5 @@
 package io.signalbox.http.rest.approval;
 
-import io.signalbox.protocol.support.concurrent.StageFailures;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import io.signalbox.http.core.ApiCall;
@@ -19,6 +18,7 @@ import io.signalbox.protocol.notify.ApprovalLinkCommand;
 import io.signalbox.protocol.notify.ApprovalLinkCommand.Reply;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.text.credential.CredentialMasker;
 import java.util.List;
 import java.util.Map;
@@ -161,7 +161,8 @@ public final class ApprovalLinkRoutes {
                   case Reply.Valid link ->
                       handler
                           .apply(link)
-                          .exceptionallyCompose(failure -> settledPage(StageFailures.unwrap(failure)));
+                          .exceptionallyCompose(
+                              failure -> settledPage(StageFailures.unwrap(failure)));
                   case Reply.Used used ->
                       invalidLinkPage(
                           call,
@@ -210,6 +211,4 @@ public final class ApprovalLinkRoutes {
   private static CompletionStage<ApiResponse> errorPage(int status, String title, String text) {
     return completedStage(ApprovalLinkPage.errorPage(status, title, text));
   }
-
-  
 }

@@ -1,6 +1,5 @@
 package io.signalbox.http.rest.run;
 
-import io.signalbox.protocol.support.concurrent.StageFailures;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -14,6 +13,7 @@ import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.blob.MissingBlobException;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.text.credential.CredentialMasker;
 import java.util.List;

@@ -1,9 +1,9 @@
-package io.signalbox.runtime.storage;
+package io.signalbox.runtime.encryption;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.RunEventBatch;
-import io.signalbox.runtime.encryption.ContentKeyStore;
-import io.signalbox.runtime.encryption.DecryptingRowReader;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.EntityJournalReader;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
