@@ -78,6 +78,12 @@ public record ModelCallReference(
       return ModelApi.parse(it.path("api").asText())
           .map(api -> new StoredResponse(api, it.path("thread").asText(), it.path("id").asText()));
     }
+
+    /** Adds the reference to a call's result, and returns that result. */
+    public ObjectNode addTo(ObjectNode result) {
+      return result.set(
+          RESPONSE_FIELD, Json.object().put("api", api.id()).put("thread", thread).put("id", id));
+    }
   }
 
   /** Returns the value of a call's {@code request} argument. */

@@ -8,6 +8,7 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.encryption.ContentRestorer;
+import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.local.LocalCallFacts;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Outcome;
@@ -275,7 +276,7 @@ final class JournalledCallCollector {
     event.risk().ifPresent(it -> call.isEffect = !it.equals(ToolRisk.READ.text()));
     call.requireApproval(
         "open",
-        event.details().has(CallEventApplier.HELD_FIELD) && event.terms().isEmpty()
+        event.details().has(HeldResults.FIELD) && event.terms().isEmpty()
             ? List.of(RecordedApproval.GUARDRAIL)
             : event.terms().map(ApprovalTerms::rules).orElse(List.of("tool-approvers")));
   }

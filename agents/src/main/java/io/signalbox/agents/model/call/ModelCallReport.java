@@ -105,16 +105,12 @@ record ModelCallReport(ModelCallContext context, ThreadStore threads, InstantSou
         findings.isPresent()
             ? ClientResponses.decode(request.api(), result.body())
             : result.reply();
-    return new Outcome.Succeeded(
+    ObjectNode summary =
         summary(reply, reference.delivery() == ModelCallReference.Delivery.JOB)
-            .<ObjectNode>set(METADATA_FIELD, result.metadata())
-            .set(
-                ModelCallReference.RESPONSE_FIELD,
-                Json.object()
-                    .put("api", request.api().id())
-                    .put("thread", reference.stored().thread())
-                    .put("id", id)),
-        result.usage());
+            .set(METADATA_FIELD, result.metadata());
+    var stored =
+        new ModelCallReference.StoredResponse(request.api(), reference.stored().thread(), id);
+    return new Outcome.Succeeded(stored.addTo(summary), result.usage());
   }
 
   /** A stream that began before the provider answered has the id of its exchange. */

@@ -1,16 +1,16 @@
 package io.signalbox.runtime.run.effect;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ParentRun;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.state.AgentCallHistory;
+import io.signalbox.runtime.run.state.ChildRunCall;
 import io.signalbox.runtime.run.state.ChildRunEventApplier;
 import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.ReplacedChildRuns;
@@ -36,41 +36,45 @@ final class ChildRunEffects {
   /** Returns the idempotent effect that a task still needs in order to run its child workflow. */
   static RunEffect pending(
       RunId run, RunState state, TaskExecution execution, TaskState.Calling work) {
-    JsonNode with = work.arguments();
-    return with.has("run")
+    ChildRunCall child = ChildRunCall.read(work.arguments());
+    return child.run().isPresent()
         ? start(run, state, execution, work, false)
-        : new RunEffect.FindChild(
-            work.key(),
-            with.path("namespace").asText(),
-            with.path("name").asText(),
-            with.path("version").asText());
+        : find(work.key(), child.workflow());
+  }
+
+  /** Looks up the workflow of a new call, or retries the child that the call already has. */
+  static Stream<RunEffect> dispatched(RunId run, RunEvent.CallDispatched call, RunState after) {
+    ChildRunCall child = ChildRunCall.read(call.arguments());
+    return child.run().isPresent()
+        ? pinned(run, call.id(), after, true)
+        : Stream.of(find(call.key(), child.workflow()));
+  }
+
+  private static RunEffect find(String key, WorkflowRef workflow) {
+    return new RunEffect.FindChild(key, workflow.namespace(), workflow.name(), workflow.version());
   }
 
   private static RunEffect start(
       RunId run, RunState state, TaskExecution execution, TaskState.Calling work, boolean retry) {
-    JsonNode with = work.arguments();
+    ChildRunCall child = ChildRunCall.read(work.arguments());
     RunStartInfo startInfo =
         state.begun().orElseThrow(() -> new IllegalStateException("The run has not started."));
-    JsonNode input = with.path("input");
     ParentRun parent =
         new ParentRun(
             run.id(),
             execution.task(),
             work.key(),
-            with.path("await").asBoolean(true),
+            child.awaited(),
             startInfo.parent().map(ParentRun::depth).orElse(0) + 1,
             Optional.of(FreezeRules.namespaces(startInfo)),
             startInfo.parent().flatMap(ParentRun::root).or(() -> Optional.of(run.id())));
     return new RunEffect.StartChild(
-        new RunId(run.tenant(), with.path("run").asText()),
+        new RunId(run.tenant(), child.run().orElse("")),
         work.key(),
         new StartRun(
-                new WorkflowRef(
-                    with.path("namespace").asText(),
-                    with.path("name").asText(),
-                    with.path("version").asText()),
-                with.path("digest").asText(),
-                input.isMissingNode() ? Json.object() : input,
+                child.workflow(),
+                child.digest(),
+                child.input(),
                 Map.of(PARENT_LABEL, run.id()),
                 startInfo.startedBy(),
                 false,

@@ -97,16 +97,8 @@ public final class RunEffectDeriver {
     return switch (event) {
       case RunEvent.CallDispatched dispatched when dispatched.kind() == CallKind.AGENT ->
           AgentMessageBuilder.messageEffect(run, rules, after, dispatched.id());
-      case RunEvent.CallDispatched dispatched
-          when dispatched.kind() == CallKind.WORKFLOW && dispatched.arguments().has("run") ->
-          ChildRunEffects.pinned(run, dispatched.id(), after, true);
       case RunEvent.CallDispatched dispatched when dispatched.kind() == CallKind.WORKFLOW ->
-          Stream.of(
-              new RunEffect.FindChild(
-                  dispatched.key(),
-                  dispatched.arguments().path("namespace").asText(),
-                  dispatched.arguments().path("name").asText(),
-                  dispatched.arguments().path("version").asText()));
+          ChildRunEffects.dispatched(run, dispatched, after);
       case RunEvent.CallDispatched dispatched when dispatched.kind() == CallKind.JOB -> Stream.of();
       case RunEvent.CallDispatched dispatched ->
           Stream.of(

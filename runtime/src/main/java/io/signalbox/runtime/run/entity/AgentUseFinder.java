@@ -1,11 +1,13 @@
 package io.signalbox.runtime.run.entity;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.catalog.DefinitionCache;
+import io.signalbox.runtime.run.state.ChildRunCall;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,16 +47,13 @@ record AgentUseFinder(DefinitionCache definitions, String tenant) {
 
   private CompletionStage<Boolean> usesAgents(WorkflowTask.Call call, int depth) {
     JsonNode with = call.with();
-    return call.kind() == CallKind.WORKFLOW
-        ? definitions
-            .resolve(
-                tenant,
-                with.path("namespace").asText(),
-                with.path("name").asText(),
-                with.path("version").asText())
-            .thenCompose(it -> usesAgents(it, depth + 1))
-        : CompletableFuture.completedStage(
-            call.kind() == CallKind.AGENT
-                || with.path("tool").asText().startsWith(InternalTools.CREW));
+    if (call.kind() == CallKind.WORKFLOW) {
+      WorkflowRef child = ChildRunCall.read(with).workflow();
+      return definitions
+          .resolve(tenant, child.namespace(), child.name(), child.version())
+          .thenCompose(it -> usesAgents(it, depth + 1));
+    }
+    return CompletableFuture.completedStage(
+        call.kind() == CallKind.AGENT || with.path("tool").asText().startsWith(InternalTools.CREW));
   }
 }

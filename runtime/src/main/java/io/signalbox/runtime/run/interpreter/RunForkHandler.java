@@ -1,7 +1,6 @@
 package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.jq.ExpressionException;
 import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.ErrorCode;
@@ -28,6 +27,7 @@ import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.interpreter.task.CloudEventBuilder;
 import io.signalbox.runtime.run.interpreter.task.ListenHandler;
 import io.signalbox.runtime.run.interpreter.task.TaskCanceller;
+import io.signalbox.runtime.run.state.ChildRunCall;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -243,12 +243,9 @@ record RunForkHandler(
 
   /** Returns the arguments without the child run that the source run waits for. */
   private static JsonNode unpinned(TaskState.Calling work) {
-    if (work.kind() != CallKind.WORKFLOW) {
-      return work.arguments();
-    }
-    ObjectNode arguments = work.arguments().deepCopy();
-    arguments.remove(List.of("run", "digest"));
-    return arguments;
+    return work.kind() == CallKind.WORKFLOW
+        ? ChildRunCall.unpinned(work.arguments())
+        : work.arguments();
   }
 
   /** Requests the approval again, because earlier votes were for the source run. */

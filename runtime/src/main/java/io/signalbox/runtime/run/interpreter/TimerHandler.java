@@ -11,7 +11,7 @@ import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
 import io.signalbox.runtime.run.interpreter.task.TaskErrorHandler;
 import io.signalbox.runtime.run.interpreter.tool.JobHandler;
-import io.signalbox.runtime.run.state.DueTimes;
+import io.signalbox.runtime.run.state.MessageHop;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -63,7 +63,7 @@ record TimerHandler(
       case TaskState.Trying work when work.until().map(this::hasPassed).orElse(false) ->
           faults.onAttemptTimeout(execution).ifPresent(completer::completeTry);
       case TaskState.Calling work
-          when DueTimes.deadline(work).filter(this::hasPassed).isPresent() ->
+          when MessageHop.of(work).until().filter(this::hasPassed).isPresent() ->
           settler.onTimeout(execution, work);
       case TaskState.Calling work
           when work.kind() == CallKind.JOB && hasPassed(work.leaseUntil()) ->

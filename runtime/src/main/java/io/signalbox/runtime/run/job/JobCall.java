@@ -12,46 +12,11 @@ import io.signalbox.runtime.run.state.TaskState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
-/** One model call or tool call of a job. The constants are the fields of its journalled details. */
-public record JobCall(TaskExecution execution, JobCallRequests received) {
-  /** The response that a model call's transcript continues from, or 0. */
-  static final String AFTER = "after";
-
-  /** For each tool call of that response, the kind of result that the transcript shows. */
-  static final String SHOWN = "shown";
-
-  /** For each tool call of that response, whether the transcript shows a recorded outcome. */
-  static final String SEEN = "seen";
-
-  /** For each tool call of that response, whether the transcript shows an answer of the job. */
-  static final String ANSWERED = "answered";
-
-  static final String OPENING = "opening";
-  static final String TASK = "task";
-  static final String SHAPE = "shape";
-  static final String DEPTH = "depth";
-  static final String WAITING = "waiting";
-  static final String CALLED = "called";
-  static final String KEYED = "keyed";
-  static final String READS = "reads";
-  static final String REQUEST_ID = "requestId";
-  static final String HELD_UNTIL = "heldUntil";
-
-  /** The earlier calls that a tool call may repeat, newest first. */
-  public static final String EARLIER = "earlier";
-
-  /** Present if the earlier calls need a decision whatever happens later. */
-  static final String CONFIRMED = "confirmed";
-
-  /** The earlier calls for which the request may only have been polling. */
-  static final String POLLED = "polled";
-
-  /** The response that requested a tool call. */
-  static final String REPLY = "reply";
-
-  /** The child run that a tool call starts. */
-  public static final String CHILD = "child";
+/** One model call or tool call of a job. The details of the other kind are empty. */
+public record JobCall(
+    TaskExecution execution, JobCallRequests received, JobModelDetails model, JobToolDetails tool) {
 
   /** A client that gave up on a request does not send it again sooner than this. */
   private static final long PARALLEL_MILLIS = 2_000;
@@ -62,7 +27,11 @@ public record JobCall(TaskExecution execution, JobCallRequests received) {
   private static final long CLOCK_SKEW_MILLIS = 1_000;
 
   static JobCall of(TaskExecution execution) {
-    return new JobCall(execution, JobEventApplier.delivery(execution).orElseThrow());
+    JobCallRequests received = JobEventApplier.delivery(execution).orElseThrow();
+    JsonNode about = received.about();
+    return JobModelDetails.isIn(about)
+        ? new JobCall(execution, received, JobModelDetails.read(about), JobToolDetails.NONE)
+        : new JobCall(execution, received, JobModelDetails.NONE, JobToolDetails.read(about));
   }
 
   public long id() {
@@ -81,12 +50,8 @@ public record JobCall(TaskExecution execution, JobCallRequests received) {
     return execution.asked().orElseThrow().callId();
   }
 
-  JsonNode about() {
-    return received.about();
-  }
-
   boolean isModelCall() {
-    return about().has(AFTER);
+    return JobModelDetails.isIn(received.about());
   }
 
   boolean isTracked() {
@@ -186,25 +151,24 @@ public record JobCall(TaskExecution execution, JobCallRequests received) {
     long millis = now.toEpochMilli();
     return delivery().isEmpty()
         && millis < execution.startedAt().toEpochMilli() + PARALLEL_MILLIS
-        && millis + CLOCK_SKEW_MILLIS < about().path(HELD_UNTIL).asLong();
+        && millis + CLOCK_SKEW_MILLIS < tool.heldUntil().orElse(0L);
   }
 
   /** Returns whether the first request may have been answered with "not done yet". */
   boolean wasReportedPending(Instant now) {
-    return isOwed() && now.toEpochMilli() >= about().path(HELD_UNTIL).asLong();
+    return isOwed() && now.toEpochMilli() >= tool.heldUntil().orElse(0L);
   }
 
   /** Returns whether an SDK left the call at its approval, to start the agent again later. */
   boolean wasInterrupted() {
     return hasAskedApproval()
         && isOwed()
-        && about().has(HELD_UNTIL)
-        && about().path(HELD_UNTIL).asLong()
+        && tool.heldUntil().orElse(Long.MAX_VALUE)
             < execution.startedAt().toEpochMilli() + INTERRUPT_HOLD_MILLIS;
   }
 
   /** Returns whether both model calls have this detail, with the same value. */
-  boolean shares(String detail, JobCall other) {
-    return about().has(detail) && about().get(detail).equals(other.about().get(detail));
+  boolean shares(Function<JobModelDetails, Optional<String>> detail, JobCall other) {
+    return detail.apply(model).isPresent() && detail.apply(model).equals(detail.apply(other.model));
   }
 }

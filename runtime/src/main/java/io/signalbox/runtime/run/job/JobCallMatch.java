@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.job;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobRequestFacts.Slot;
 import java.util.List;
@@ -20,5 +19,5 @@ public sealed interface JobCallMatch {
   }
 
   /** The request starts a call with this name and these details, which answers these slots. */
-  record Started(String name, List<Slot> slots, ObjectNode details) implements JobCallMatch {}
+  record Started(String name, List<Slot> slots, JobToolDetails details) implements JobCallMatch {}
 }

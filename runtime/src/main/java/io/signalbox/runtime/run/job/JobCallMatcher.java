@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.job;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.job.JobRequestFacts.Slot;
@@ -119,7 +118,7 @@ public final class JobCallMatcher {
    */
   private boolean isLeftOver(Slot slot) {
     return history.children(history.get(slot.reply())).stream()
-        .anyMatch(it -> it.about().path(JobCall.ANSWERED).path(slot.index()).asBoolean());
+        .anyMatch(it -> it.model().resultAt(slot.index()).answered());
   }
 
   private JobCallMatch claim(Slot slot, boolean isIdentified) {
@@ -171,12 +170,12 @@ public final class JobCallMatcher {
     if (wasStartedAgain(reply)) {
       confirmed.addAll(polled);
     }
-    ObjectNode details =
+    JobToolDetails details =
         confirmed.isEmpty()
             ? request.details(unexplained, polled)
-            : request.details(confirmed, List.of()).put(JobCall.CONFIRMED, true);
+            : request.confirmedDetails(confirmed);
     return new JobCallMatch.Started(
-        JobCallNames.forSlot(history, tool, slot), slots, details.put(JobCall.REPLY, reply.id()));
+        JobCallNames.forSlot(history, tool, slot), slots, details.withReply(reply.id()));
   }
 
   /**
@@ -210,9 +209,7 @@ public final class JobCallMatcher {
 
   /** A transcript in a form that hides its tool calls may be waiting for any owed call. */
   private Optional<JobCall> awaitedByUnlinked(JobCall reply) {
-    return equalCalls.stream()
-        .filter(it -> reply.about().has(JobCall.WAITING) && it.isOwed())
-        .findFirst();
+    return equalCalls.stream().filter(it -> reply.model().waiting() && it.isOwed()).findFirst();
   }
 
   /**
@@ -241,8 +238,8 @@ public final class JobCallMatcher {
         .anyMatch(
             it ->
                 it.lastSeq() > reply.lastSeq()
-                    && it.shares(JobCall.TASK, reply)
-                    && !it.shares(JobCall.OPENING, reply)
+                    && it.shares(JobModelDetails::task, reply)
+                    && !it.shares(JobModelDetails::opening, reply)
                     && mayBeFromDifferentStarts(it, reply));
   }
 
@@ -269,7 +266,7 @@ public final class JobCallMatcher {
         .filter(JobCall::isOwed)
         .findFirst()
         // A call that may have begun as a poll is wanted only once the others have been taken.
-        .map(it -> it.about().has(JobCall.POLLED) ? findOwedLike(it).orElse(it) : it)
+        .map(it -> it.tool().mayBePoll() ? findOwedLike(it).orElse(it) : it)
         .or(() -> hasCallId(slots.getFirst()) ? Optional.empty() : findOwedLike(calls.getFirst()))
         .<JobCallMatch>map(JobCallMatch.Polled::new)
         .or(

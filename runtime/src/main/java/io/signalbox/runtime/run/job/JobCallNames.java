@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.job.JobRequest.TranscriptResult;
 import io.signalbox.protocol.job.JobRequestFacts.Slot;
 import io.signalbox.protocol.job.ModelToolCall;
 import io.signalbox.runtime.run.state.JobCallRequests;
@@ -56,14 +57,14 @@ final class JobCallNames {
         if (!JobHistory.isSameRequest(requested.get(i), wanted)) {
           continue;
         }
-        String shown =
-            isLast ? "" : path.get(step + 1).about().path(JobCall.SHOWN).path(i).asText();
+        TranscriptResult shown =
+            isLast ? TranscriptResult.NOTHING : path.get(step + 1).model().resultAt(i).kind();
         if (isLast) {
           results++;
-        } else if (shown.equals(JobRequest.TranscriptResult.RESULT.name())) {
+        } else if (shown == TranscriptResult.RESULT) {
           results++;
           failures = 0;
-        } else if (shown.equals(JobRequest.TranscriptResult.FAILURE.name())
+        } else if (shown == TranscriptResult.FAILURE
             && history
                 .latestBinding(new Slot(path.get(step).id(), i))
                 .filter(it -> it.call().hasFailed())
@@ -79,7 +80,7 @@ final class JobCallNames {
   static void inferClaims(JobHistory history, BiConsumer<JobCall, JobCallRequests.Claim> bind) {
     List<JobCall> unbound =
         history.toolCalls().stream()
-            .filter(it -> !it.about().has(JobCall.CALLED) || !it.isTracked())
+            .filter(it -> it.tool().called().isEmpty() || !it.isTracked())
             .toList();
     List<JobCall> oldestFirst =
         history.replies().stream().sorted(Comparator.comparingLong(JobCall::id)).toList();
@@ -108,7 +109,6 @@ final class JobCallNames {
 
   /** Returns whether a client may have derived the call from the model's. */
   static boolean answers(JobCall call, ModelToolCall wanted) {
-    return wanted.matches(
-        call.about().path(JobCall.CALLED).asText(call.target()), call.arguments());
+    return wanted.matches(call.tool().called().orElse(call.target()), call.arguments());
   }
 }

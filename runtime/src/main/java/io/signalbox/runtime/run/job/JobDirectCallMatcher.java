@@ -38,7 +38,7 @@ record JobDirectCallMatcher(JobHistory history, JobToolRequest request, List<Job
   }
 
   private boolean wasStartedForSameId(JobCall call) {
-    return call.about().path(JobCall.REQUEST_ID).asText().equals(request.requestId());
+    return call.tool().requestId().equals(request.requestId());
   }
 
   private static JobCallMatch replay(JobCall call, Optional<Notice> notice) {
@@ -94,7 +94,7 @@ record JobDirectCallMatcher(JobHistory history, JobToolRequest request, List<Job
         .anyMatch(
             it ->
                 it.id() > read.id()
-                    && !it.about().has(JobCall.READS)
+                    && !it.tool().reads()
                     && (hasCallId() || it.firstRequest().isFromSameProcess(request.sender())));
   }
 
@@ -178,8 +178,7 @@ record JobDirectCallMatcher(JobHistory history, JobToolRequest request, List<Job
         isOwn.getOrDefault(true, List.of()).stream()
             .filter(
                 it ->
-                    it.about().has(JobCall.CONFIRMED)
-                        && it.firstRequest().isFromSameProcess(sender))
+                    it.tool().repeats().confirmed() && it.firstRequest().isFromSameProcess(sender))
             .count();
     return isOwn.getOrDefault(false, List.of()).stream().skip(asked).toList();
   }
@@ -190,7 +189,7 @@ record JobDirectCallMatcher(JobHistory history, JobToolRequest request, List<Job
       return new JobCallMatch.Started(
           JobCallNames.withoutReply(request.tool()),
           List.of(),
-          request.details(unaccounted, List.of()).put(JobCall.CONFIRMED, true));
+          request.confirmedDetails(unaccounted));
     }
     JobRestartCheck check =
         new JobRestartCheck(

@@ -65,7 +65,7 @@ public final class JobHistory {
               });
     }
     replies.sort(Comparator.comparingLong(JobCall::lastSeq).reversed());
-    if (toolCalls.stream().anyMatch(it -> !it.about().has(JobCall.CALLED) || !it.isTracked())) {
+    if (toolCalls.stream().anyMatch(it -> it.tool().called().isEmpty() || !it.isTracked())) {
       JobCallNames.inferClaims(this, this::bind);
     }
   }
@@ -134,7 +134,7 @@ public final class JobHistory {
   }
 
   Optional<JobCall> parent(JobCall reply) {
-    return find(reply.about().path(JobCall.AFTER).asLong());
+    return find(reply.model().after());
   }
 
   List<JobCall> children(JobCall reply) {
@@ -166,7 +166,7 @@ public final class JobHistory {
     return IntStream.range(0, requestedBy(latest).size())
         .mapToObj(i -> bindings(new Slot(latest.id(), i)))
         .flatMap(List::stream)
-        .filter(it -> !it.call().about().has(JobCall.POLLED))
+        .filter(it -> !it.call().tool().mayBePoll())
         .mapToLong(it -> it.claim().by().seq())
         .reduce(latest.lastSeq(), Math::max);
   }

@@ -1,8 +1,5 @@
 package io.signalbox.runtime.run.job;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.job.JobRequest.TranscriptCall;
 import io.signalbox.protocol.job.JobRequest.TranscriptResult;
@@ -10,6 +7,7 @@ import io.signalbox.protocol.job.JobRequestFacts.Slot;
 import io.signalbox.protocol.job.ModelToolCall;
 import io.signalbox.protocol.job.ResultExcerpt;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.runtime.run.job.JobModelDetails.ShownResult;
 import io.signalbox.runtime.run.state.JobCallRequests.Request;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,7 +32,7 @@ public record JobModelCallMatcher(JobHistory history, JobRequest.Model request, 
    * @param details the details to journal with a new call
    * @param shown the calls whose results the transcript shows, although none was handed over
    */
-  public record Position(ObjectNode details, List<Long> shown) {}
+  public record Position(JobModelDetails details, List<Long> shown) {}
 
   /**
    * Returns the response to replay or join. A named process gets each response once, because its
@@ -75,27 +73,11 @@ public record JobModelCallMatcher(JobHistory history, JobRequest.Model request, 
 
   /** Compares the last round of the transcript with the recorded results. */
   public Position position() {
-    ObjectNode details = Json.object().put(JobCall.AFTER, 0);
-    request
-        .conversation()
-        .ifPresent(
-            it ->
-                details
-                    .put(JobCall.OPENING, it.opening())
-                    .put(JobCall.TASK, it.task())
-                    .put(JobCall.SHAPE, it.shape())
-                    .put(JobCall.DEPTH, request.shown().size()));
     Optional<JobCall> parent = findParent();
     if (parent.isEmpty()) {
-      if (request.conversation().filter(JobRequest.Conversation::waiting).isPresent()) {
-        details.put(JobCall.WAITING, true);
-      }
-      return new Position(details, List.of());
+      return new Position(details(0, List.of()), List.of());
     }
-    details.put(JobCall.AFTER, parent.get().id());
-    ArrayNode shown = details.putArray(JobCall.SHOWN);
-    ArrayNode seen = details.putArray(JobCall.SEEN);
-    ArrayNode answered = details.putArray(JobCall.ANSWERED);
+    List<ShownResult> results = new ArrayList<>();
     List<JobCall> found = new ArrayList<>();
     List<ModelToolCall> requested = history.requestedBy(parent.get());
     List<TranscriptCall> round =
@@ -116,14 +98,27 @@ public record JobModelCallMatcher(JobHistory history, JobRequest.Model request, 
               .map(it -> it.hasFailed() ? TranscriptResult.FAILURE : TranscriptResult.RESULT)
               .or(() -> entry.map(it -> unrecordedKind(it, candidates)))
               .orElse(TranscriptResult.NOTHING);
-      shown.add(kind.name());
-      seen.add(recorded.isPresent());
-      answered.add(
+      boolean answered =
           recorded.isPresent()
               || (kind == TranscriptResult.NOTHING
-                  && entry.flatMap(TranscriptCall::excerpt).isPresent()));
+                  && entry.flatMap(TranscriptCall::excerpt).isPresent());
+      results.add(new ShownResult(kind, recorded.isPresent(), answered));
     }
-    return new Position(details, found.stream().filter(JobCall::isOwed).map(JobCall::id).toList());
+    return new Position(
+        details(parent.get().id(), results),
+        found.stream().filter(JobCall::isOwed).map(JobCall::id).toList());
+  }
+
+  private JobModelDetails details(long after, List<ShownResult> results) {
+    Optional<JobRequest.Conversation> conversation = request.conversation();
+    return new JobModelDetails(
+        after,
+        conversation.map(JobRequest.Conversation::opening),
+        conversation.map(JobRequest.Conversation::task),
+        conversation.map(JobRequest.Conversation::shape),
+        request.shown().size(),
+        after == 0 && conversation.filter(JobRequest.Conversation::waiting).isPresent(),
+        results);
   }
 
   /** Some clients rewrite the arguments or the ids, and some models repeat their ids. */
@@ -149,8 +144,8 @@ public record JobModelCallMatcher(JobHistory history, JobRequest.Model request, 
 
   private int fit(JobCall reply) {
     String opening = request.conversation().map(JobRequest.Conversation::opening).orElse("");
-    int depth = reply.about().path(JobCall.DEPTH).asInt() + history.requestedBy(reply).size();
-    return (reply.about().path(JobCall.OPENING).asText().equals(opening) ? 4 : 0)
+    int depth = reply.model().depth() + history.requestedBy(reply).size();
+    return (reply.model().opening().orElse("").equals(opening) ? 4 : 0)
         + (depth == request.shown().size() ? 2 : 0)
         + (history.hasContinued(reply) ? 0 : 1);
   }

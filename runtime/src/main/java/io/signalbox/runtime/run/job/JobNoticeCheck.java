@@ -25,8 +25,7 @@ public record JobNoticeCheck(JobHistory history, JobCall call) {
     }
     List<Slot> slots = Stream.concat(slots(call), newSlots.stream()).toList();
     if (slots.isEmpty()) {
-      return request.callId().isEmpty()
-          || !call.about().path(JobCall.REQUEST_ID).asText().equals(request.requestId());
+      return request.callId().isEmpty() || !call.tool().requestId().equals(request.requestId());
     }
     // Without a process name, a replayed response may have gone to a second conversation.
     return !request.sender().isNamed()
@@ -82,14 +81,10 @@ public record JobNoticeCheck(JobHistory history, JobCall call) {
    */
   public boolean mayRepeat() {
     Request sender = call.firstRequest();
-    if (call.about().has(JobCall.READS) || JobCallNames.hasKey(call)) {
+    if (call.tool().reads() || JobCallNames.hasKey(call)) {
       return false;
     }
-    List<JobCall> path =
-        history
-            .find(call.about().path(JobCall.REPLY).asLong())
-            .map(history::path)
-            .orElse(List.of());
+    List<JobCall> path = history.find(call.tool().reply()).map(history::path).orElse(List.of());
     return history.equalCalls(call.target(), call.arguments()).stream()
         .filter(it -> it.id() < call.id() && !it.hasFailed())
         .filter(it -> !(sender.isNamed() && it.lastRequest().isNamed()))
@@ -108,7 +103,7 @@ public record JobNoticeCheck(JobHistory history, JobCall call) {
       return true;
     }
     return slots(earlier)
-        .filter(slot -> slot.reply() != call.about().path(JobCall.REPLY).asLong())
+        .filter(slot -> slot.reply() != call.tool().reply())
         .filter(slot -> path.stream().anyMatch(it -> it.id() == slot.reply()))
         .anyMatch(slot -> history.bindings(slot).size() > 1);
   }
@@ -121,7 +116,9 @@ public record JobNoticeCheck(JobHistory history, JobCall call) {
             .anyMatch(
                 slot ->
                     path.stream().anyMatch(it -> it.id() == slot.reply())
-                        || (!history.get(slot.reply()).shares(JobCall.TASK, path.getFirst())
+                        || (!history
+                                .get(slot.reply())
+                                .shares(JobModelDetails::task, path.getFirst())
                             && isAlive(slot)));
   }
 

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.job;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.runtime.run.job.JobModelDetails.ShownResult;
 import io.signalbox.runtime.run.state.JobCallRequests;
 import io.signalbox.runtime.run.state.JobCallRequests.Request;
 import java.util.HashSet;
@@ -47,7 +48,7 @@ public final class JobRestartCheck {
         call.target(),
         call.arguments(),
         call.firstRequest(),
-        history.find(call.about().path(JobCall.REPLY).asLong()));
+        history.find(call.tool().reply()));
   }
 
   /**
@@ -56,10 +57,8 @@ public final class JobRestartCheck {
    */
   public static boolean isExplainedByPoll(JobHistory history, JobCall call) {
     return exchangedAt(history, call).filter(it -> it > call.lastSeq()).isPresent()
-        || call.about()
-            .path(JobCall.POLLED)
-            .valueStream()
-            .flatMap(it -> history.get(it.asLong()).delivery().stream())
+        || call.tool().repeats().polled().stream()
+            .flatMap(it -> history.get(it).delivery().stream())
             .anyMatch(it -> it.to().seq() > call.lastSeq());
   }
 
@@ -69,12 +68,12 @@ public final class JobRestartCheck {
    */
   private static Optional<Long> exchangedAt(JobHistory history, JobCall call) {
     return call.claims().stream()
-        .filter(_ -> call.isOpen() && call.about().has(JobCall.EARLIER))
+        .filter(_ -> call.isOpen() && call.tool().mayRepeat())
         .map(JobCallRequests.Claim::slot)
         .flatMap(
             slot ->
                 history.children(history.get(slot.reply())).stream()
-                    .filter(it -> it.about().path(JobCall.SEEN).path(slot.index()).asBoolean()))
+                    .filter(it -> it.model().resultAt(slot.index()).seen()))
         .map(JobCall::id)
         .findFirst();
   }
@@ -93,28 +92,25 @@ public final class JobRestartCheck {
 
   /** Returns the earlier calls that an accepted call may still repeat, newest first. */
   public List<JobCall> remainingFor(JobCall call) {
-    List<JobCall> recorded = list(call, JobCall.EARLIER);
-    if (recorded.isEmpty() || !call.isTracked() || call.about().has(JobCall.CONFIRMED)) {
+    List<JobCall> recorded = call.tool().repeats().earlier().stream().map(history::get).toList();
+    if (recorded.isEmpty() || !call.isTracked() || call.tool().repeats().confirmed()) {
       return recorded;
     }
     if (exchangedAt(history, call).filter(it -> call.lastSeq() > it).isPresent()) {
       return List.of();
     }
     return Stream.concat(
-            list(call, JobCall.POLLED).stream()
+            call.tool().repeats().polled().stream()
+                .map(history::get)
                 .filter(it -> !it.hasFailed() && !isWantedBesides(call, it)),
             unexplained().reversed().stream().filter(it -> it.id() < call.id()))
         .distinct()
         .toList();
   }
 
-  private List<JobCall> list(JobCall call, String detail) {
-    return call.about().path(detail).valueStream().map(it -> history.get(it.asLong())).toList();
-  }
-
   /** Returns whether a later request can still show that the calls are distinct. */
-  public boolean canBeExplained(JsonNode details, List<JobCall> earlier) {
-    return !details.has(JobCall.CONFIRMED)
+  public boolean canBeExplained(JobCall call, List<JobCall> earlier) {
+    return !call.tool().repeats().confirmed()
         && earlier.stream()
             .noneMatch(
                 it ->
@@ -135,7 +131,7 @@ public final class JobRestartCheck {
                             .anyMatch(
                                 it ->
                                     it.isOpen()
-                                        && !it.about().has(JobCall.EARLIER)
+                                        && !it.tool().mayRepeat()
                                         && ownersOf(it).contains(latest)));
   }
 
@@ -161,8 +157,8 @@ public final class JobRestartCheck {
 
   private boolean hasContinuedWithResults(JobCall reply) {
     return history.children(reply).stream()
-        .map(it -> it.about().path(JobCall.SEEN))
-        .anyMatch(seen -> !seen.isEmpty() && seen.valueStream().allMatch(JsonNode::asBoolean));
+        .map(it -> it.model().results())
+        .anyMatch(results -> !results.isEmpty() && results.stream().allMatch(ShownResult::seen));
   }
 
   List<JobCall> ownersOf(JobCall call) {
@@ -175,7 +171,7 @@ public final class JobRestartCheck {
 
   /** Returns whether the call was made for the requester's task, or by an earlier version. */
   boolean hasSameTask(JobCall call) {
-    return !call.about().has(JobCall.CALLED) || (!sharesProcess(call) && isForSameTask(call));
+    return call.tool().called().isEmpty() || (!sharesProcess(call) && isForSameTask(call));
   }
 
   /** Returns whether the call's conversation began with the same response as the requester's. */
@@ -190,8 +186,8 @@ public final class JobRestartCheck {
         && ownersOf(call).stream()
             .anyMatch(
                 it ->
-                    it.shares(JobCall.OPENING, path.getLast())
-                        && it.shares(JobCall.TASK, path.getLast()));
+                    it.shares(JobModelDetails::opening, path.getLast())
+                        && it.shares(JobModelDetails::task, path.getLast()));
   }
 
   private boolean sharesProcess(JobCall call) {
@@ -214,7 +210,7 @@ public final class JobRestartCheck {
 
   private boolean isForSameTask(JobCall call) {
     return !path.isEmpty()
-        && ownersOf(call).stream().anyMatch(it -> it.shares(JobCall.TASK, path.getLast()));
+        && ownersOf(call).stream().anyMatch(it -> it.shares(JobModelDetails::task, path.getLast()));
   }
 
   /** Returns whether the call looks like the request, and no name or session ties the two. */
@@ -248,9 +244,10 @@ public final class JobRestartCheck {
   /** An agent can also be killed after its last response, and then starts the same task again. */
   private boolean mayHaveRestarted(JobCall call, JobCall owner) {
     return owner.lastRequest().isFromOtherProcess(sender)
-        || !owner.about().has(JobCall.TASK)
+        || owner.model().task().isEmpty()
         || path.isEmpty()
-        || owner.shares(isEqual(call) ? JobCall.SHAPE : JobCall.TASK, path.getLast())
+        || owner.shares(
+            isEqual(call) ? JobModelDetails::shape : JobModelDetails::task, path.getLast())
         || hasLostSession(call, owner)
         || (isEqual(call) && evidence(owner).hasLostConnection() && !hasKeptSession());
   }

@@ -1,8 +1,7 @@
 package io.signalbox.runtime.run.job;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.runtime.run.job.JobToolDetails.Repeats;
 import io.signalbox.runtime.run.state.JobCallRequests.Request;
 import java.time.Instant;
 import java.util.Comparator;
@@ -36,21 +35,34 @@ public record JobToolRequest(JobRequest.Tool tool, Request sender, boolean readO
    * @param earlier the calls that it may repeat
    * @param polled those of them for which the request may only be polling
    */
-  ObjectNode details(List<JobCall> earlier, List<JobCall> polled) {
-    ObjectNode details =
-        Json.object().put(JobCall.CALLED, tool.called()).put(JobCall.REQUEST_ID, requestId());
-    tool.client().ifPresent(it -> details.put(JobCall.HELD_UNTIL, it.heldUntil().toEpochMilli()));
-    tool.child().ifPresent(it -> details.set(JobCall.CHILD, it));
-    if (readOnly) {
-      return details.put(JobCall.READS, true);
-    }
-    polled.forEach(it -> details.withArrayProperty(JobCall.POLLED).add(it.id()));
-    Stream.concat(earlier.stream(), polled.stream())
-        .map(JobCall::id)
-        .distinct()
-        .sorted(Comparator.reverseOrder())
-        .limit(MAX_EARLIER_CALLS)
-        .forEach(it -> details.withArrayProperty(JobCall.EARLIER).add(it));
-    return details;
+  JobToolDetails details(List<JobCall> earlier, List<JobCall> polled) {
+    return details(earlier, polled, false);
+  }
+
+  private JobToolDetails details(List<JobCall> earlier, List<JobCall> polled, boolean confirmed) {
+    List<Long> newest =
+        Stream.concat(earlier.stream(), polled.stream())
+            .map(JobCall::id)
+            .distinct()
+            .sorted(Comparator.reverseOrder())
+            .limit(MAX_EARLIER_CALLS)
+            .toList();
+    return new JobToolDetails(
+        Optional.of(tool.called()),
+        requestId(),
+        tool.client().map(it -> it.heldUntil().toEpochMilli()),
+        tool.child(),
+        readOnly,
+        readOnly
+            ? new Repeats(List.of(), List.of(), confirmed)
+            : new Repeats(newest, polled.stream().map(JobCall::id).toList(), confirmed),
+        0);
+  }
+
+  /**
+   * Returns the details of a call that needs a decision about these calls whatever happens later.
+   */
+  JobToolDetails confirmedDetails(List<JobCall> earlier) {
+    return details(earlier, List.of(), true);
   }
 }

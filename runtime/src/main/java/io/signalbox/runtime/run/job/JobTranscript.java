@@ -1,9 +1,9 @@
 package io.signalbox.runtime.run.job;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.job.JobRequest.TranscriptResult;
 import io.signalbox.protocol.job.JobRequestFacts.Slot;
 import io.signalbox.protocol.job.ModelToolCall;
+import io.signalbox.runtime.run.job.JobModelDetails.ShownResult;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,8 +36,8 @@ final class JobTranscript {
         }
       }
       if (step + 1 < path.size()) {
-        JsonNode next = path.get(step + 1).about();
-        round.forEach(it -> read(it, next));
+        JobModelDetails next = path.get(step + 1).model();
+        round.forEach(it -> read(it, next.resultAt(it.index())));
       }
     }
   }
@@ -55,15 +55,14 @@ final class JobTranscript {
   }
 
   /** A client may report a timeout for a call that succeeded, so the journal must agree. */
-  private void read(Slot slot, JsonNode next) {
-    String shown = next.path(JobCall.SHOWN).path(slot.index()).asText();
-    if (shown.equals(TranscriptResult.RESULT.name())) {
+  private void read(Slot slot, ShownResult shown) {
+    if (shown.kind() == TranscriptResult.RESULT) {
       lastSuccess = slot.reply();
       return;
     }
     boolean failed =
-        shown.equals(TranscriptResult.FAILURE.name())
-            && (next.path(JobCall.SEEN).path(slot.index()).asBoolean()
+        shown.kind() == TranscriptResult.FAILURE
+            && (shown.seen()
                 || callOf(slot)
                     .filter(it -> it.hasFailed() || (readOnly && !it.isOpen()))
                     .isPresent());

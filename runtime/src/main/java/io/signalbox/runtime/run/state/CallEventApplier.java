@@ -3,7 +3,6 @@ package io.signalbox.runtime.run.state;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
-import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RecordedApproval;
@@ -19,8 +18,6 @@ import java.util.function.UnaryOperator;
 
 /** Applies call and approval events to the run state. All methods are pure and total. */
 public final class CallEventApplier {
-  /** The field of the details of an approval that describes a call held by a guardrail. */
-  public static final String HELD_FIELD = HeldResults.FIELD;
 
   private CallEventApplier() {}
 
@@ -220,9 +217,7 @@ public final class CallEventApplier {
   static RunState decided(RunState state, RunEvent.ApprovalDecided event) {
     RunState voted = updateApproval(state, event.id(), it -> ApprovalEventApplier.voted(it, event));
     TaskExecution execution = voted.get(event.id());
-    boolean wasExecuted =
-        execution.work() instanceof TaskState.Approving work
-            && work.approval().details().path(HELD_FIELD).has("result");
+    boolean wasExecuted = GuardrailHold.holdsResult(execution.work());
     return event
         .arguments()
         .filter(_ -> !wasExecuted && execution.asked().isPresent())
@@ -251,27 +246,27 @@ public final class CallEventApplier {
 
   /** Returns the held call if an earlier attempt of it may have taken effect. */
   public static Optional<TaskState.Calling> heldUnknownCall(RunState state, ApprovalView approval) {
-    JsonNode held = approval.details().path(HELD_FIELD);
-    if (!held.has("doubts") || held.has("result")) {
+    Optional<GuardrailHold> hold =
+        GuardrailHold.find(approval)
+            .filter(it -> it.result().isEmpty() && it.doubted().isPresent());
+    if (hold.isEmpty()) {
       return Optional.empty();
     }
-    CallKind kind = CallKind.valueOf(held.path("kind").asText());
-    String target = held.path("target").asText();
+    GuardrailHold held = hold.get();
+    GuardrailHold.Doubted doubted = held.doubted().orElseThrow();
     return Optional.of(
         new TaskState.Calling(
-            held.path("key").asText(),
-            held.path("attempt").asInt(),
+            doubted.key(),
+            doubted.attempt(),
             TaskState.Stage.SENT,
-            kind,
-            target,
+            held.kind(),
+            held.target(),
             approval.arguments().orElseGet(Json::object),
-            kind == CallKind.TOOL
-                ? Optional.ofNullable(state.tools().get(target))
-                : Optional.empty(),
-            OnUnknownOutcome.valueOf(held.path("onUnknownOutcome").asText()),
+            tool(state, held.kind(), held.target()),
+            held.onUnknownOutcome(),
             approval.requestedAt(),
             Optional.of(approval.id()).filter(_ -> approval.status().equals("approved")),
-            held.path("doubts").asInt(),
+            doubted.doubts(),
             Optional.of(approval.requestedAt())));
   }
 

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.state;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
@@ -31,11 +30,7 @@ public final class ChildRunEventApplier {
         || !work.arguments().isObject()) {
       return state;
     }
-    ObjectNode arguments = work.arguments().deepCopy();
-    arguments.put("run", event.run());
-    arguments.put("version", event.workflow().version());
-    arguments.put("digest", event.digest());
-    TaskState.Calling call = work.withArguments(arguments);
+    TaskState.Calling call = work.withArguments(ChildRunCall.pinned(work.arguments(), event));
     RunState next = state.put(execution.with(call));
     // A crew that an agent or a job calls is kept with the other calls of that agent or job.
     return event.hasAgents() && execution.asked().isEmpty() && awaitedChild(call).isPresent()
@@ -84,11 +79,8 @@ public final class ChildRunEventApplier {
 
   /** Returns the child run that the task waits for, once it is pinned. */
   public static Optional<String> awaitedChild(TaskState work) {
-    return work instanceof TaskState.Calling calling
-            && calling.kind() == CallKind.WORKFLOW
-            && calling.arguments().path("await").asBoolean(true)
-            && calling.arguments().has("run")
-        ? Optional.of(calling.arguments().path("run").asText())
+    return work instanceof TaskState.Calling calling && calling.kind() == CallKind.WORKFLOW
+        ? ChildRunCall.read(calling.arguments()).awaitedRun()
         : Optional.empty();
   }
 

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.state;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.runtime.run.state.TaskState.Stage;
@@ -11,8 +10,6 @@ import java.util.stream.Stream;
 
 /** Computes the times at which a run or one of its tasks must act without any input. */
 public final class DueTimes {
-  /** The argument that marks an agent call made by another agent. */
-  public static final String HOP = "hop";
 
   private DueTimes() {}
 
@@ -31,7 +28,8 @@ public final class DueTimes {
       case TaskState.Trying trying -> trying.backoff().or(trying::until);
       case TaskState.Calling calling when calling.kind() == CallKind.JOB ->
           Optional.of(calling.leaseUntil());
-      case TaskState.Calling calling when calling.kind().durable() -> deadline(calling);
+      case TaskState.Calling calling when calling.kind().durable() ->
+          MessageHop.of(calling).until();
       case TaskState.Calling calling ->
           calling.stage() == Stage.ASKING ? Optional.empty() : Optional.of(calling.leaseUntil());
       case TaskState.Approving approving when approving.approval().status().equals("open") ->
@@ -61,13 +59,5 @@ public final class DueTimes {
                 .map(ApprovalView.Escalation::at),
             approval.expires().stream())
         .min(Comparator.naturalOrder());
-  }
-
-  /** Returns the time at which the sender of an agent message stops waiting for the answer. */
-  public static Optional<Instant> deadline(TaskState.Calling call) {
-    JsonNode until = call.arguments().path(HOP).path("until");
-    return call.kind() == CallKind.AGENT && until.isTextual()
-        ? Optional.of(Instant.parse(until.textValue()))
-        : Optional.empty();
   }
 }

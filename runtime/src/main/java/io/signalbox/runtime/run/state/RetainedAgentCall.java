@@ -42,8 +42,7 @@ public record RetainedAgentCall(
       outcome = returned.outcome();
     } else if (unknown.isPresent()) {
       outcome = new Outcome.Unknown("the attempt ended while the call was in progress");
-    } else if (execution.work() instanceof TaskState.Approving work
-        && work.approval().details().path(CallEventApplier.HELD_FIELD).has("result")) {
+    } else if (GuardrailHold.holdsResult(execution.work())) {
       outcome =
           new Outcome.Succeeded(
               Json.object().put("withheld", "a guardrail held the result"), Usage.NONE);

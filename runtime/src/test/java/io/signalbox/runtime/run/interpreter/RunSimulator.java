@@ -405,7 +405,7 @@ public final class RunSimulator {
     return facts().stream().filter(type::isInstance).map(type::cast).toList();
   }
 
-  static JsonNode json(String text) {
+  public static JsonNode json(String text) {
     try {
       return Json.MAPPER.readTree(text);
     } catch (JsonProcessingException e) {

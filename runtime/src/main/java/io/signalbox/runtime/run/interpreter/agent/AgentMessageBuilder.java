@@ -25,7 +25,7 @@ import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.state.ConversationProgress;
-import io.signalbox.runtime.run.state.DueTimes;
+import io.signalbox.runtime.run.state.MessageHop;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
@@ -197,7 +197,7 @@ public final class AgentMessageBuilder {
             .map(
                 asked ->
                     new MessageContext.Hop(
-                        with.path(DueTimes.HOP).path("kind").asText(),
+                        MessageHop.of(call).kind(),
                         new MessageContext.MessageRef(
                             asked.session(), run.id() + "-" + execution.parent()),
                         AgentMessageTree.openBetweenSameAgents(state, execution)

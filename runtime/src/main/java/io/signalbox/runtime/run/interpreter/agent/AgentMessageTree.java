@@ -4,7 +4,7 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
-import io.signalbox.runtime.run.state.DueTimes;
+import io.signalbox.runtime.run.state.MessageHop;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -27,9 +27,6 @@ public final class AgentMessageTree {
 
   /** Marks the call id of a one-way message to one receiver. The sender does not wait for it. */
   public static final String RECEIVER_SEPARATOR = ">";
-
-  /** Marks the hop of a handoff to an agent that has handed off the same task before. */
-  public static final String HAND_BACK = "back";
 
   private AgentMessageTree() {}
 
@@ -119,8 +116,7 @@ public final class AgentMessageTree {
 
   /** Returns whether this is a handoff to a predecessor, which has a session of its own. */
   static boolean isHandBack(TaskExecution execution) {
-    return execution.work() instanceof TaskState.Calling call
-        && call.arguments().path(DueTimes.HOP).has(HAND_BACK);
+    return execution.work() instanceof TaskState.Calling call && MessageHop.of(call).back();
   }
 
   /** Returns the open messages with the same sender and mailbox, oldest first. */

@@ -1,7 +1,6 @@
 package io.signalbox.runtime.run.interpreter.authorization;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.job.ModelToolCall;
@@ -19,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * The decisions on the local calls of one reply, with what the run needs to decide them again. They
@@ -64,6 +64,9 @@ record LocalReply(long version, List<Entry> entries) {
       Optional<List<String>> granted,
       Optional<Boolean> edited) {}
 
+  /** The stored form of the reply, without its decisions. */
+  record StoredChecks(long version, List<StoredCheck> calls) {}
+
   /** Returns a copy with another entry at this position. */
   LocalReply with(int index, Entry entry) {
     List<Entry> changed = new ArrayList<>(entries);
@@ -85,10 +88,11 @@ record LocalReply(long version, List<Entry> entries) {
     copy.set(LocalCallDecisions.FIELD, Json.tree(entries.stream().map(Entry::decision).toList()));
     if (mayChange) {
       List<ModelToolCall> written = writtenCalls(result);
-      ArrayNode checks = copy.putObject(FIELD).put("version", version).putArray("calls");
-      for (int i = 0; i < entries.size(); i++) {
-        checks.add(Json.tree(toStored(entries.get(i), i, written)));
-      }
+      List<StoredCheck> checks =
+          IntStream.range(0, entries.size())
+              .mapToObj(i -> toStored(entries.get(i), i, written))
+              .toList();
+      copy.set(FIELD, Json.tree(new StoredChecks(version, checks)));
     }
     return copy;
   }
@@ -116,7 +120,7 @@ record LocalReply(long version, List<Entry> entries) {
 
   /** Returns whether a person has approved a call like this one in the result. */
   static boolean hasApproved(JsonNode result, LocalToolCall call) {
-    return result.path(LocalCallDecisions.FIELD).valueStream().anyMatch(it -> it.has("approved"))
+    return LocalCallDecisions.find(result).filter(LocalCallDecisions::hasApproval).isPresent()
         && read(result).stream()
             .flatMap(it -> it.entries().stream())
             .filter(it -> it.decision().allowed() && it.decision().approved())
@@ -127,15 +131,14 @@ record LocalReply(long version, List<Entry> entries) {
 
   /** Returns the calls of a result, if they can be decided again. */
   static Optional<LocalReply> read(JsonNode result) {
-    JsonNode checks = result.path(FIELD);
-    if (!checks.isObject()) {
+    if (!result.path(FIELD).isObject()) {
       return Optional.empty();
     }
+    StoredChecks checks = Json.fromTree(result.get(FIELD), StoredChecks.class);
     List<LocalCallDecision> decisions = LocalCallDecisions.find(result).orElseThrow();
     List<ModelToolCall> written = writtenCalls(result);
     List<Entry> entries = new ArrayList<>();
-    for (JsonNode json : checks.path("calls")) {
-      StoredCheck check = Json.fromTree(json, StoredCheck.class);
+    for (StoredCheck check : checks.calls()) {
       Optional<JsonNode> arguments = check.slot().map(it -> written.get(it).arguments());
       entries.add(
           new Entry(
@@ -144,7 +147,7 @@ record LocalReply(long version, List<Entry> entries) {
               Set.copyOf(check.granted().orElse(List.of())),
               check.edited().orElse(false)));
     }
-    return Optional.of(new LocalReply(checks.path("version").asLong(), entries));
+    return Optional.of(new LocalReply(checks.version(), entries));
   }
 
   /** Returns the calls of a job's reply that an earlier version journalled without decisions. */

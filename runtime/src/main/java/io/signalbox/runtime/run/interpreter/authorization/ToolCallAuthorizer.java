@@ -18,6 +18,7 @@ import io.signalbox.runtime.run.job.JobCall;
 import io.signalbox.runtime.run.job.JobHistory;
 import io.signalbox.runtime.run.job.JobRestartCheck;
 import io.signalbox.runtime.run.job.JobTaintFacts;
+import io.signalbox.runtime.run.job.JobToolDetails;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -144,7 +145,7 @@ public record ToolCallAuthorizer(DecisionContext context) {
       TaskExecution execution, String tool, JsonNode arguments, Set<String> granted) {
     JsonNode details = JobEventApplier.delivery(execution).orElseThrow().about();
     TaintEvidence evidence = JobTaintFacts.evidenceOf(context.state(), execution);
-    if (!details.has(JobCall.EARLIER)) {
+    if (!JobToolDetails.read(details).mayRepeat()) {
       return decideJobCall(tool, arguments, details, List.of(), granted, evidence);
     }
     JobHistory history = JobHistory.of(context.state());
@@ -175,7 +176,7 @@ public record ToolCallAuthorizer(DecisionContext context) {
             .withEvidence(evidence)
             .withEarlierCalls(
                 earlier.stream().limit(MAX_EARLIER_CALLS).map(JobCall::arguments).toList());
-    return details.has(JobCall.CHILD)
+    return JobToolDetails.read(details).child().isPresent()
         ? ChangedEffectCheck.decideChildRun(request)
         : PolicyEngine.decide(request);
   }

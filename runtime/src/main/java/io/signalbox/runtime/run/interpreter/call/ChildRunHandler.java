@@ -2,7 +2,6 @@ package io.signalbox.runtime.run.interpreter.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.WorkflowRef;
@@ -23,6 +22,7 @@ import io.signalbox.runtime.run.interpreter.decision.RunCallers;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.interpreter.decision.WorkflowErrors;
 import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
+import io.signalbox.runtime.run.state.ChildRunCall;
 import io.signalbox.runtime.run.state.ChildRunEventApplier;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -66,14 +66,11 @@ public record ChildRunHandler(
               .withCode(ErrorCode.LIMIT_EXCEEDED));
       return;
     }
+    WorkflowRef workflow = ChildRunCall.read(with).workflow();
     calls.dispatch(
         execution,
         CallKind.WORKFLOW,
-        "%s/%s:%s"
-            .formatted(
-                with.path("namespace").asText(),
-                with.path("name").asText(),
-                with.path("version").asText()),
+        "%s/%s:%s".formatted(workflow.namespace(), workflow.name(), workflow.version()),
         execution.asked().isPresent()
             ? with
             : AgentMessageBuilder.withCrewAttachments(context.state().startInfo(), with),
@@ -86,11 +83,11 @@ public record ChildRunHandler(
     if (found.isPresent()
         && found.get().work() instanceof TaskState.Calling call
         && call.kind() == CallKind.WORKFLOW
-        && !call.arguments().has("run")) {
+        && ChildRunCall.read(call.arguments()).run().isEmpty()) {
       TaskExecution execution = found.get();
       input
           .workflow()
-          .filter(it -> isReachable(execution, it, call.arguments().path("input")))
+          .filter(it -> isReachable(execution, it, ChildRunCall.read(call.arguments()).input()))
           .ifPresentOrElse(
               workflow ->
                   context.record(
@@ -136,14 +133,14 @@ public record ChildRunHandler(
   /** Handles the end of a child run, or its start if it is not awaited. */
   public void onOutcome(TaskExecution execution, TaskState.Calling call, Outcome outcome) {
     if (outcome instanceof Outcome.Absent) {
-      ObjectNode arguments = call.arguments().deepCopy();
-      arguments.remove(List.of("run", "digest"));
+      JsonNode arguments = ChildRunCall.unpinned(call.arguments());
       recorder.resend(execution, call.withArguments(arguments), "its child run cannot continue");
     } else if (outcome instanceof Outcome.Succeeded ok) {
-      boolean awaited = call.arguments().path("await").asBoolean(true);
-      boolean returnsNothing = call.arguments().path("return").asText().equals("none");
+      ChildRunCall child = ChildRunCall.read(call.arguments());
       JsonNode result =
-          returnsNothing ? NullNode.getInstance() : awaited ? ok.result() : execution.input();
+          child.returnsNothing()
+              ? NullNode.getInstance()
+              : child.awaited() ? ok.result() : execution.input();
       settle(execution, call, new Outcome.Succeeded(result, Usage.NONE));
     } else {
       settle(execution, call, outcome);

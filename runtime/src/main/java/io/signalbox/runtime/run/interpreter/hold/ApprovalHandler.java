@@ -14,6 +14,7 @@ import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
 import io.signalbox.runtime.run.interpreter.tool.ToolCallHandler;
+import io.signalbox.runtime.run.state.GuardrailHold;
 import io.signalbox.runtime.run.state.LocalCallHolds;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.time.Instant;
@@ -60,11 +61,12 @@ public record ApprovalHandler(
   }
 
   private void continueHeldCall(TaskExecution execution, ApprovalView approval) {
-    if (approval.status().equals("approved") && GuardrailHoldHandler.isGuardrailHold(approval)) {
-      guards.release(execution, approval);
+    Optional<GuardrailHold> hold = GuardrailHold.find(approval);
+    if (hold.isPresent() && approval.status().equals("approved")) {
+      guards.release(execution, approval, hold.get());
       return;
     }
-    if (guards.withholdResult(execution, approval, ApprovalRules.rejectionReason(approval))) {
+    if (hold.isPresent() && guards.withholdResult(execution, approval, hold.get())) {
       return;
     }
     JsonNode arguments = approval.arguments().orElse(Json.object());

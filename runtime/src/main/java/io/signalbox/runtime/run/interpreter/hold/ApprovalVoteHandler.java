@@ -17,7 +17,7 @@ import io.signalbox.runtime.run.interpreter.authorization.LocalCallHandler;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.GuardrailHold;
 import io.signalbox.runtime.run.state.LocalCallHolds;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -157,12 +157,7 @@ public record ApprovalVoteHandler(
     }
     // Another call's target may equal a tool's name, and its arguments list the permitted secrets.
     boolean isToolCall =
-        open.approval()
-            .details()
-            .path(CallEventApplier.HELD_FIELD)
-            .path("kind")
-            .asText(CallKind.TOOL.name())
-            .equals(CallKind.TOOL.name());
+        GuardrailHold.find(open.approval()).map(it -> it.kind() == CallKind.TOOL).orElse(true);
     if (open.approval().tool().isEmpty() || !isToolCall || !vote.decision().equals("approve")) {
       return Optional.of(
           invalid(

@@ -9,14 +9,13 @@ import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
-import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
+import io.signalbox.runtime.run.interpreter.authorization.ApprovalRules;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
 import io.signalbox.runtime.run.interpreter.authorization.LocalCallHandler;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
@@ -28,6 +27,7 @@ import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.interpreter.tool.BuiltInToolCalls;
 import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.GuardrailHold;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.List;
@@ -72,21 +72,9 @@ public record GuardrailHoldHandler(
 
   private void requestApproval(
       TaskExecution execution, TaskState.Calling call, GuardrailReport guarded, Outcome outcome) {
-    ObjectNode held =
-        Json.object()
-            .put("kind", call.kind().name())
-            .put("target", call.target())
-            .put("onUnknownOutcome", call.onUnknownOutcome().name());
-    if (call.doubts() > 0) {
-      held.put("key", call.key()).put("attempt", call.attempt()).put("doubts", call.doubts());
-    }
-    if (outcome instanceof Outcome.Succeeded(JsonNode result, Usage usage, var _)) {
-      held.set("result", result);
-      held.set("usage", Json.tree(usage));
-    }
     ObjectNode details = Json.object();
     details.set("findings", Json.tree(guarded.findings()));
-    details.set(CallEventApplier.HELD_FIELD, held);
+    GuardrailHold.of(call, outcome).addTo(details);
     call.tool().ifPresent(it -> ApprovedTools.recordIn(details, it));
     List<String> rules =
         guarded.findings().stream().map(GuardrailFinding::guardrail).distinct().sorted().toList();
@@ -110,16 +98,11 @@ public record GuardrailHoldHandler(
             List.of()));
   }
 
-  static boolean isGuardrailHold(ApprovalView approval) {
-    return approval.details().path(CallEventApplier.HELD_FIELD).isObject();
-  }
-
   /** Continues a held call after approval. */
-  void release(TaskExecution execution, ApprovalView approval) {
-    JsonNode held = approval.details().path(CallEventApplier.HELD_FIELD);
-    if (held.has("result")) {
-      Outcome outcome = new Outcome.Succeeded(held.get("result"), usage(held.path("usage")));
-      if (held.path("kind").asText().equals(CallKind.MODEL.name())) {
+  void release(TaskExecution execution, ApprovalView approval, GuardrailHold held) {
+    if (held.result().isPresent()) {
+      Outcome outcome = held.result().get();
+      if (held.kind() == CallKind.MODEL) {
         outcome =
             localCalls.onReply(execution, approval.arguments().orElseGet(Json::object), outcome);
       }
@@ -129,8 +112,8 @@ public record GuardrailHoldHandler(
       context.schedule(execution.id());
       return;
     }
-    CallKind kind = CallKind.valueOf(held.path("kind").asText());
-    String target = held.path("target").asText();
+    CallKind kind = held.kind();
+    String target = held.target();
     Optional<ToolDefinition> tool =
         kind == CallKind.TOOL ? context.rules().tool(target) : Optional.empty();
     if (kind == CallKind.TOOL && tool.isEmpty()) {
@@ -175,7 +158,7 @@ public record GuardrailHoldHandler(
                     target,
                     it,
                     tool,
-                    OnUnknownOutcome.valueOf(held.path("onUnknownOutcome").asText()),
+                    held.onUnknownOutcome(),
                     Optional.of(approval.id())));
   }
 
@@ -183,28 +166,21 @@ public record GuardrailHoldHandler(
    * Withholds the rejected result of a call that has taken effect, and returns whether it did. The
    * call is not reported as failed, because it would then be repeated.
    */
-  boolean withholdResult(TaskExecution execution, ApprovalView approval, String reason) {
-    JsonNode held = approval.details().path(CallEventApplier.HELD_FIELD);
-    if (!held.has("result")
-        || CallKind.valueOf(held.path("kind").asText()).durable()
-        || held.path("kind").asText().equals(CallKind.MODEL.name())
+  boolean withholdResult(TaskExecution execution, ApprovalView approval, GuardrailHold held) {
+    if (held.result().isEmpty()
+        || held.kind().durable()
+        || held.kind() == CallKind.MODEL
         || approval.risk().equals(Optional.of(ToolRisk.READ.text()))) {
       return false;
     }
     Outcome outcome =
-        new Outcome.Succeeded(Json.object().put("withheld", reason), usage(held.path("usage")));
+        new Outcome.Succeeded(
+            Json.object().put("withheld", ApprovalRules.rejectionReason(approval)),
+            held.result().get().usage());
     context.record(
         new RunEvent.CallSettled(
             execution.id(), execution.task(), context.keyOf(execution), outcome, "person"));
     context.schedule(execution.id());
     return true;
-  }
-
-  private static Usage usage(JsonNode it) {
-    return new Usage(
-        it.path("calls").asLong(),
-        it.path("inputTokens").asLong(),
-        it.path("outputTokens").asLong(),
-        it.path("costMicros").asLong());
   }
 }

@@ -22,9 +22,10 @@ import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.call.CallSender;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
-import io.signalbox.runtime.run.state.DueTimes;
+import io.signalbox.runtime.run.state.MessageHop;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -73,7 +74,7 @@ public record AgentMessageHandler(
         handoff && AgentMessageTree.findPredecessor(context.state(), sender, to).isPresent();
     // Otherwise every agent of a chain would build the rest of it again after each failure.
     long failed = handsBack ? AgentMessageTree.countFailedHandoffs(context.state(), sender) : 0;
-    if (depth(call) + failed >= max) {
+    if (MessageHop.of(call).depth() + failed >= max) {
       return refuse(
           "message-hops",
           "agent %s cannot send another message, because the chain of messages between agents has reached its limit of %d (limits.hops)"
@@ -92,10 +93,6 @@ public record AgentMessageHandler(
             "agent %s is waiting for an answer from agent %s, so waiting for it in turn would deadlock"
                 .formatted(to, call.target()))
         : Optional.empty();
-  }
-
-  private static int depth(TaskState.Calling call) {
-    return call.arguments().path(DueTimes.HOP).path("depth").asInt();
   }
 
   private static Optional<PolicyDecision.Refused> refuse(String rule, String reason) {
@@ -242,34 +239,28 @@ public record AgentMessageHandler(
     if (arguments.has("topic")) {
       with.putObject("data").set("topic", arguments.get("topic"));
     }
-    ObjectNode hop =
-        with.putObject(DueTimes.HOP)
-            .put("kind", kind)
-            .put("from", call.target())
-            .put("depth", depth(call) + 1);
-    if (kind.equals("ask")) {
-      hop.put(
-          "until",
-          context
-              .now()
-              .plusSeconds(arguments.path("seconds").asInt(DEFAULT_TIMEOUT_SECONDS))
-              .toString());
-    }
+    Optional<Instant> until =
+        kind.equals("ask")
+            ? Optional.of(
+                context.now().plusSeconds(arguments.path("seconds").asInt(DEFAULT_TIMEOUT_SECONDS)))
+            : Optional.empty();
+    Optional<TaskState.Calling> predecessor =
+        kind.equals("handoff")
+            ? AgentMessageTree.findPredecessor(
+                context.state(), context.state().get(execution.parent()), to)
+            : Optional.empty();
+    new MessageHop(
+            kind, call.target(), MessageHop.of(call).depth() + 1, until, predecessor.isPresent())
+        .addTo(with);
     if (kind.equals("handoff") && call.arguments().has("reply")) {
       with.set("reply", call.arguments().get("reply"));
     }
-    if (kind.equals("handoff")) {
-      TaskExecution sender = context.state().get(execution.parent());
-      AgentMessageTree.findPredecessor(context.state(), sender, to)
-          .ifPresent(
-              earlier -> {
-                // The receiver's session still waits for the reply to its own handoff.
-                with.put("session", context.run().id() + "-" + execution.id());
-                hop.put(AgentMessageTree.HAND_BACK, true);
-                // The receiver's instructions may have placeholders for its data.
-                Optional.ofNullable(earlier.arguments().get("data"))
-                    .ifPresent(it -> with.set("data", it));
-              });
+    if (predecessor.isPresent()) {
+      // The receiver's session still waits for the reply to its own handoff.
+      with.put("session", context.run().id() + "-" + execution.id());
+      // The receiver's instructions may have placeholders for its data.
+      Optional.ofNullable(predecessor.get().arguments().get("data"))
+          .ifPresent(it -> with.set("data", it));
     }
     calls.dispatch(
         execution, CallKind.AGENT, to, with, Optional.empty(), OnUnknownOutcome.IDEMPOTENT);

@@ -185,7 +185,7 @@ public record JobHandler(
             input.process(),
             request.print(),
             request.model(),
-            RunCallers.recordIn(context, input, position.details()),
+            RunCallers.recordIn(context, input, position.details().toJson()),
             Optional.of(facts)));
     if (request.with().has("input") && context.isReplay()) {
       replays.dispatchAgentRequest(context.state().get(id), request.with().get("input"));

@@ -53,8 +53,8 @@ public record JobToolCallHandler(
       JobRequest.Tool request,
       JobCallMatch.Started match,
       JobRequestFacts facts) {
-    JsonNode details = RunCallers.recordIn(context, input, match.details());
-    boolean mayRepeat = details.has(JobCall.EARLIER);
+    JsonNode details = RunCallers.recordIn(context, input, match.details().toJson());
+    boolean mayRepeat = match.details().mayRepeat();
     PolicyDecision decision =
         policies.decideJobCall(
             request.tool(),
@@ -145,7 +145,7 @@ public record JobToolCallHandler(
             JobTaintFacts.evidenceOf(context.state(), execution));
     if (!earlier.isEmpty()
         && !(decision instanceof PolicyDecision.Allowed)
-        && check.canBeExplained(details, earlier)
+        && check.canBeExplained(call, earlier)
         && keepWaiting(call, earlier.stream().anyMatch(check::isWaitingForJob))) {
       return;
     }

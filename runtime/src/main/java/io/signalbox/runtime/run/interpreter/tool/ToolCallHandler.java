@@ -17,7 +17,7 @@ import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.call.CallSender;
 import io.signalbox.runtime.run.interpreter.call.ChildRunHandler;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
-import io.signalbox.runtime.run.job.JobCall;
+import io.signalbox.runtime.run.job.JobToolDetails;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.List;
@@ -109,7 +109,7 @@ public record ToolCallHandler(
   private boolean startsChild(TaskExecution execution, JsonNode arguments) {
     Optional<JsonNode> child =
         JobEventApplier.delivery(execution)
-            .map(it -> it.about().get(JobCall.CHILD))
+            .flatMap(it -> JobToolDetails.read(it.about()).child())
             .filter(_ -> !context.isReplay());
     child.ifPresent(
         with -> {

@@ -1,0 +1,73 @@
+package io.signalbox.runtime.run.state;
+
+import static io.signalbox.runtime.run.interpreter.RunSimulator.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.blob.JsonBlob;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Pins the stored form of the engine's data in calls, which released versions also read. */
+final class StoredCallDataTest {
+  private final ObjectNode written = Json.object();
+
+  @Test
+  void aHopKeepsItsStoredNames() {
+    var hop = new MessageHop("ask", "a", 2, Optional.of(Instant.EPOCH), true);
+    JsonNode stored =
+        json(
+"""
+{"hop":{"kind":"ask","from":"a","depth":2,"until":"1970-01-01T00:00:00Z","back":true}}""");
+    hop.addTo(written);
+    assertThat(written.toString()).isEqualTo(stored.toString());
+    assertThat(MessageHop.read(stored)).isEqualTo(hop);
+  }
+
+  @Test
+  void aHopThatDoesNotGoBackHasNoSuchField() {
+    new MessageHop("tell", "a", 1, Optional.empty(), false).addTo(written);
+    assertThat(written.path("hop").fieldNames())
+        .toIterable()
+        .containsExactly("kind", "from", "depth");
+  }
+
+  @Test
+  void aGuardrailHoldKeepsItsStoredNames() {
+    var hold =
+        new GuardrailHold(
+            CallKind.TOOL,
+            "pay",
+            OnUnknownOutcome.ASK,
+            Optional.of(new GuardrailHold.Doubted("r-3", 2, 1)),
+            Optional.of(new Outcome.Succeeded(json("null"), new Usage(1, 2, 3, 4))));
+    JsonNode stored =
+        json(
+"""
+{"heldByGuardrail":{"kind":"TOOL","target":"pay","onUnknownOutcome":"ASK",
+ "key":"r-3","attempt":2,"doubts":1,"result":null,
+ "usage":{"calls":1,"inputTokens":2,"outputTokens":3,"costMicros":4}}}""");
+    hold.addTo(written);
+    assertThat(written.toString()).isEqualTo(stored.toString());
+    assertThat(GuardrailHold.read(stored)).contains(hold);
+  }
+
+  @Test
+  void placeholdersAndBlobReferencesReadAsAbsentData() {
+    for (JsonNode value :
+        List.of(TextNode.valueOf("erased"), JsonBlob.of(written).claim().node())) {
+      assertThat(MessageHop.read(value)).isEqualTo(MessageHop.NONE);
+      assertThat(GuardrailHold.read(value)).isEmpty();
+      assertThat(ChildRunCall.read(value).run()).isEmpty();
+    }
+  }
+}
