@@ -64,7 +64,7 @@ class JqSuiteTest {
 
   private static Optional<Path> folder() {
     String named = System.getenv("JQ_TESTS");
-    return Stream.of(named == null ? "../../shared/jq" : named, "../shared/jq")
+    return Stream.of(named == null ? "../../../shared/jq" : named, "../shared/jq")
         .map(Path::of)
         .filter(Files::isDirectory)
         .findFirst();
