@@ -112,14 +112,6 @@ public final class CliException extends Exception {
     return String.valueOf(getMessage());
   }
 
-  List<String> locations() {
-    return locations;
-  }
-
-  List<String> output() {
-    return output;
-  }
-
   /** Returns the remedy. */
   public String hint() {
     return hint;

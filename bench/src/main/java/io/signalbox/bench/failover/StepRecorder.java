@@ -27,7 +27,6 @@ final class StepRecorder implements AutoCloseable {
   private final HttpServer server;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Map<String, RecordedStep> last = new ConcurrentHashMap<>();
-  private final AtomicLong count = new AtomicLong();
   private final AtomicLong skipped = new AtomicLong();
   private final AtomicLong repeated = new AtomicLong();
   private final AtomicLong otherKey = new AtomicLong();
@@ -69,11 +68,6 @@ final class StepRecorder implements AutoCloseable {
     return last.values().stream().mapToLong(RecordedStep::since).max().orElse(0);
   }
 
-  /** Calls so far. */
-  long count() {
-    return count.get();
-  }
-
   /** Returns the number of calls that were resent under the same key after an unknown outcome. */
   long resent() {
     return resent.get();
@@ -100,7 +94,6 @@ final class StepRecorder implements AutoCloseable {
       String key = String.valueOf(exchange.getRequestHeaders().getFirst(KEY_HEADER));
       RecordedStep step = new RecordedStep(sent.path("step").asInt(), key, now > mark ? now : 0);
       last.merge(sent.path("run").asText(), step, this::follow);
-      count.incrementAndGet();
       exchange.getResponseHeaders().set("Content-Type", "application/json");
       exchange.sendResponseHeaders(200, ANSWER.length);
       exchange.getResponseBody().write(ANSWER);

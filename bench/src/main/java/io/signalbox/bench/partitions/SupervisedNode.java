@@ -58,10 +58,6 @@ final class SupervisedNode {
     }
   }
 
-  VirtualHost host() {
-    return host;
-  }
-
   FakeNodeClock clock() {
     return clock;
   }

@@ -1,6 +1,5 @@
 package io.signalbox.jq;
 
-import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.jq.JqLexer.SyntaxException;
 import io.signalbox.jq.JqToken.Kind;
@@ -241,9 +240,5 @@ final class JqParser {
 
   static JqAst stringLiteral(String text) {
     return new JqAst.Literal(TextNode.valueOf(text));
-  }
-
-  static JqAst numberLiteral(int number) {
-    return new JqAst.Literal(IntNode.valueOf(number));
   }
 }

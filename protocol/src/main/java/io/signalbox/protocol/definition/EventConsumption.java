@@ -30,11 +30,6 @@ public record EventConsumption(
     ALL
   }
 
-  /** Returns a strategy that consumes one event that matches the filter. */
-  public static EventConsumption one(EventFilter filter) {
-    return new EventConsumption(Mode.ONE, List.of(filter), Optional.empty(), Optional.empty());
-  }
-
   /** Returns whether a single event ends consumption. */
   public boolean single() {
     return mode == Mode.ONE

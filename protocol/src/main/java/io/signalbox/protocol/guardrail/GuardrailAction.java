@@ -1,7 +1,6 @@
 package io.signalbox.protocol.guardrail;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import java.util.Locale;
 
 /** The action taken on a finding. The constants are ordered by increasing severity. */
 public enum GuardrailAction {
@@ -20,9 +19,4 @@ public enum GuardrailAction {
   /** Rejects the content. */
   @JsonProperty("block")
   BLOCK;
-
-  /** Returns the name used in JSON. */
-  public String text() {
-    return name().toLowerCase(Locale.ROOT);
-  }
 }

@@ -30,11 +30,6 @@ public record TenantLimits(List<Budget> budgets, List<Freeze> freezes) {
         || root.flatMap(EvaluationRuns::findBudget).isPresent();
   }
 
-  /** Returns a budget that limits the cost of the call, if any does. */
-  public Optional<Budget> findMoneyBudget(Bill bill) {
-    return budgets.stream().filter(budget -> budget.limitsCostOf(bill)).findFirst();
-  }
-
   /**
    * Returns whether the reservation can be undone completely if the call is not made, and delays no
    * other call meanwhile. That is not so under a rate or concurrency limit.

@@ -39,11 +39,6 @@ public record ReferenceGraph(
     return new ReferenceGraph(all, versions);
   }
 
-  /** Returns the names of the resources of a kind. */
-  public Stream<String> names(String kind) {
-    return resources.keySet().stream().filter(it -> it.kind().equals(kind)).map(ResourceId::name);
-  }
-
   /** Returns every reference with the resource that makes it. */
   public Stream<Use> uses() {
     return resources.entrySet().stream()

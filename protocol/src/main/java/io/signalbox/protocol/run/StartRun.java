@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
-import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.trace.SpanId;
 import java.util.HashMap;
@@ -41,11 +40,6 @@ public record StartRun(
   public StartRun {
     labels = Map.copyOf(labels);
     replaces = replaces.filter(it -> !it.isEmpty()).map(List::copyOf);
-  }
-
-  /** Returns the run's owner. */
-  public Owner owner() {
-    return caller.map(Caller::owner).orElseGet(() -> Owner.of(startedBy));
   }
 
   /** Creates a run that replaces no other run. */

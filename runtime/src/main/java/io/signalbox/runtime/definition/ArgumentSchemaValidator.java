@@ -8,7 +8,6 @@ import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.support.schema.BoundedSchemaValidator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -43,11 +42,6 @@ public final class ArgumentSchemaValidator {
   /** Returns whether the arguments are exactly the named ones and each matches its schema. */
   public static boolean matchesExactly(Map<String, JsonNode> schemas, JsonNode arguments) {
     return validate(strictObjectSchema(schemas), arguments, "").isEmpty();
-  }
-
-  /** Returns the reason why these cannot be used as argument schemas, if there is one. */
-  public static Optional<String> findSchemaError(Map<String, JsonNode> schemas) {
-    return DataSchemaValidator.findSchemaError(strictObjectSchema(schemas));
   }
 
   private static JsonNode strictObjectSchema(Map<String, JsonNode> schemas) {

@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigUtil;
 import io.signalbox.protocol.llm.TokenUsage;
-import io.signalbox.protocol.run.Usage;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -104,11 +103,5 @@ public record ModelPrice(
   private Stream<TokenRates> ratesUpTo(long inputTokens) {
     return Stream.concat(
         Stream.of(rates), tiers.stream().filter(it -> inputTokens > it.above()).map(Tier::rates));
-  }
-
-  /** Returns the usage with its cost, assuming that no token was cached. */
-  public Usage applyTo(Usage usage) {
-    long micros = costMicros(TokenUsage.of(usage.inputTokens(), usage.outputTokens()));
-    return new Usage(usage.calls(), usage.inputTokens(), usage.outputTokens(), micros);
   }
 }

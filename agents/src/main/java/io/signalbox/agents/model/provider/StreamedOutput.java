@@ -17,7 +17,6 @@ public final class StreamedOutput {
   private final StringBuilder reasoningSoFar = new StringBuilder();
 
   private final Consumer<String> listener;
-  private long length;
 
   public StreamedOutput() {
     this(_ -> {});
@@ -31,20 +30,13 @@ public final class StreamedOutput {
     this.listener = listener;
   }
 
-  /** Returns the total number of text and reasoning characters received. */
-  synchronized long length() {
-    return length;
-  }
-
   /** Discards the output because another model takes over. */
   public synchronized void clear() {
     textSoFar.setLength(0);
     reasoningSoFar.setLength(0);
-    length = 0;
   }
 
   synchronized void add(String textDelta, String reasoningDelta) {
-    length += textDelta.length() + reasoningDelta.length();
     if (!textDelta.isEmpty()) {
       listener.accept(textDelta);
     }

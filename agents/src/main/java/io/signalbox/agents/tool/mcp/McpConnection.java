@@ -290,14 +290,6 @@ final class McpConnection implements AutoCloseable {
     return pin.equals(currentPins.get(item));
   }
 
-  /**
-   * Returns whether the listing must be refreshed, for example because the server announced a
-   * change.
-   */
-  boolean isStale() {
-    return stale.get();
-  }
-
   Instant usedAt() {
     return usedAt;
   }

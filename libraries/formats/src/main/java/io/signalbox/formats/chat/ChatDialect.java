@@ -51,14 +51,6 @@ public enum ChatDialect {
         : COMPATIBLE;
   }
 
-  /**
-   * Returns whether OpenAI's clients can read the server's deltas. Otherwise each chunk must pass
-   * through {@link ChatStreamDecoder#standardize}, which is cheap enough for any dialect.
-   */
-  public boolean hasStandardDeltas() {
-    return this != MISTRAL;
-  }
-
   boolean servesOpenAiModels() {
     return this == OPENAI || this == AZURE;
   }

@@ -213,11 +213,6 @@ public final class RawJson {
     return (ObjectNode) parse(new Span(0, bytes.length));
   }
 
-  /** Returns a parser for the whole object. */
-  public JsonParser parser() throws IOException {
-    return FACTORY.createParser(bytes);
-  }
-
   /** Returns a copy in which one top-level field is set. All other bytes stay as they are. */
   public RawJson with(String name, JsonNode value) {
     byte[] serialized = serialize(value);
