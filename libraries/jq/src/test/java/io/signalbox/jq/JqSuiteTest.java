@@ -31,7 +31,7 @@ class JqSuiteTest {
   }
 
   @Test
-  void whatAReplayableExpressionCanHaveIsAsInJq() throws IOException {
+  void deterministicExpressionsBehaveAsInJq() throws IOException {
     Optional<Path> folder = folder();
     assumeTrue(
         folder.isPresent(), "skipped: jq's tests are not here (JQ_TESTS names their folder)");

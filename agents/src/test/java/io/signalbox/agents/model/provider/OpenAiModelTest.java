@@ -60,7 +60,7 @@ class OpenAiModelTest extends ChatContract {
   }
 
   @Test
-  void aTruncatedResponseFailsAndIsBilled() {
+  void aPartialAnswerFailsAndIsBilled() {
     var failed = (ModelAnswer.Failed) answered("{\"content\":\"Transfer 12\"}", "error");
     assertThat(failed.detail()).contains("did not finish", "\"error\"");
     assertThat(failed.usage().outputTokens()).isEqualTo(3);
