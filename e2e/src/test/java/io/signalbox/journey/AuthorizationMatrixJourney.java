@@ -325,6 +325,13 @@ class AuthorizationMatrixJourney {
           .as("with the right: %s %s", route, reply.response().body())
           .isNotIn(401, 500, 503)
           .matches(status -> status != 403 || route.pattern().startsWith("/v1/approvals"));
+      if (route.pattern().equals("/v1/runs/{id}/fork")) {
+        // With other data, a fork also needs run:start.
+        anybody
+            .as(ACME.token(who))
+            .post(seeds.path(route.pattern()), "{atSeq: 1, input: {}}")
+            .expect(403);
+      }
       // A model is shown only to a caller that may also call it.
       if (route.method().equals("GET")
           && !route.pattern().equals("/mcp")

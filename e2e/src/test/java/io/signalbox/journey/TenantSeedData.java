@@ -22,17 +22,22 @@ import java.util.regex.Pattern;
 final class TenantSeedData {
   static final String MARKER = "zqx7marker";
   private static final String OPENAPI_SERVICE =
-      "{baseUrl: 'https://api.example', operations: [ping], document: {openapi: '3.1.0', paths: {/ping: {get: {operationId: ping}}}}}";
+      "{baseUrl: 'STUB', operations: [ping], document: {openapi: '3.1.0', paths: {/ping: {get: {operationId: ping}}}}}";
   private static final Pattern PARAMETER = Pattern.compile("\\{([^}]+)}");
 
   /** By the path's first word and the parameter's name, such as {@code runs/id}. */
   private final Map<String, String> values = new HashMap<>();
 
-  private TenantSeedData() {}
+  /** The address of the test's own server, which replaces STUB in bodies. */
+  private final String stub;
+
+  private TenantSeedData(String stub) {
+    this.stub = stub;
+  }
 
   /** What does not exist anywhere. */
   static TenantSeedData ghosts(TenantSeedData real) {
-    TenantSeedData ghosts = new TenantSeedData();
+    TenantSeedData ghosts = new TenantSeedData(real.stub);
     real.values.forEach(
         (key, value) ->
             ghosts.values.put(key, value.replaceAll("[0-9a-f](?!\\d*$)|(?<!-)[0-9a-f]$", "c")));
@@ -42,7 +47,7 @@ final class TenantSeedData {
   }
 
   static TenantSeedData plant(Client admin, RecordingService outside) throws Exception {
-    TenantSeedData it = new TenantSeedData();
+    TenantSeedData it = new TenantSeedData(outside.url());
     String ns = MARKER + "-space";
     workflow(
         admin,
@@ -105,7 +110,7 @@ final class TenantSeedData {
             + "-nothing]\nchecks: [{detector: words, any: ["
             + MARKER
             + "], 'on': [result], action: flag}]");
-    put(admin, "openapi-services", "api", OPENAPI_SERVICE);
+    put(admin, "openapi-services", "api", it.body("PUT", "/v1/openapi-services/{name}"));
     put(admin, "mcp-servers", "server", "transport: http\nurl: '" + outside.url() + "/mcp'");
     JsonNode run =
         admin
@@ -135,7 +140,7 @@ final class TenantSeedData {
         .expect(201);
     put(admin, "knowledge", "books", "{}");
     put(admin, "secrets", "secret", "value: " + MARKER + "-value");
-    put(admin, "providers", "provider", "{kind: openai, baseUrl: 'http://127.0.0.1:1/v1'}");
+    put(admin, "providers", "provider", it.body("PUT", "/v1/providers/{name}"));
     put(admin, "model-routes", "route", "models: [{model: nowhere/" + MARKER + "}]");
     admin.send("PUT", "/jobs/" + MARKER + "-job", "").expect(200);
     admin.put("/jobs/" + MARKER + "-replay", "replay: " + MARKER + "-job").expect(200);
@@ -435,15 +440,14 @@ final class TenantSeedData {
           case "POST /v1/approvals/{id}/delegations" -> "{to: 'user:xenia'}";
           case "PUT /v1/grants/{name}" -> "{tool: t, arguments: {}, until: '2099-01-01T00:00:00Z'}";
           case "PUT /v1/channels/{name}" ->
-              "{kind: webhook, people: [], config: {url: 'http://127.0.0.1:1/x', secret:"
-                  + " hook-key}}";
+              "{kind: webhook, people: [], config: {url: 'STUB/x', secret:" + " hook-key}}";
           case "PUT /v1/tools/{name}" ->
-              "{kind: http, description: d, risk: read, config: {url: 'http://127.0.0.1:1/x'}}";
+              "{kind: http, description: d, risk: read, config: {url: 'STUB/x'}}";
           case "POST /v1/tools/{name}/call" -> "{arguments: {}}";
-          case "PUT /v1/mcp-servers/{name}" -> "{transport: http, url: 'http://127.0.0.1:1/x'}";
+          case "PUT /v1/mcp-servers/{name}" -> "{transport: http, url: 'STUB/x'}";
           case "POST /v1/mcp-servers/{name}/accept" -> "{}";
           case "PUT /v1/secrets/{name}" -> "{value: own-value}";
-          case "PUT /v1/providers/{name}" -> "{kind: openai, baseUrl: 'http://127.0.0.1:1/v1'}";
+          case "PUT /v1/providers/{name}" -> "{kind: openai, baseUrl: 'STUB/v1'}";
           case "POST /v1/providers/{name}/test" -> "{}";
           case "PUT /v1/openapi-services/{name}", "POST /v1/openapi-services/preview" ->
               OPENAPI_SERVICE;
@@ -490,7 +494,7 @@ final class TenantSeedData {
               "{principal: 'user:x', tool: " + values.get("tools/name") + "}";
           default -> "";
         };
-    return text;
+    return text.replace("STUB", stub);
   }
 
   /** An answer without what was sent, which may well be echoed. */

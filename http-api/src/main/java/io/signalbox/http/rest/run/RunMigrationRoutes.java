@@ -161,7 +161,10 @@ public final class RunMigrationRoutes {
   private CompletionStage<Void> authorizeFork(
       ApiCall call, RunView from, Optional<JsonNode> input) {
     WorkflowRef workflow = from.workflow();
-    if (!call.caller().rights().allowsIn(workflow.namespace(), "run:start")) {
+    // Without separation, run:fork alone repeats a run with its own data, as released roles expect.
+    boolean needsStart =
+        call.caller().membership().separated() || input.isPresent() || call.json().has("context");
+    if (needsStart && !call.caller().rights().allowsIn(workflow.namespace(), "run:start")) {
       throw ProblemException.notPermitted(
           "run:start",
           "A fork starts a run, so it also needs the permission run:start in the namespace %s. Ask an administrator for it."
