@@ -8,6 +8,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.AccessCommand.Reply;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.mcp.McpPins;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -51,7 +52,7 @@ record McpPendingResults(ModuleClients modules) {
   }
 
   private static String key(ApiCall call, JsonNode params) {
-    ObjectNode identity = Json.object().put("by", call.caller().id());
+    ObjectNode identity = Json.object().put("by", OwnedNames.key(call.caller().owner()));
     identity.put("for", call.caller().onBehalfOf().map(Caller.Behalf::id).orElse(""));
     identity.put("tool", params.path("name").asText());
     JsonNode arguments = params.path("arguments");

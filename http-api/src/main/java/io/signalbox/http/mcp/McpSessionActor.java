@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.mcp.McpSessionCommand;
 import io.signalbox.protocol.mcp.McpSessionCommand.ClientReply;
@@ -502,8 +503,9 @@ public final class McpSessionActor {
     return replyAndContinue(replyTo, isOwnedBy(owner) ? replySupplier.reply() : new Reply.Gone());
   }
 
-  private boolean isOwnedBy(Principal owner) {
-    return client.filter(it -> it.owner().id().equals(owner.id())).isPresent();
+  /** A session replays its results and has its own upstream sessions, so it serves one end user. */
+  private boolean isOwnedBy(Principal caller) {
+    return client.filter(it -> OwnedNames.isSame(it.owner().owner(), caller.owner())).isPresent();
   }
 
   private Behavior<McpSessionCommand> replyAndContinue(ActorRef<Reply> replyTo, Reply reply) {

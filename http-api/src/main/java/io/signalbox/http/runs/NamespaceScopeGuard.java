@@ -74,9 +74,9 @@ public final class NamespaceScopeGuard {
           "GET /v1/grants/{name}",
           "GET /v1/blobs/{digest}");
 
-  /** The collections that operators use and that have no owners. */
-  private static final Set<String> OPERATOR_COLLECTIONS =
-      Set.of("dead-letters", "affected-runs", "grants");
+  /** The routes that show the content of all owners. */
+  private static final Pattern OVERSEER_ROUTES =
+      Pattern.compile("/v1/(dead-letters|affected-runs|grants|policies/replay)(/.*)?");
 
   private final ModuleClients modules;
 
@@ -96,9 +96,7 @@ public final class NamespaceScopeGuard {
     if (pattern.startsWith("/v1/runs/{id}")) {
       return new RunAccessGuard(modules).check(call);
     }
-    if (call.endpoint().isOfTheApi()
-        && OPERATOR_COLLECTIONS.contains(call.endpoint().segments().get(1))
-        && !call.visibility().overseesAll()) {
+    if (!call.visibility().overseesAll() && OVERSEER_ROUTES.matcher(pattern).matches()) {
       throw ProblemException.notOwner(
           "While teams are separated, only administrators and auditors may use "
               + pattern

@@ -138,6 +138,10 @@ public record SessionLocator(SessionJournalReader journals) {
 
   /** Returns the owner that the request's query names, if any. */
   public static Optional<Owner> findNamedOwner(ApiCall call) {
+    // END_USER@PRINCIPAL would reach the stored name, but be checked as an owner that is no person.
+    if (call.query("owner").map(OwnedNames::parseKey).flatMap(Owner::endUser).isPresent()) {
+      throw missing();
+    }
     Owner caller = call.query("onBehalfOf").map(call::forEndUser).orElse(call).caller().owner();
     return call.query("owner")
         .filter(it -> !it.equals(caller.principal()))

@@ -35,16 +35,20 @@ final class ApprovalQueries {
         Reply.Approvals::new);
   }
 
-  /** Selects the approvals that ask the principal, and those of the runs that it may read. */
+  /**
+   * Selects the approvals of the runs that the principal may read. It also selects those that ask
+   * the principal, unless its request is confined to an end user.
+   */
   static VisibilitySql.Condition visibleTo(Principal by, String table) {
     Visibility visibility = Visibility.of(by);
     VisibilitySql.Condition readable = OwnerColumns.SQL.readable(visibility);
+    String[] asked = visibility.caller().endUser().isEmpty() ? namesOf(by) : new String[0];
     return visibility.ignoresOwners()
         ? readable
         : new VisibilitySql.Condition(
             "(%1$s.asked && cast(? as text[]) or exists (select from run_view o where o.tenant = %1$s.tenant and o.id = %1$s.run and %2$s))"
                 .formatted(table, readable.sql()),
-            List.of(OwnerColumns.parameters(readable, (Object) namesOf(by))));
+            List.of(OwnerColumns.parameters(readable, (Object) asked)));
   }
 
   /** Returns the entries by which an approval can name the principal. */

@@ -9,6 +9,7 @@ import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRules;
 import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -23,15 +24,6 @@ final class DecidableApprovalQuery {
 
   /** The maximum number of approvals examined for one page. Beyond it, a page may be short. */
   private static final int MAX_SCANNED = 10_000;
-
-  private static final String SQL =
-      """
-      select a.id, a.ends_at, a.body, r.namespace from approval_view a
-      join run_view r on r.tenant = a.tenant and r.id = a.run
-      where a.tenant = ? and a.status = 'open' and (a.ends_at, a.id) > (?, ?) and a.ends_at > ?
-        and (? or a.asked = '{}' or a.asked && ?)
-      order by a.ends_at, a.id limit ?
-      """;
 
   private DecidableApprovalQuery() {}
 
@@ -72,9 +64,18 @@ final class DecidableApprovalQuery {
       Connection connection, ListDecidable query, PageCursor cursor) throws SQLException {
     Principal by = query.by();
 
+    VisibilitySql.Condition visible = ApprovalQueries.visibleTo(by, "a");
     return Sql.query(
         connection,
-        SQL,
+        """
+        select a.id, a.ends_at, a.body, r.namespace from approval_view a
+        join run_view r on r.tenant = a.tenant and r.id = a.run
+        where a.tenant = ? and a.status = 'open' and (a.ends_at, a.id) > (?, ?) and a.ends_at > ?
+          and (? or a.asked = '{}' or a.asked && ?)
+          and %s
+        order by a.ends_at, a.id limit %d
+        """
+            .formatted(visible.sql(), BATCH_SIZE),
         row ->
             new Candidate(
                 new PageCursor(Sql.instant(row, "ends_at"), row.getString("id")),
@@ -83,12 +84,13 @@ final class DecidableApprovalQuery {
                     "approval_view",
                     row.getString("id"),
                     () -> ViewRows.fromJson(row.getString("body"), VIEW))),
-        by.tenant(),
-        cursor.at(),
-        cursor.id(),
-        query.now(),
-        by.localAdmin(),
-        List.of(ApprovalQueries.namesOf(by)),
-        BATCH_SIZE);
+        OwnerColumns.parameters(
+            visible,
+            by.tenant(),
+            cursor.at(),
+            cursor.id(),
+            query.now(),
+            by.localAdmin(),
+            List.of(ApprovalQueries.namesOf(by))));
   }
 }

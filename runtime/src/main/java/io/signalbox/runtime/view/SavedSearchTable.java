@@ -3,6 +3,7 @@ package io.signalbox.runtime.view;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.view.ViewQuery.Reply;
@@ -62,6 +63,7 @@ record SavedSearchTable(Connection connection, Principal by) {
                         row.getString("id"),
                         () -> ViewRows.fromJson(row.getString("query"), QUERY))
                     .orElse(Map.of())),
-        Stream.concat(Stream.of(by.tenant(), by.id()), Stream.of(parameters)).toArray());
+        Stream.concat(Stream.of(by.tenant(), OwnedNames.key(by.owner())), Stream.of(parameters))
+            .toArray());
   }
 }

@@ -78,23 +78,21 @@ public final class ApprovalRoutes {
         .thenCompose(
             page ->
                 NamespaceFilter.byRun(modules, call, page.items(), ApprovalView::run)
-                    .thenCompose(
-                        items ->
-                            findOwners(call, items)
-                                .thenApply(
-                                    owners ->
-                                        ListResponses.page(
-                                            call,
-                                            items,
-                                            ApprovalView::id,
-                                            it ->
-                                                toListItem(
-                                                    call,
-                                                    it,
-                                                    owners.getOrDefault(
-                                                        it.run(), Owner.ADMINISTRATORS)),
-                                            page.nextCursor(),
-                                            page.unreadable()))));
+                    .thenCompose(items -> respond(call, items, page)));
+  }
+
+  private CompletionStage<ApiResponse> respond(
+      ApiCall call, List<ApprovalView> items, ViewQuery.Reply.Approvals page) {
+    return findOwners(call, items)
+        .thenApply(
+            owners ->
+                ListResponses.page(
+                    call,
+                    items,
+                    ApprovalView::id,
+                    it -> toListItem(call, it, owners.getOrDefault(it.run(), Owner.ADMINISTRATORS)),
+                    page.nextCursor(),
+                    page.unreadable()));
   }
 
   private CompletionStage<Map<String, Owner>> findOwners(ApiCall call, List<ApprovalView> items) {
@@ -135,15 +133,7 @@ public final class ApprovalRoutes {
             to ->
                 new ViewQuery.ListDecidable(
                     call.caller(), clock.instant(), limit, QueryParameters.cursor(call), to))
-        .thenApply(
-            page ->
-                ListResponses.page(
-                    call,
-                    page.items(),
-                    ApprovalView::id,
-                    it -> HeldResultVisibility.toJson(it, call.caller()),
-                    page.nextCursor(),
-                    page.unreadable()));
+        .thenCompose(page -> respond(call, page.items(), page));
   }
 
   private CompletionStage<ApiResponse> get(ApiCall call) {
@@ -182,7 +172,8 @@ public final class ApprovalRoutes {
                 .find(call, run.id())
                 .thenApply(
                     origin -> {
-                      if (approval.asks(call.caller())) {
+                      if (approval.asks(call.caller())
+                          && call.caller().owner().endUser().isEmpty()) {
                         call.noteReading(origin.owner(), "approval", id);
                       } else {
                         call.require(

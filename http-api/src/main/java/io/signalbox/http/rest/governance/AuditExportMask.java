@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunCredentialMask;
+import io.signalbox.http.runs.RunReadings;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.text.credential.CredentialMasker;
 import java.util.HashMap;
@@ -12,13 +13,16 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Masks the plain credentials of workflows in the entries of one audit export. It blocks. */
+/**
+ * Masks the credentials in the entries of one audit export, and records whose content they quote.
+ * It blocks.
+ */
 final class AuditExportMask implements UnaryOperator<JsonNode> {
   private static final int MAX_CACHED_RUNS = 1000;
 
   private final ModuleClients modules;
   private final ApiCall call;
-  private final Map<String, RunCredentialMask> masks = new HashMap<>();
+  private final Map<String, UnaryOperator<JsonNode>> masks = new HashMap<>();
 
   AuditExportMask(ModuleClients modules, ApiCall call) {
     this.modules = modules;
@@ -31,9 +35,6 @@ final class AuditExportMask implements UnaryOperator<JsonNode> {
   }
 
   private JsonNode maskForWorkflow(JsonNode entry) {
-    if (!RunCredentialMask.appliesTo(call)) {
-      return entry;
-    }
     if (masks.size() >= MAX_CACHED_RUNS) {
       masks.clear();
     }
@@ -41,12 +42,17 @@ final class AuditExportMask implements UnaryOperator<JsonNode> {
   }
 
   /** Most entries have only names and numbers, and need no lookup. */
-  private static boolean hasContent(JsonNode entry) {
+  static boolean hasContent(JsonNode entry) {
     return entry.path("target").asText().contains("://")
-        || Stream.of("why", "title", "reason").anyMatch(entry.path("detail")::has);
+        || entry.at("/detail/vote").has("reason")
+        || Stream.of("why", "title", "reason", "details", "input", "context", "result")
+            .anyMatch(entry.path("detail")::has);
   }
 
-  private RunCredentialMask load(String run) {
-    return Blocking.await(RunCredentialMask.loadAll(modules, call, List.of(run))).apply(run);
+  private UnaryOperator<JsonNode> load(String run) {
+    Blocking.await(new RunReadings(modules, call).record(Stream.of(run), run));
+    return RunCredentialMask.appliesTo(call)
+        ? Blocking.await(RunCredentialMask.loadAll(modules, call, List.of(run))).apply(run)::apply
+        : UnaryOperator.identity();
   }
 }

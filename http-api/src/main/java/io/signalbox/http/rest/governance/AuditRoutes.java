@@ -9,6 +9,7 @@ import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.support.AuditSearcher;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunReadings;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.audit.ErasureRequest;
@@ -79,7 +80,17 @@ public final class AuditRoutes {
   }
 
   private CompletionStage<ApiResponse> search(ApiCall call) {
-    return AuditSearcher.findPage(archive, parseSearch(call)).thenApply(ApiResponse::ok);
+    return ok(
+        AuditSearcher.findPage(archive, parseSearch(call))
+            .thenCompose(
+                page ->
+                    new RunReadings(modules, call)
+                        .record(
+                            page.path("items")
+                                .valueStream()
+                                .filter(AuditExportMask::hasContent)
+                                .map(it -> it.path("run").asText()),
+                            page)));
   }
 
   private static AuditArchive.Search parseSearch(ApiCall call) {

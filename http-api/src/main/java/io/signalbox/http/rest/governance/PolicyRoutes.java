@@ -8,6 +8,7 @@ import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunReadings;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.agent.MessageOrigin;
@@ -92,7 +93,13 @@ public final class PolicyRoutes {
             AccessCommand.Reply.Document.class,
             REPLAY_TIMEOUT,
             replyTo -> new AccessCommand.ReplayPolicies(call.tenant(), replay, replyTo))
-        .thenApply(result -> ApiResponse.ok(result.document()));
+        .thenApply(AccessCommand.Reply.Document::document)
+        .thenCompose(
+            result ->
+                new RunReadings(modules, call)
+                    .record(
+                        result.path("changed").valueStream().map(it -> it.path("run").asText()),
+                        ApiResponse.ok(result)));
   }
 
   private static List<TaintRule> parseStandingPlans(JsonFieldReader fields) {

@@ -8,7 +8,9 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceFilter;
+import io.signalbox.http.runs.RunReadings;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.event.DeadLetter;
 import io.signalbox.protocol.event.EventCommand;
 import java.util.List;
@@ -29,7 +31,7 @@ public final class DeadLetterRoutes {
   }
 
   private CompletionStage<ApiResponse> list(ApiCall call) {
-    requireOverview(call);
+
     int limit = QueryParameters.limit(call);
     return modules
         .events()
@@ -41,6 +43,10 @@ public final class DeadLetterRoutes {
         .thenCompose(
             page ->
                 NamespaceFilter.byRun(modules, call, page.items(), DeadLetter::run)
+                    .thenCompose(
+                        items ->
+                            new RunReadings(modules, call)
+                                .record(items.stream().map(DeadLetter::run), items))
                     .thenApply(
                         items ->
                             ListResponses.page(
@@ -53,7 +59,10 @@ public final class DeadLetterRoutes {
   }
 
   private CompletionStage<ApiResponse> resend(ApiCall call) {
-    requireOverview(call);
+    if (call.visibility().reach() == Visibility.Reach.AUDITOR) {
+      throw ProblemException.notOwner(
+          "Resending a dead letter continues another owner's work. Ask an administrator.");
+    }
     String id = call.path("id");
     return modules
         .events()
@@ -61,14 +70,5 @@ public final class DeadLetterRoutes {
             EventCommand.Reply.Resent.class,
             replyTo -> new EventCommand.Resend(call.tenant(), id, replyTo))
         .thenApply(_ -> ApiResponse.accepted(Json.object().put("id", id)));
-  }
-
-  /** A dead letter holds one owner's event for another owner's run, which may not exist. */
-  private static void requireOverview(ApiCall call) {
-    if (!call.visibility().overseesAll()) {
-      throw ProblemException.notPermitted(
-          "admin:audit:read",
-          "Dead letters hold the events of all teams. Ask an administrator or an auditor.");
-    }
   }
 }

@@ -1,0 +1,36 @@
+package io.signalbox.http.runs;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.protocol.view.ViewQuery;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * Records the readings of a response that quotes many runs, such as a page of the audit log. Each
+ * person gets one record, whatever the number of their runs.
+ */
+public record RunReadings(ModuleClients modules, ApiCall call) {
+
+  /** Returns the value once the readings of the runs that it quotes are stored. */
+  public <T> CompletionStage<T> record(Stream<String> runs, T value) {
+    List<String> ids = runs.distinct().toList();
+    if (ids.isEmpty() || !call.caller().membership().separated()) {
+      return CompletableFuture.completedStage(value);
+    }
+    return modules
+        .views()
+        .ask(
+            ViewQuery.Reply.Namespaces.class,
+            to -> new ViewQuery.FindNamespaces(call.tenant(), ids, to))
+        .thenCompose(
+            found -> {
+              found
+                  .owners()
+                  .values()
+                  .forEach(it -> call.noteReading(it, "excerpts", call.endpoint().pattern()));
+              return call.readings().whenStored(value);
+            });
+  }
+}
