@@ -53,10 +53,7 @@ class ContentControlsJourney {
             "/v1/chat/completions",
             "{model: openai/m, messages: [{role: user, content: '%s'}]}".formatted(content))
         .expect(200)
-        .response()
-        .headers()
-        .firstValue("Signalbox-Thread")
-        .orElseThrow();
+        .header("Signalbox-Thread");
   }
 
   private static JsonNode search(Client client, String passage) throws Exception {
@@ -291,11 +288,7 @@ class ContentControlsJourney {
         .expect(201);
     admin.put("/v1/owners/agent/recalls", "shared: true").expect(200);
 
-    admin
-        .put(
-            "/v1/roles/asks",
-            "bindings: [{namespace: '*', permissions: ['agent:recalls:message']}]")
-        .expect(201);
+    admin.put("/v1/roles/asks", "permissions: ['agent:recalls:message']").expect(201);
 
     Client caller = admin.keyFor("service:asks", "asks");
     caller
