@@ -8,6 +8,7 @@ import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionView;
@@ -81,7 +82,18 @@ class AgentsModuleTest {
     var session = sharding.entityRefFor(SessionCommand.KEY, id.text());
     session.tell(
         new SessionCommand.Converse(
-            new RunId("default", "r1"), "r1-2", 1, greeter(), List.of(), "hello", Json.object()));
+            new RunId("default", "r1"),
+            "r1-2",
+            1,
+            greeter(),
+            List.of(),
+            "hello",
+            Json.object(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()));
     var wanted = run.expectMessageClass(RunCommand.RequestTool.class, Duration.ofSeconds(20));
     assertThat(wanted.session()).isEqualTo(id);
     session.tell(
@@ -109,6 +121,8 @@ class AgentsModuleTest {
         List.of(),
         Optional.empty(),
         AgentDefinition.Limits.STANDARD,
-        Optional.of(script));
+        Optional.of(script),
+        Optional.empty(),
+        AgentCapabilities.NONE);
   }
 }

@@ -137,7 +137,13 @@ class SerializationTest {
                 NullNode.getInstance()),
             replyTo),
         new RunCommand.RequestTool(
-            SessionId.parse("default|reviewer|s"), "r-1-3", "call_1", "jira.create", json),
+            SessionId.parse("default|reviewer|s"),
+            "r-1-3",
+            "call_1",
+            "jira.create",
+            json,
+            Optional.empty(),
+            Optional.empty()),
         new RunCommand.Performed("r-1-3", 1, new Outcome.Succeeded(json, usage)),
         new RunCommand.Performed(
             "r-1-3",
@@ -163,7 +169,11 @@ class SerializationTest {
                     new RunView.WaitingFor(
                         "approval", "/do/0/x", Optional.of("a-1"), Optional.of(NOW), "ok?")),
                 List.of("/do/0/x"),
-                usage)),
+                usage,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty())),
         new RunReply.Refused(new Refusal.TooBusy("away", Duration.ofSeconds(3))));
   }
 

@@ -205,7 +205,10 @@ class TenantFairnessTest {
             Optional.empty(),
             List.of(),
             0,
-            List.of());
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     NotificationChannel channel =
         new NotificationChannel("hook", NotificationChannel.Kind.WEBHOOK, List.of(), Json.object());
     sql(

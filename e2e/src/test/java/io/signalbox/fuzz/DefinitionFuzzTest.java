@@ -118,6 +118,8 @@ final class DefinitionFuzzTest {
                       List.of("*"),
                       Optional.of(it),
                       List.of(),
+                      Optional.empty(),
+                      List.of(),
                       Optional.empty());
               var _ = CompiledPolicy.compile(new Policy("p", "", "enforce", List.of(rule)));
             },

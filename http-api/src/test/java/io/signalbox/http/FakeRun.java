@@ -113,7 +113,11 @@ final class FakeRun {
         Optional.empty(),
         waiting,
         List.of(),
-        Usage.NONE);
+        Usage.NONE,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static RunReply approval(RunId run, String id) {
@@ -147,6 +151,9 @@ final class FakeRun {
         Optional.empty(),
         List.of(),
         0,
-        List.of());
+        List.of(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 }

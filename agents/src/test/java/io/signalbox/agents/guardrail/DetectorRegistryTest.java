@@ -72,7 +72,9 @@ class DetectorRegistryTest {
             GuardrailAction.BLOCK);
     AppliedGuardrails guards =
         new AppliedGuardrails(
-            new Guardrail.Location("default", "a", ""), List.of(guardrail), false);
+            new Guardrail.Location("default", "a", "", Optional.empty(), false, Optional.empty()),
+            List.of(guardrail),
+            false);
     return new GuardrailEvaluator(registry, 1000, Duration.ofMinutes(1))
             .evaluate(
                 new RunId("acme", "run"),

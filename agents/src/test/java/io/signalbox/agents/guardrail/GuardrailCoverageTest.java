@@ -37,7 +37,10 @@ class GuardrailCoverageTest {
             List.of("role:boss"),
             GuardrailAction.ALLOW);
     var guards =
-        new AppliedGuardrails(new Guardrail.Location("default", "a", ""), List.of(rule), false);
+        new AppliedGuardrails(
+            new Guardrail.Location("default", "a", "", Optional.empty(), false, Optional.empty()),
+            List.of(rule),
+            false);
     return WATCH.inspect(new RunId("default", "r1"), GuardrailStage.INPUT, guards, content);
   }
 

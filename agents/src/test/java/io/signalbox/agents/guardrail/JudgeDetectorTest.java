@@ -41,7 +41,8 @@ import org.junit.jupiter.api.Test;
 class JudgeDetectorTest {
   private static final DetectorDescriptor.Source SOURCE =
       new DetectorDescriptor.Source(
-          new RunId("acme", "run"), new Guardrail.Location("shop", "clerk", ""));
+          new RunId("acme", "run"),
+          new Guardrail.Location("shop", "clerk", "", Optional.empty(), false, Optional.empty()));
 
   private final List<ModelCallRecord> logged = new ArrayList<>();
   private final AtomicInteger asked = new AtomicInteger();

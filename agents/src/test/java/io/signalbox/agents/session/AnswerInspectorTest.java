@@ -42,7 +42,10 @@ class AnswerInspectorTest {
             List.of("role:boss"),
             GuardrailAction.BLOCK);
     var guards =
-        new AppliedGuardrails(new Guardrail.Location("default", "a", ""), List.of(rule), true);
+        new AppliedGuardrails(
+            new Guardrail.Location("default", "a", "", Optional.empty(), false, Optional.empty()),
+            List.of(rule),
+            true);
     return new AnswerInspector(
             ENFORCER,
             new SessionEvent.MessageReceived(

@@ -115,7 +115,13 @@ class SessionDeciderTest {
   }
 
   private static MessageOrigin origin(String namespace, String principal) {
-    return new MessageOrigin(List.of(namespace), principal, Optional.empty(), Optional.empty());
+    return new MessageOrigin(
+        List.of(namespace),
+        principal,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   @Test

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -59,7 +60,9 @@ final class SessionFixtures {
         List.of("github.get-diff"),
         schema,
         new AgentDefinition.Limits(modelCalls, 1000),
-        script);
+        script,
+        Optional.empty(),
+        AgentCapabilities.NONE);
   }
 
   static AgentDefinition agent() {
@@ -72,7 +75,18 @@ final class SessionFixtures {
 
   static SessionCommand.Converse converse(String key, AgentDefinition agent) {
     return new SessionCommand.Converse(
-        RUN, key, 1, agent, List.of(DIFF), "Review this", json("{'number':7}"));
+        RUN,
+        key,
+        1,
+        agent,
+        List.of(DIFF),
+        "Review this",
+        json("{'number':7}"),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** The same sent by a run of this namespace, which one of that other one started. */
@@ -90,7 +104,12 @@ final class SessionFixtures {
         Optional.empty(),
         Optional.of(
             new MessageOrigin(
-                List.of(namespaces), "user:alice", Optional.empty(), Optional.empty())),
+                List.of(namespaces),
+                "user:alice",
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty())),
         Optional.empty());
   }
 

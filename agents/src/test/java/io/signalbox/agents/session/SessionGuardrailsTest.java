@@ -50,7 +50,10 @@ class SessionGuardrailsTest {
             Optional.empty(),
             Optional.of(
                 new AppliedGuardrails(
-                    new Guardrail.Location("default", "reviewer", ""), List.of(rule), false)),
+                    new Guardrail.Location(
+                        "default", "reviewer", "", Optional.empty(), false, Optional.empty()),
+                    List.of(rule),
+                    false)),
             Optional.empty(),
             Optional.empty());
     var light = blobs.externalize("default", message).toCompletableFuture().join();

@@ -54,7 +54,7 @@ class McpHttpTest {
   private Outcome call(
       ToolRisk risk, IntFunction<Reply> answers, Optional<String> scheme, String secret) {
     Map<String, StoredSecret> stored =
-        Map.of("login", new StoredSecret("1", Optional.of(new SecretValue(secret))));
+        Map.of("login", new StoredSecret("1", Optional.of(new SecretValue(secret)), List.of()));
     ToolSettings settings =
         ToolExecutionHarness.settings("", Optional.empty())
             .withStored(
@@ -171,7 +171,8 @@ class McpHttpTest {
               "mcp", ToolRisk.READ, OnUnknownOutcome.ASK, "{}", config.toString());
       for (String version : List.of("1", "2")) {
         String value = "stored-value-" + version;
-        stored.put("key", new StoredSecret(version, Optional.of(new SecretValue(value))));
+        stored.put(
+            "key", new StoredSecret(version, Optional.of(new SecretValue(value)), List.of()));
 
         Outcome outcome =
             toolbox.execute(ToolExecutionHarness.order(Perform.Mode.SEND, tool, "{}"));

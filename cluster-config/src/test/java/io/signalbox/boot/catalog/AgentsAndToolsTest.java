@@ -63,7 +63,12 @@ class AgentsAndToolsTest {
                     catalog.ask(
                         to ->
                             new CatalogCommand.PutAgent(
-                                "t9", agent, Json.tree(agent), Permissions.ALL, to)))
+                                "t9",
+                                agent,
+                                Json.tree(agent),
+                                Permissions.ALL,
+                                Optional.empty(),
+                                to)))
                 .resource()
                 .kind())
         .isEqualTo("agent");
@@ -91,7 +96,9 @@ class AgentsAndToolsTest {
     AgentDefinition agent = agent("a b", "gpt");
     reply =
         catalog.ask(
-            to -> new CatalogCommand.PutAgent("t10", agent, Json.tree(agent), Permissions.ALL, to));
+            to ->
+                new CatalogCommand.PutAgent(
+                    "t10", agent, Json.tree(agent), Permissions.ALL, Optional.empty(), to));
     assertThat(((Refusal.Invalid) refusal(reply)).faults())
         .extracting(ValidationError::pointer)
         .containsExactly("/name", "/model");
@@ -126,7 +133,11 @@ class AgentsAndToolsTest {
     TestProbe<CatalogReply> probe = KIT.createTestProbe();
     lost.tell(
         new CatalogCommand.DeployWorkflow(
-            "t13", workflow("greet", "1.0.0", "set: {a: 1}"), probe.ref()));
+            "t13",
+            workflow("greet", "1.0.0", "set: {a: 1}"),
+            Permissions.ALL,
+            Optional.empty(),
+            probe.ref()));
     assertThat(refusal(probe.receiveMessage(TIMEOUT))).isInstanceOf(Refusal.TooBusy.class);
   }
 

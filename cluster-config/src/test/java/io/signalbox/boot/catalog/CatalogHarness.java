@@ -3,6 +3,7 @@ package io.signalbox.boot.catalog;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -41,7 +42,12 @@ record CatalogHarness(ActorTestKit kit, Catalog catalog, ActorRef<CatalogCommand
   }
 
   CatalogResource deploy(String tenant, String text) {
-    return ((Saved) ask(to -> new CatalogCommand.DeployWorkflow(tenant, text, to))).resource();
+    return ((Saved)
+            ask(
+                to ->
+                    new CatalogCommand.DeployWorkflow(
+                        tenant, text, Permissions.ALL, Optional.empty(), to)))
+        .resource();
   }
 
   CatalogReply get(String tenant, String name, Optional<String> version) {
@@ -99,6 +105,8 @@ record CatalogHarness(ActorTestKit kit, Catalog catalog, ActorRef<CatalogCommand
         List.of("owners"),
         Optional.empty(),
         AgentDefinition.Limits.STANDARD,
-        Optional.empty());
+        Optional.empty(),
+        Optional.empty(),
+        AgentCapabilities.NONE);
   }
 }

@@ -57,10 +57,20 @@ class WorkflowCatalogTest {
   @Test
   void aDeployedWorkflowIsKeptOnceAndFoundAgain() throws Exception {
     String text = workflow("greet", "1.0.0", "set: {hello: world}");
-    Saved first = (Saved) catalog.ask(to -> new CatalogCommand.DeployWorkflow("t1", text, to));
+    Saved first =
+        (Saved)
+            catalog.ask(
+                to ->
+                    new CatalogCommand.DeployWorkflow(
+                        "t1", text, Permissions.ALL, Optional.empty(), to));
     assertThat(first.created()).isTrue();
     assertThat(first.resource().source()).isEqualTo(text);
-    Saved again = (Saved) catalog.ask(to -> new CatalogCommand.DeployWorkflow("t1", text, to));
+    Saved again =
+        (Saved)
+            catalog.ask(
+                to ->
+                    new CatalogCommand.DeployWorkflow(
+                        "t1", text, Permissions.ALL, Optional.empty(), to));
     assertThat(again).isEqualTo(new Saved(first.resource(), false, Optional.of("1.0.0")));
 
     assertThat(catalog.get("t1", "greet", Optional.empty()))
@@ -131,7 +141,11 @@ class WorkflowCatalogTest {
         catalog.ask(
             to ->
                 new CatalogCommand.DeployWorkflow(
-                    "t3", workflow("greet", "1.0.0", "set: {hello: moon}"), to));
+                    "t3",
+                    workflow("greet", "1.0.0", "set: {hello: moon}"),
+                    Permissions.ALL,
+                    Optional.empty(),
+                    to));
     assertThat(refusal(other)).isInstanceOf(Refusal.Conflict.class);
   }
 
@@ -142,8 +156,14 @@ class WorkflowCatalogTest {
         KIT.spawn(TestCatalogs.open(DATABASE.database(), List.of()).actor());
     TestProbe<CatalogReply> probe = KIT.createTestProbe();
     for (int i = 0; i < 20; i++) {
-      catalog.actor().tell(new CatalogCommand.DeployWorkflow("t4", text, probe.ref()));
-      other.tell(new CatalogCommand.DeployWorkflow("t4", text, probe.ref()));
+      catalog
+          .actor()
+          .tell(
+              new CatalogCommand.DeployWorkflow(
+                  "t4", text, Permissions.ALL, Optional.empty(), probe.ref()));
+      other.tell(
+          new CatalogCommand.DeployWorkflow(
+              "t4", text, Permissions.ALL, Optional.empty(), probe.ref()));
     }
     long created = 0;
     for (int i = 0; i < 40; i++) {
@@ -158,7 +178,11 @@ class WorkflowCatalogTest {
         catalog.ask(
             to ->
                 new CatalogCommand.DeployWorkflow(
-                    "t5", workflow("bad", "1.0.0", "set: {a: '${ . + }', b: '${ $no }'}"), to));
+                    "t5",
+                    workflow("bad", "1.0.0", "set: {a: '${ . + }', b: '${ $no }'}"),
+                    Permissions.ALL,
+                    Optional.empty(),
+                    to));
     assertThat(((Refusal.Invalid) refusal(reply)).faults())
         .extracting(ValidationError::pointer)
         .containsExactly("/do/0/it/set/a", "/do/0/it/set/b");
@@ -188,7 +212,11 @@ class WorkflowCatalogTest {
         .containsOnlyKeys("/do/0/ask");
     String mine =
         workflow("mine", "1.0.0", "set: {a: 1}").replace("namespace: test", "namespace: signalbox");
-    CatalogReply reply = catalog.ask(to -> new CatalogCommand.DeployWorkflow("t6", mine, to));
+    CatalogReply reply =
+        catalog.ask(
+            to ->
+                new CatalogCommand.DeployWorkflow(
+                    "t6", mine, Permissions.ALL, Optional.empty(), to));
     assertThat(((Refusal.Invalid) refusal(reply)).faults())
         .extracting(ValidationError::pointer)
         .containsExactly("/document/namespace");

@@ -7,6 +7,7 @@ import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.job.JobNotice;
@@ -77,7 +78,8 @@ final class SimulatedJob {
           TenantLimits.NONE,
           AccessRules.BUILT_IN,
           Map.of(),
-          Map.of());
+          Map.of(),
+          TenantConnections.NONE);
 
   /** A payment that took place. */
   record Effect(long call, JsonNode arguments, String receipt, boolean approved) {}
@@ -166,7 +168,7 @@ final class SimulatedJob {
 
   /** Submits a request. The answer is empty if the job refuses it. */
   Optional<RunReply.IsCall> submit(JobRequest request, Optional<String> process, String ticket) {
-    return give(new RunInput.JobRequested(request, OWNER, process, ticket))
+    return give(new RunInput.JobRequested(request, OWNER, process, ticket, Optional.empty()))
         .jobAnswer()
         .map(it -> it.toReply(RUN, state));
   }

@@ -136,7 +136,8 @@ final class ThreadFixture {
   void answer(ModelCallRecord attempt) {
     byte[] body = "{\"text\":\"done\"}".getBytes(StandardCharsets.UTF_8);
     ThreadStore.Response response =
-        new ThreadStore.Response(attempt.id(), Optional.of(body), List.of("resp_" + attempt.id()));
+        new ThreadStore.Response(
+            attempt.id(), Optional.of(body), List.of("resp_" + attempt.id()), false);
     store.record(List.of(attempt), Optional.of(response)).toCompletableFuture().join();
   }
 

@@ -23,6 +23,8 @@ class ExpiredRunsTest {
           Duration.ofSeconds(1),
           4,
           List.of(new RetentionSettings.Rule(Optional.empty(), "completed", Duration.ofDays(1))),
+          Optional.empty(),
+          Optional.empty(),
           Optional.empty());
 
   /** All that ended before July is archived; what ended in the first quarter is elsewhere. */

@@ -21,6 +21,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
@@ -119,7 +120,7 @@ class JournalReaderTest {
           RunEvent fact =
               sequence % 2 == 0
                   ? new RunEvent.RunSuspended("user:ada", java.util.Optional.empty())
-                  : new RunEvent.RunResumed("user:ada");
+                  : new RunEvent.RunResumed("user:ada", Optional.empty());
           TestJournalWriter.write(
               connection,
               "t|" + name + "-" + run,
@@ -144,7 +145,10 @@ class JournalReaderTest {
     try (Connection connection = open()) {
       TestJournalWriter.write(connection, "t|a", 1, begin());
       TestJournalWriter.write(
-          connection, "t|a", 3, turn(3, RunStatus.RUNNING, new RunEvent.RunResumed("x")));
+          connection,
+          "t|a",
+          3,
+          turn(3, RunStatus.RUNNING, new RunEvent.RunResumed("x", Optional.empty())));
       TestJournalWriter.write(connection, "u|b", 1, begin());
       connection.commit();
     }

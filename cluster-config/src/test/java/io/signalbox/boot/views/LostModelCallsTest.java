@@ -9,6 +9,7 @@ import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
@@ -114,7 +115,9 @@ class LostModelCallsTest {
             List.of(),
             Optional.empty(),
             AgentDefinition.Limits.STANDARD,
-            Optional.empty());
+            Optional.empty(),
+            Optional.empty(),
+            AgentCapabilities.NONE);
     List<SessionEvent> events =
         List.of(
             new SessionEvent.MessageReceived(
@@ -125,9 +128,13 @@ class LostModelCallsTest {
                 List.of(),
                 "Hi",
                 Json.object(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty()),
-            new SessionEvent.ModelAsked("k", 1),
-            new SessionEvent.ModelAsked("k", 2),
+            new SessionEvent.ModelAsked("k", 1, Optional.empty(), false),
+            new SessionEvent.ModelAsked("k", 2, Optional.empty(), false),
             new SessionEvent.ModelAsked("k", 2, Optional.empty(), true));
     for (int i = 0; i < events.size(); i++) {
       TestJournalWriter.write(

@@ -90,6 +90,10 @@ final class TestJournalWriter {
         "user:ada",
         hidden,
         Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -146,7 +150,11 @@ final class TestJournalWriter {
   static void talk(Connection connection, String id, String... keys) throws SQLException {
     for (int i = 0; i < keys.length; i++) {
       SessionEventBatch turn =
-          new SessionEventBatch(BEGIN, "", List.of(new SessionEvent.ModelAsked(keys[i], 1)), true);
+          new SessionEventBatch(
+              BEGIN,
+              "",
+              List.of(new SessionEvent.ModelAsked(keys[i], 1, Optional.empty(), false)),
+              true);
       write(connection, id, i + 1, "session-turn", turn);
     }
   }

@@ -97,8 +97,8 @@ class ViewActorTest {
     for (int i = 2; i <= LONG_TURNS; i++) {
       boolean last = i == LONG_TURNS;
       RunEvent[] facts = {
-        new RunEvent.RunResumed("user:ada"),
-        last ? TestJournalWriter.completed() : new RunEvent.RunResumed("b")
+        new RunEvent.RunResumed("user:ada", Optional.empty()),
+        last ? TestJournalWriter.completed() : new RunEvent.RunResumed("b", Optional.empty())
       };
       RunStatus status = last ? RunStatus.COMPLETED : RunStatus.RUNNING;
       TestJournalWriter.write(connection, "long|x", i, turn(2L * i - 2, status, facts));

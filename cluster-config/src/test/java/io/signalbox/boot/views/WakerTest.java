@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -128,7 +129,7 @@ class WakerTest {
     startAndSweep();
     writeRuns(2, Instant.now());
     receive(2);
-    RunEvent moved = new RunEvent.RunResumed("user:ada");
+    RunEvent moved = new RunEvent.RunResumed("user:ada", Optional.empty());
     write("run|t|r1", 2, "turn", turn(2, RunStatus.COMPLETED, TestJournalWriter.completed()));
     write("run|t|r0", 2, "turn", due(turn(2, RunStatus.RUNNING, moved), Instant.now()));
     assertThat(pings.receiveMessage(SOON)).isEqualTo(new WakePing("run", "t|r0", 2));

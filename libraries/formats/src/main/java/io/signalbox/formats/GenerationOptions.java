@@ -35,11 +35,6 @@ public record GenerationOptions(
     extras = Collections.unmodifiableMap(new TreeMap<>(extras));
   }
 
-  /** Returns a copy with the given output limit. */
-  public GenerationOptions withMaxOutputTokens(int limit) {
-    return new GenerationOptions(Optional.of(limit), sampling, thinking, format, cache, extras);
-  }
-
   /** How tokens are chosen, and where the reply stops. */
   public record Sampling(
       Optional<Double> temperature,

@@ -38,31 +38,6 @@ public record AgentDefinition(
     tools = List.copyOf(tools);
   }
 
-  /** Creates an agent without an owner. */
-  public AgentDefinition(
-      String name,
-      String role,
-      String goal,
-      String instructions,
-      String model,
-      List<String> tools,
-      Optional<JsonNode> outputSchema,
-      Limits limits,
-      Optional<JsonNode> script) {
-    this(
-        name,
-        role,
-        goal,
-        instructions,
-        model,
-        tools,
-        outputSchema,
-        limits,
-        script,
-        Optional.empty(),
-        AgentCapabilities.NONE);
-  }
-
   /** Returns whether one of the agent's tool names or patterns matches the tool. */
   public boolean allowsTool(String tool) {
     return tools.stream().anyMatch(it -> GlobPattern.matches(it, tool));

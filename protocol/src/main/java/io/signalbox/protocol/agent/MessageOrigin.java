@@ -40,12 +40,6 @@ public record MessageOrigin(
     ownedBy = ownedBy.filter(it -> !it.equals(Owner.of(startedBy)));
   }
 
-  /** Creates the origin of a message outside a replay. */
-  public MessageOrigin(
-      List<String> namespaces, String startedBy, Optional<String> root, Optional<SpanId> trace) {
-    this(namespaces, startedBy, root, trace, Optional.empty(), Optional.empty());
-  }
-
   /** Returns the owner of the model calls, who pays for them. */
   public Owner owner() {
     return ownedBy.orElseGet(() -> Owner.of(startedBy));

@@ -65,30 +65,6 @@ public interface SessionCommand extends Sent {
       tools = List.copyOf(tools);
     }
 
-    /** Creates a command that carries its message inline. */
-    public Converse(
-        RunId run,
-        String key,
-        int attempt,
-        AgentDefinition agent,
-        List<ToolDefinition> tools,
-        String message,
-        JsonNode data) {
-      this(
-          run,
-          key,
-          attempt,
-          agent,
-          tools,
-          message,
-          data,
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty());
-    }
-
     /** Returns a copy with the text, data and attachments that passed the guardrails. */
     public Converse withCheckedContent(
         String text, JsonNode other, Optional<JsonNode> attachments) {

@@ -79,31 +79,6 @@ public sealed interface SessionEvent {
       tools = List.copyOf(tools);
     }
 
-    /** Creates the event for a fully trusted message. */
-    public MessageReceived(
-        String key,
-        RunId run,
-        int attempt,
-        AgentDefinition agent,
-        List<ToolDefinition> tools,
-        String message,
-        JsonNode data,
-        Optional<JsonNode> claimed) {
-      this(
-          key,
-          run,
-          attempt,
-          agent,
-          tools,
-          message,
-          data,
-          claimed,
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty());
-    }
-
     /** Returns a copy with the message inline. The blob must have been loaded. */
     public MessageReceived withResolvedMessage() {
       return claimed
@@ -163,10 +138,6 @@ public sealed interface SessionEvent {
     public ModelAsked(String key, int call, Optional<String> purpose, boolean again) {
       this(key, call, purpose, again, Optional.empty());
     }
-
-    public ModelAsked(String key, int call) {
-      this(key, call, Optional.empty(), false);
-    }
   }
 
   /**
@@ -205,11 +176,6 @@ public sealed interface SessionEvent {
       implements SessionEvent {
     @JsonCreator
     public Continued {}
-
-    /** Creates the event for a history that needs only one. */
-    public Continued(SessionId from, String through, String by, JsonNode past) {
-      this(from, through, by, past, false, false);
-    }
 
     @Override
     public String key() {
@@ -278,11 +244,6 @@ public sealed interface SessionEvent {
       implements SessionEvent {
     @JsonCreator
     public SessionErased {}
-
-    /** Creates an erasure that keeps the rows. */
-    public SessionErased(String by, String reason) {
-      this(by, reason, Optional.empty());
-    }
 
     /** Returns whether the session keeps its key and starts again without a history. */
     public boolean leavesSessionUsable() {

@@ -111,12 +111,6 @@ public record AuditNote(
         tenant, actor, action, target, result, rule, Optional.of(id), onBehalfOf, detail);
   }
 
-  /** Returns a copy for an action taken on behalf of the given principal. */
-  public AuditNote withOnBehalfOf(String principal) {
-    return new AuditNote(
-        tenant, actor, action, target, result, rule, run, Optional.of(principal), detail);
-  }
-
   private AuditNote withResult(Result newResult) {
     return new AuditNote(tenant, actor, action, target, newResult, rule, run, onBehalfOf, detail);
   }

@@ -37,10 +37,6 @@ public sealed interface CatalogCommand {
       Optional<WorkflowAuthor> author,
       ActorRef<CatalogReply> replyTo)
       implements CatalogCommand {
-    /** Deploys with permission for all namespaces. */
-    public DeployWorkflow(String tenant, String text, ActorRef<CatalogReply> replyTo) {
-      this(tenant, text, Permissions.ALL, Optional.empty(), replyTo);
-    }
 
     /** Deploys as this principal. */
     public DeployWorkflow(Principal by, String text, ActorRef<CatalogReply> replyTo) {
@@ -143,17 +139,7 @@ public sealed interface CatalogCommand {
       Permissions rights,
       Optional<String> author,
       ActorRef<CatalogReply> replyTo)
-      implements CatalogCommand {
-    /** Stores an agent without recording an author. */
-    public PutAgent(
-        String tenant,
-        AgentDefinition agent,
-        JsonNode body,
-        Permissions rights,
-        ActorRef<CatalogReply> replyTo) {
-      this(tenant, agent, body, rights, Optional.empty(), replyTo);
-    }
-  }
+      implements CatalogCommand {}
 
   /**
    * Lists the versions of an agent from the given number downwards, even if it was deleted. The

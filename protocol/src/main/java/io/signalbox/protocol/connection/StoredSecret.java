@@ -14,11 +14,6 @@ public record StoredSecret(String version, Optional<SecretValue> value, List<Str
     origins = List.copyOf(origins);
   }
 
-  /** Creates a secret that is bound to no origin. */
-  public StoredSecret(String version, Optional<SecretValue> value) {
-    this(version, value, List.of());
-  }
-
   /** The kind in the resource table. */
   public static final String KIND = "secret";
 

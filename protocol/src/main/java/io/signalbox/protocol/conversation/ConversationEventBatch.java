@@ -45,11 +45,6 @@ public record ConversationEventBatch(Instant at, String previous, Share share, L
       implements Event {
     @JsonCreator
     public Erased {}
-
-    /** Creates an erasure that keeps the rows. */
-    public Erased(String by, String reason) {
-      this(by, reason, Optional.empty());
-    }
   }
 
   /** Returns whether this row deletes all earlier rows. */

@@ -135,17 +135,6 @@ public record Guardrail(
       ancestors = ancestors.map(List::copyOf);
     }
 
-    /** Creates a location in a run without a parent. */
-    public Location(String namespace, String agent, String target) {
-      this(namespace, agent, target, Optional.empty());
-    }
-
-    /** Creates a location outside a replay. */
-    public Location(
-        String namespace, String agent, String target, Optional<List<String>> ancestors) {
-      this(namespace, agent, target, ancestors, false, Optional.empty());
-    }
-
     /** Returns the namespace, followed by those of the ancestors. */
     public List<String> namespaces() {
       return Stream.concat(Stream.of(namespace), ancestors.stream().flatMap(List::stream)).toList();

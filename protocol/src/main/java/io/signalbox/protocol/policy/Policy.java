@@ -74,16 +74,5 @@ public record Policy(String name, String description, String mode, List<Rule> ru
       approvers = List.copyOf(approvers);
       localTools = List.copyOf(localTools);
     }
-
-    /** Creates a rule for gateway tools only. */
-    public Rule(
-        String id,
-        Effect effect,
-        List<String> tools,
-        Optional<String> when,
-        List<String> approvers,
-        Optional<String> reason) {
-      this(id, effect, tools, when, approvers, reason, List.of(), Optional.empty());
-    }
   }
 }

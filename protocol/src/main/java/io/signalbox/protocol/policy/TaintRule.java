@@ -81,30 +81,4 @@ public record TaintRule(
   public Optional<String> planModel() {
     return plan.map(it -> it.path("model").textValue());
   }
-
-  /** Creates a rule for the gateway's own agents. */
-  public TaintRule(
-      String name,
-      String description,
-      List<String> namespaces,
-      List<String> agents,
-      List<String> tools,
-      Optional<String> onSteered,
-      Optional<String> ruleOfTwo,
-      List<String> approvers) {
-    this(
-        name,
-        description,
-        namespaces,
-        agents,
-        tools,
-        onSteered,
-        ruleOfTwo,
-        approvers,
-        false,
-        List.of(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
-  }
 }

@@ -29,23 +29,9 @@ public record ModelCallRules(
     guardrails = Map.copyOf(guardrails);
   }
 
-  /** Creates the rules of a tenant without rules for local tool calls. */
-  public ModelCallRules(
-      TenantLimits limits,
-      Map<String, ModelRoute> routes,
-      boolean metadataOnly,
-      Map<String, Guardrail> guardrails) {
-    this(limits, routes, metadataOnly, guardrails, false, Teams.NONE);
-  }
-
-  /** Creates the rules of a tenant without guardrails. */
-  public ModelCallRules(TenantLimits limits, Map<String, ModelRoute> routes, boolean metadataOnly) {
-    this(limits, routes, metadataOnly, Map.of());
-  }
-
   /** Creates the rules of a tenant that keeps content unless a route says otherwise. */
   public ModelCallRules(TenantLimits limits, Map<String, ModelRoute> routes) {
-    this(limits, routes, false);
+    this(limits, routes, false, Map.of(), false, Teams.NONE);
   }
 
   /** Returns whether a rule or a freeze may deny or hold a local tool call. */

@@ -55,50 +55,6 @@ public record ApprovalView(
     delegations = delegations.map(List::copyOf);
   }
 
-  /** Creates a view without terms, claims or delegations. */
-  public ApprovalView(
-      String id,
-      String run,
-      String task,
-      String status,
-      String title,
-      JsonNode details,
-      Optional<String> tool,
-      Optional<JsonNode> arguments,
-      Optional<String> argumentsHash,
-      Optional<String> risk,
-      String requestedBy,
-      List<String> approvers,
-      int quorum,
-      Instant requestedAt,
-      Optional<Instant> expires,
-      List<Escalation> escalate,
-      int escalated,
-      List<Vote> decisions) {
-    this(
-        id,
-        run,
-        task,
-        status,
-        title,
-        details,
-        tool,
-        arguments,
-        argumentsHash,
-        risk,
-        requestedBy,
-        approvers,
-        quorum,
-        requestedAt,
-        expires,
-        escalate,
-        escalated,
-        decisions,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
-  }
-
   /** Returns the terms that govern the approval. */
   public ApprovalTerms termsOrDefault() {
     return terms.orElse(ApprovalTerms.NONE);
@@ -144,11 +100,6 @@ public record ApprovalView(
       to = List.copyOf(to);
       channels = channels.map(List::copyOf);
     }
-
-    /** Creates an escalation without notifications. */
-    public Escalation(Instant at, List<String> to) {
-      this(at, to, Optional.empty());
-    }
   }
 
   /**
@@ -169,11 +120,6 @@ public record ApprovalView(
       Optional<String> onBehalfOf) {
     @JsonCreator
     public Vote {}
-
-    /** Creates a vote that came through the API and concerns no arguments. */
-    public Vote(String decision, String by, Optional<String> reason, Instant at) {
-      this(decision, by, reason, at, Optional.empty(), Optional.empty(), Optional.empty());
-    }
   }
 
   /** An approver's claim. No other approver can decide until it expires. */

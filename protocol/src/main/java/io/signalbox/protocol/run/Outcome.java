@@ -81,18 +81,6 @@ public sealed interface Outcome extends Sent {
     @JsonCreator
     public Failed {}
 
-    /** Creates a failure that a retry does not continue. */
-    public Failed(
-        String kind,
-        int status,
-        String detail,
-        Optional<Duration> retryAfter,
-        Optional<WorkflowError> error,
-        Optional<LimitExceeded> limited,
-        Optional<String> code) {
-      this(kind, status, detail, retryAfter, error, limited, code, false, Optional.empty());
-    }
-
     /**
      * Creates a failure with the code of its limit or its error, or else the general code of its
      * kind.
@@ -111,7 +99,9 @@ public sealed interface Outcome extends Sent {
           retryAfter,
           error,
           limited,
-          impliedCode(kind, status, error, limited).asField());
+          impliedCode(kind, status, error, limited).asField(),
+          false,
+          Optional.empty());
     }
 
     /** Creates a failure that no limit caused. */

@@ -27,9 +27,4 @@ public record ParentRun(
   public ParentRun {
     namespaces = namespaces.map(List::copyOf);
   }
-
-  /** Creates a parent without namespaces and root. */
-  public ParentRun(String run, String task, String key, boolean awaited, int depth) {
-    this(run, task, key, awaited, depth, Optional.empty(), Optional.empty());
-  }
 }

@@ -53,16 +53,6 @@ public record ReplayMode(
     crews = crews.filter(it -> !it.isEmpty()).map(Map::copyOf);
   }
 
-  /** Creates the mode of a replay whose agents begin with empty sessions. */
-  public ReplayMode(
-      String id,
-      String model,
-      boolean liveReads,
-      List<ToolDefinition> tools,
-      List<JsonNode> agents) {
-    this(id, model, liveReads, tools, agents, Optional.empty(), Optional.empty());
-  }
-
   /** Returns a copy in which the workflows with these digests replace the crews of their names. */
   public ReplayMode withCrews(Map<String, String> digests) {
     return new ReplayMode(id, model, liveReads, tools, agents, histories, Optional.of(digests));

@@ -215,12 +215,6 @@ public interface RunCommand extends Sent {
       memory = memory.map(List::copyOf);
       shown = shown.map(List::copyOf);
     }
-
-    /** Creates a request without earlier messages. */
-    public RequestTool(
-        SessionId session, String agentKey, String callId, String tool, JsonNode arguments) {
-      this(session, agentKey, callId, tool, arguments, Optional.empty(), Optional.empty());
-    }
   }
 
   /**

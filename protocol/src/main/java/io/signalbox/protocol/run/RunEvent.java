@@ -143,33 +143,6 @@ public sealed interface RunEvent {
     public Owner owner() {
       return caller.map(Caller::owner).orElseGet(() -> Owner.of(startedBy));
     }
-
-    /** Creates the event for a definition without secrets. */
-    public RunStarted(
-        WorkflowRef workflow,
-        String digest,
-        JsonNode input,
-        Optional<JsonNode> value,
-        Map<String, String> labels,
-        String startedBy,
-        boolean hidden,
-        Optional<Instant> deadline,
-        Optional<ParentRun> parent) {
-      this(
-          workflow,
-          digest,
-          input,
-          value,
-          labels,
-          startedBy,
-          hidden,
-          deadline,
-          parent,
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty());
-    }
   }
 
   record RunSuspended(
@@ -202,11 +175,6 @@ public sealed interface RunEvent {
   record RunResumed(String by, Optional<Instant> since) implements RunEvent {
     @JsonCreator
     public RunResumed {}
-
-    /** Creates the event in the form of old journals. */
-    public RunResumed(String by) {
-      this(by, Optional.empty());
-    }
   }
 
   record RunCancelled(String by, @ErasableContent.Elements Optional<String> reason)
@@ -225,11 +193,6 @@ public sealed interface RunEvent {
     @JsonCreator
     public RunRetried {
       deadlines = deadlines.map(Map::copyOf);
-    }
-
-    /** Creates the event in the form of old journals. */
-    public RunRetried(String by, Optional<String> task) {
-      this(by, task, Optional.empty());
     }
   }
 
@@ -356,15 +319,6 @@ public sealed interface RunEvent {
       implements RunEvent {
     @JsonCreator
     public TaskCompleted {}
-
-    public TaskCompleted(
-        long id,
-        String task,
-        Optional<JsonNode> output,
-        Optional<JsonNode> context,
-        Optional<FlowDirective> then) {
-      this(id, task, output, context, then, Optional.empty());
-    }
   }
 
   record TaskFaulted(long id, String task, WorkflowError error) implements RunEvent {}
@@ -773,11 +727,6 @@ public sealed interface RunEvent {
       implements RunEvent {
     @JsonCreator
     public ApprovalDecided {}
-
-    /** Creates a vote that leaves the arguments unchanged. */
-    public ApprovalDecided(long id, String task, String approvalId, Vote vote, boolean settled) {
-      this(id, task, approvalId, vote, settled, Optional.empty());
-    }
   }
 
   /** An approver claimed the request. No other approver can decide until the claim expires. */
@@ -904,12 +853,6 @@ public sealed interface RunEvent {
       implements RunEvent {
     @JsonCreator
     public ChildPinned {}
-
-    /** Creates the event for a child that calls no agents, neither itself nor in its children. */
-    public ChildPinned(
-        long id, String task, String key, String run, WorkflowRef workflow, String digest) {
-      this(id, task, key, run, workflow, digest, false);
-    }
   }
 
   /**

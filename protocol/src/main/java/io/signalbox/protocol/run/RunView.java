@@ -36,41 +36,6 @@ public record RunView(
     currentTasks = List.copyOf(currentTasks);
   }
 
-  /** Creates the view of a run without a parent, fork source or compensation. */
-  public RunView(
-      String id,
-      WorkflowRef workflow,
-      String digest,
-      RunStatus status,
-      JsonNode input,
-      Optional<JsonNode> output,
-      Optional<WorkflowError> error,
-      Map<String, String> labels,
-      Instant startedAt,
-      Optional<Instant> endedAt,
-      List<WaitingFor> waitingFor,
-      List<String> currentTasks,
-      Usage usage) {
-    this(
-        id,
-        workflow,
-        digest,
-        status,
-        input,
-        output,
-        error,
-        labels,
-        startedAt,
-        endedAt,
-        waitingFor,
-        currentTasks,
-        usage,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
-  }
-
   /** Returns a copy that waits only for the given items. */
   public RunView waitingFor(List<WaitingFor> other) {
     return new RunView(

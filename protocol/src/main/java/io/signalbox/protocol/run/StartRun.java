@@ -176,18 +176,6 @@ public record StartRun(
         Optional.empty());
   }
 
-  /** Creates a run without a caller's credential. */
-  public StartRun(
-      WorkflowRef workflow,
-      String digest,
-      JsonNode input,
-      Map<String, String> labels,
-      String startedBy,
-      boolean hidden,
-      Optional<ParentRun> parent) {
-    this(workflow, digest, input, labels, startedBy, hidden, parent, Optional.empty());
-  }
-
   /** Creates a run without a parent. */
   public StartRun(
       WorkflowRef workflow,
@@ -196,6 +184,6 @@ public record StartRun(
       Map<String, String> labels,
       String startedBy,
       boolean hidden) {
-    this(workflow, digest, input, labels, startedBy, hidden, Optional.empty());
+    this(workflow, digest, input, labels, startedBy, hidden, Optional.empty(), Optional.empty());
   }
 }

@@ -50,11 +50,6 @@ public interface ThreadStore {
     public Response {
       clientIds = List.copyOf(clientIds);
     }
-
-    /** Creates a response that no guardrail holds. */
-    public Response(String id, Optional<byte[]> body, List<String> clientIds) {
-      this(id, body, clientIds, false);
-    }
   }
 
   /**

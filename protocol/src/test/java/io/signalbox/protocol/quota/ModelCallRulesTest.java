@@ -3,6 +3,7 @@ package io.signalbox.protocol.quota;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.model.ModelRoute;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,8 @@ class ModelCallRulesTest {
     assertThat(rules.keepsContent("openai/private")).isTrue();
     assertThat(rules.keepsContent("private")).isFalse();
     assertThat(rules.keepsContent("route/private")).isFalse();
-    ModelCallRules metadataOnly = new ModelCallRules(TenantLimits.NONE, routes, true);
+    ModelCallRules metadataOnly =
+        new ModelCallRules(TenantLimits.NONE, routes, true, Map.of(), false, Teams.NONE);
     assertThat(metadataOnly.keepsContent("old")).isFalse();
     assertThat(metadataOnly.keepsContent("openai/m")).isFalse();
   }

@@ -9,6 +9,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Sent;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -128,14 +129,33 @@ class SentTest {
             List.of("t"),
             Optional.empty(),
             AgentDefinition.Limits.STANDARD,
-            Optional.empty());
+            Optional.empty(),
+            Optional.empty(),
+            AgentCapabilities.NONE);
     arrives(
         new SessionCommand.Converse(
-            RUN, "r1-4", 1, agent, List.of(tool()), "hi", NullNode.getInstance()));
+            RUN,
+            "r1-4",
+            1,
+            agent,
+            List.of(tool()),
+            "hi",
+            NullNode.getInstance(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()));
     arrives(new SessionCommand.ModelReplied("r1-4", 1, new ModelAnswer.Failed(503, "busy")));
     arrives(
         new RunCommand.RequestTool(
-            new SessionId("default", "a", "s|1"), "r1-4", "m0001t001", "t", Json.object()));
+            new SessionId("default", "a", "s|1"),
+            "r1-4",
+            "m0001t001",
+            "t",
+            Json.object(),
+            Optional.empty(),
+            Optional.empty()));
     var entry =
         new SessionView.Entry(NOW, "user", "hi", Optional.empty(), Json.object().put("key", "k"));
     arrives(new SessionView("a", "s", "idle", List.of(entry), Usage.NONE));
@@ -160,6 +180,10 @@ class SentTest {
                 Optional.empty(),
                 List.of(waiting),
                 List.of("/do/0/a"),
-                Usage.NONE)));
+                Usage.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty())));
   }
 }

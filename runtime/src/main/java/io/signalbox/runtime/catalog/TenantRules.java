@@ -80,42 +80,6 @@ public record TenantRules(
         limits, modelRoutes, metadataOnly, guardrails, hasLocalRules, accessRules.roles().teams());
   }
 
-  /** Creates rules without stored secrets and providers. */
-  public TenantRules(
-      long version,
-      Map<String, ToolDefinition> tools,
-      Map<String, AgentDefinition> agents,
-      Map<String, StandingGrant> grants,
-      TaintPolicy taint,
-      TenantLimits limits,
-      AccessRules access,
-      Map<String, Guardrail> guardrails,
-      Map<String, ModelRoute> routes) {
-    this(
-        version,
-        tools,
-        agents,
-        grants,
-        taint,
-        limits,
-        access,
-        guardrails,
-        routes,
-        TenantConnections.NONE);
-  }
-
-  /** Creates rules without guardrails and model routes. */
-  public TenantRules(
-      long version,
-      Map<String, ToolDefinition> tools,
-      Map<String, AgentDefinition> agents,
-      Map<String, StandingGrant> grants,
-      TaintPolicy taint,
-      TenantLimits limits,
-      AccessRules access) {
-    this(version, tools, agents, grants, taint, limits, access, Map.of(), Map.of());
-  }
-
   /**
    * Creates rules with the built-in roles and the standard taint policy, and without grants,
    * policies, guardrails or limits.
@@ -129,7 +93,10 @@ public record TenantRules(
         Map.of(),
         TaintPolicy.DEFAULTS,
         TenantLimits.NONE,
-        AccessRules.BUILT_IN);
+        AccessRules.BUILT_IN,
+        Map.of(),
+        Map.of(),
+        TenantConnections.NONE);
   }
 
   /** Returns the check of the definitions that runs may use. */

@@ -50,12 +50,6 @@ public record RetentionSettings(
     }
   }
 
-  /** Creates settings that keep idle sessions and conversations. */
-  public RetentionSettings(
-      Duration checkEvery, int batch, List<Rule> rules, Optional<Duration> archiveAfter) {
-    this(checkEvery, batch, rules, archiveAfter, Optional.empty(), Optional.empty());
-  }
-
   /** Reads {@code signalbox.runtime.retention}. */
   public static RetentionSettings from(Config retention) {
     List<Rule> rules = new ArrayList<>();

@@ -40,9 +40,9 @@ class LifecycleEventMapperTest {
     assertThat(
             types(
                 new RunEvent.RunSuspended("ada", Optional.empty()),
-                new RunEvent.RunResumed("ada"),
+                new RunEvent.RunResumed("ada", Optional.empty()),
                 new RunEvent.RunFaulted(error),
-                new RunEvent.RunRetried("ada", Optional.empty()),
+                new RunEvent.RunRetried("ada", Optional.empty(), Optional.empty()),
                 new RunEvent.RunCancelled("ada", Optional.empty()),
                 new RunEvent.RunCompleted(Json.object())))
         .containsExactly(
@@ -86,7 +86,12 @@ class LifecycleEventMapperTest {
                 new Outcome.Succeeded(Json.object().put("n", 1), Usage.NONE),
                 "answer"),
             new RunEvent.TaskCompleted(
-                5, "/do/0/a", Optional.empty(), Optional.empty(), Optional.empty()));
+                5,
+                "/do/0/a",
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()));
     assertThat(told.stream().map(TypedEvent::type))
         .containsExactly(
             "task.created",

@@ -27,6 +27,8 @@ class DeniedToolsTest {
             List.of("shop.*"),
             Optional.of(when).filter(it -> !it.isEmpty()),
             List.of(),
+            Optional.empty(),
+            List.of(),
             Optional.empty());
     CompiledPolicy policy =
         CompiledPolicy.compile(new Policy("p", "", mode, List.of(rule))).policy().orElseThrow();

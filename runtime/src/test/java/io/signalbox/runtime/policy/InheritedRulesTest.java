@@ -40,7 +40,12 @@ class InheritedRulesTest {
             List.of(),
             Optional.of(action),
             Optional.empty(),
-            List.of());
+            List.of(),
+            false,
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     return new TaintPolicy(List.of(rule))
         .resolve(TOOL, "crews", List.of("team", "shop"), "a")
         .onSteered();

@@ -21,7 +21,14 @@ class RetentionSettingsTest {
   @Test
   void nothingIsDeletedByDefault() {
     assertThat(read(""))
-        .isEqualTo(new RetentionSettings(Duration.ofMinutes(10), 500, List.of(), Optional.empty()));
+        .isEqualTo(
+            new RetentionSettings(
+                Duration.ofMinutes(10),
+                500,
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()));
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.llm.wire.EarlierExchange;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.local.TaintEvidence;
@@ -62,7 +63,10 @@ final class OutsideAgent {
             Map.of(),
             new TaintPolicy(taintRules),
             TenantLimits.NONE,
-            AccessRules.BUILT_IN);
+            AccessRules.BUILT_IN,
+            Map.of(),
+            Map.of(),
+            TenantConnections.NONE);
   }
 
   void store(String id, ClientTranscript request, JsonNode response) {

@@ -21,7 +21,7 @@ class EntityChainCheckTest {
 
   EntityChainCheckTest() {
     for (int i = 1; i <= 4; i++) {
-      RunEvent fact = i == 1 ? started() : new RunEvent.RunResumed("user:ada");
+      RunEvent fact = i == 1 ? started() : new RunEvent.RunResumed("user:ada", Optional.empty());
       RunEventBatch turn =
           new RunEventBatch(
               i,

@@ -75,7 +75,10 @@ class HistoryEventMapperTest {
 
   @Test
   void retryingTheRunNamesTheTaskItWasAskedFor() {
-    assertThat(events(new RunEvent.RunRetried("user:ada", Optional.of(ASK))).getFirst().task())
+    assertThat(
+            events(new RunEvent.RunRetried("user:ada", Optional.of(ASK), Optional.empty()))
+                .getFirst()
+                .task())
         .isEqualTo(ASK);
   }
 }

@@ -74,6 +74,10 @@ final class RunEventBatchBuilder {
         "user:ada",
         false,
         Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -90,7 +94,7 @@ final class RunEventBatchBuilder {
 
   static RunEvent completed(long id, String pointer) {
     return new RunEvent.TaskCompleted(
-        id, pointer, Optional.empty(), Optional.empty(), Optional.empty());
+        id, pointer, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   static RunEvent called(long id, String pointer, String key, int attempt, CallKind kind) {
@@ -164,8 +168,16 @@ final class RunEventBatchBuilder {
   }
 
   static RunEvent decided(long id, String pointer, String approval, String decision) {
-    ApprovalView.Vote vote = new ApprovalView.Vote(decision, "user:bob", Optional.empty(), BEGIN);
-    return new RunEvent.ApprovalDecided(id, pointer, approval, vote, true);
+    ApprovalView.Vote vote =
+        new ApprovalView.Vote(
+            decision,
+            "user:bob",
+            Optional.empty(),
+            BEGIN,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+    return new RunEvent.ApprovalDecided(id, pointer, approval, vote, true, Optional.empty());
   }
 
   static WorkflowError error(String pointer) {

@@ -22,6 +22,7 @@ import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RunTraceBuilderTest {
@@ -105,9 +106,9 @@ class RunTraceBuilderTest {
     trace.addModelSpans(
         "r1-2",
         List.of(
-            said(1, new SessionEvent.ModelAsked("r1-2", 1)),
+            said(1, new SessionEvent.ModelAsked("r1-2", 1, Optional.empty(), false)),
             said(3, new SessionEvent.ModelReplied("r1-2", 1, text)),
-            said(4, new SessionEvent.ModelAsked("another", 1))));
+            said(4, new SessionEvent.ModelAsked("another", 1, Optional.empty(), false))));
     JsonNode root = trace.toJson(false);
     JsonNode agent = root.at("/children/0/children/0");
     assertThat(agent.path("children")).hasSize(1);

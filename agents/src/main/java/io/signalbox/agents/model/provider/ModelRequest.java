@@ -51,30 +51,6 @@ public record ModelRequest(
     FORBIDDEN
   }
 
-  /** Creates a request in which the model may call the tools. */
-  public ModelRequest(
-      String tenant,
-      AgentDefinition agent,
-      List<ToolDefinition> tools,
-      String system,
-      List<PromptMessage> messages,
-      int call,
-      JsonNode scriptInputs,
-      Optional<StreamedOutput> live,
-      ModelTimeouts timeouts) {
-    this(
-        tenant,
-        agent,
-        tools,
-        system,
-        messages,
-        call,
-        scriptInputs,
-        live,
-        timeouts,
-        ToolUse.ALLOWED);
-  }
-
   /** Returns the images and files of all messages. */
   public Stream<Attachment> attachments() {
     return messages.stream().flatMap(it -> it.attachments().stream());

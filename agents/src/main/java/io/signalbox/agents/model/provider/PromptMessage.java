@@ -62,10 +62,6 @@ public sealed interface PromptMessage {
       this(callId, tool, text, failed, attachments, "");
     }
 
-    public Tool(String callId, String tool, String text, boolean failed) {
-      this(callId, tool, text, failed, List.of());
-    }
-
     /** Returns a copy that is followed by the notice. */
     public Tool withNotice(String words) {
       return new Tool(callId, tool, text, failed, attachments, words);

@@ -134,10 +134,19 @@ final class GuardedModelFixture implements DetectorDescriptor {
             .withGuards(
                 Optional.of(
                     new AppliedGuardrails(
-                        new Guardrail.Location("", "", "m"), List.of(rule), isApproved)));
+                        new Guardrail.Location(
+                            "", "", "m", Optional.empty(), false, Optional.empty()),
+                        List.of(rule),
+                        isApproved)));
     return new ModelCallContext(
         call,
-        new MessageOrigin(List.of("signalbox"), "key:app", Optional.empty(), Optional.empty()),
+        new MessageOrigin(
+            List.of("signalbox"),
+            "key:app",
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()),
         new ClientRequest(api, "m", false, json(body), Map.of()),
         Optional.of(
             new ModelCallReference(

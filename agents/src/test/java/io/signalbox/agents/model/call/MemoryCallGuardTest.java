@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.signalbox.agents.TestGuardrails;
+import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailAction;
@@ -57,7 +58,12 @@ class MemoryCallGuardTest {
     return new MemoryCallGuard(
         TestGuardrails.accounting(
             new ModelCallRules(
-                new TenantLimits(List.of(), freezes), Map.of(), false, Map.of("g", rule)),
+                new TenantLimits(List.of(), freezes),
+                Map.of(),
+                false,
+                Map.of("g", rule),
+                false,
+                Teams.NONE),
             (_, _, _) -> CompletableFuture.failedStage(new TimeoutException())),
         TestGuardrails.standard(),
         (_, _) -> Optional.empty());

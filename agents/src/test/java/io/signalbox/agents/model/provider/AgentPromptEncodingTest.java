@@ -173,7 +173,8 @@ class AgentPromptEncodingTest {
         List.of(
             new PromptMessage.User("Look."),
             new PromptMessage.Agent("", List.of(call)),
-            new PromptMessage.Tool(call.id(), call.tool(), "Taken.", false).withNotice("Reply."));
+            new PromptMessage.Tool(call.id(), call.tool(), "Taken.", false, List.of())
+                .withNotice("Reply."));
     var names = ToolNameMapping.of(List.of(call.tool()));
     return new AgentPrompts(
             ModelRequestFixtures.request(agent, 1, messages),

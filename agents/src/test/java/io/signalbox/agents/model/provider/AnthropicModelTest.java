@@ -102,8 +102,8 @@ class AnthropicModelTest extends HttpProviderContract {
             List.of(
                 new PromptMessage.User("Go"),
                 new PromptMessage.Agent("I look.", calls, Optional.of(stored)),
-                new PromptMessage.Tool("a", "github.get-diff", "1", false),
-                new PromptMessage.Tool("b", "github.get-diff", "2", false))));
+                new PromptMessage.Tool("a", "github.get-diff", "1", false, List.of()),
+                new PromptMessage.Tool("b", "github.get-diff", "2", false, List.of()))));
     JsonNode content = server.got.take().body().at("/messages/1/content");
     assertThat(content)
         .map(it -> it.path("id").asText(it.toString()))
@@ -152,8 +152,8 @@ class AnthropicModelTest extends HttpProviderContract {
             List.of(
                 new PromptMessage.User("Go"),
                 new PromptMessage.Agent("", List.of(one, two)),
-                new PromptMessage.Tool("m0001t001", "github.get-diff", "a", false),
-                new PromptMessage.Tool("m0001t002", "github.get-diff", "b", true))));
+                new PromptMessage.Tool("m0001t001", "github.get-diff", "a", false, List.of()),
+                new PromptMessage.Tool("m0001t002", "github.get-diff", "b", true, List.of()))));
     JsonNode messages = server.got.take().body().path("messages");
     assertThat(messages).hasSize(3);
     assertThat(messages.at("/1/content/1/input").isObject()).isTrue();

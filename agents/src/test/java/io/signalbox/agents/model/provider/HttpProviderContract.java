@@ -3,6 +3,7 @@ package io.signalbox.agents.model.provider;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.model.provider.ModelRequest.ToolUse;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -232,7 +233,7 @@ abstract class HttpProviderContract extends ModelContract {
             List.of(
                 new PromptMessage.User("Review this"),
                 new PromptMessage.Agent(wanted.content(), List.of(call), wanted.attached()),
-                new PromptMessage.Tool("m0001t001", "github.get-diff", "fine", false))));
+                new PromptMessage.Tool("m0001t001", "github.get-diff", "fine", false, List.of()))));
     server.got.take();
     JsonNode said = server.got.take().body().path("messages");
     assertThat(said.toString()).contains(thought()).contains("m0001t001").contains("number");
@@ -287,7 +288,8 @@ abstract class HttpProviderContract extends ModelContract {
         1,
         Json.object().put(ModelRequest.SESSION, session),
         Optional.empty(),
-        base.timeouts());
+        base.timeouts(),
+        ToolUse.ALLOWED);
   }
 
   @Test

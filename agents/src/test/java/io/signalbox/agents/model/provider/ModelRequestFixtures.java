@@ -2,7 +2,9 @@ package io.signalbox.agents.model.provider;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.model.provider.ModelRequest.ToolUse;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
@@ -53,7 +55,9 @@ final class ModelRequestFixtures {
         List.of("github.get-diff"),
         Optional.empty(),
         new AgentDefinition.Limits(5, 777),
-        script);
+        script,
+        Optional.empty(),
+        AgentCapabilities.NONE);
   }
 
   static ModelRequest request(AgentDefinition agent) {
@@ -77,7 +81,8 @@ final class ModelRequestFixtures {
             "{'message':'Review"
                 + " this','data':{'number':7,'labels':['a','b'],'author':{'name':'ada'}}}"),
         Optional.empty(),
-        ModelTimeouts.NONE);
+        ModelTimeouts.NONE,
+        ToolUse.ALLOWED);
   }
 
   /** A dialogue in which a tool has been called and has failed. */
@@ -91,6 +96,7 @@ final class ModelRequestFixtures {
         List.of(
             new PromptMessage.User("Review this"),
             new PromptMessage.Agent("", List.of(call)),
-            new PromptMessage.Tool("m0001t001", "github.get-diff", "refused by rule 7", true)));
+            new PromptMessage.Tool(
+                "m0001t001", "github.get-diff", "refused by rule 7", true, List.of())));
   }
 }

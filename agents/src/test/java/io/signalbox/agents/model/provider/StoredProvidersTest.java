@@ -64,7 +64,7 @@ class StoredProvidersTest {
   }
 
   private void store(ProviderDefinition provider, String key) {
-    StoredSecret secret = new StoredSecret("1", Optional.of(new SecretValue(key)));
+    StoredSecret secret = new StoredSecret("1", Optional.of(new SecretValue(key)), List.of());
     tenants.put(
         "acme", new TenantConnections(Map.of("key", secret), Map.of(provider.name(), provider)));
   }

@@ -17,6 +17,7 @@ import static io.signalbox.agents.model.provider.ProviderStreams.textDelta;
 import static io.signalbox.agents.model.provider.ProviderStreams.words;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.agents.model.provider.ModelRequest.ToolUse;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
@@ -286,7 +287,8 @@ class StreamForwardingTest {
             1,
             plain.scriptInputs(),
             Optional.of(output),
-            timeouts);
+            timeouts,
+            ToolUse.ALLOWED);
     Future<ModelAnswer> answer = start(() -> models.generate(streamed));
     server.accept().beginStream();
     return answer;

@@ -31,7 +31,8 @@ class HeldReplyFilterTest {
             "k", 1, new ModelAnswer.Text("secret", metadata(7), Usage.NONE)),
         new SessionEvent.Concluded("k", result),
         new SessionEvent.Replied("k", new Outcome.Succeeded(result, Usage.NONE)),
-        new SessionEvent.Continued(new SessionId("t", "a", "s"), "k", "user:ada", past));
+        new SessionEvent.Continued(
+            new SessionId("t", "a", "s"), "k", "user:ada", past, false, false));
   }
 
   @Test

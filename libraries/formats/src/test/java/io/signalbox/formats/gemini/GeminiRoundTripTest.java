@@ -131,7 +131,13 @@ class GeminiRoundTripTest {
                           "f0", words(), json("{'type':'object'}"), false, Optional.empty())),
                   Optional.of(choice),
                   Optional.empty()),
-              GenerationOptions.NONE.withMaxOutputTokens(1 + random.nextInt(1000)));
+              new GenerationOptions(
+                  Optional.of(1 + random.nextInt(1000)),
+                  GenerationOptions.NONE.sampling(),
+                  GenerationOptions.NONE.thinking(),
+                  GenerationOptions.NONE.format(),
+                  GenerationOptions.NONE.cache(),
+                  GenerationOptions.NONE.extras()));
       TranslationLosses losses = new TranslationLosses();
       JsonNode request =
           PROVIDER.encodeRequest(

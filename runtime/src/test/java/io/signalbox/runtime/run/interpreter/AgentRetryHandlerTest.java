@@ -67,7 +67,13 @@ class AgentRetryHandlerTest {
     var session = new SessionId("default", message(run).agent().name(), "s");
     return run.give(
         new RunInput.ToolRequested(
-            session, message(run).key(), "c" + run.state.nextSeq(), tool, json(arguments)));
+            session,
+            message(run).key(),
+            "c" + run.state.nextSeq(),
+            tool,
+            json(arguments),
+            Optional.empty(),
+            Optional.empty()));
   }
 
   private static RunSimulator pay(RunSimulator run) {
@@ -169,7 +175,9 @@ class AgentRetryHandlerTest {
               Optional.empty(),
               "user:bob",
               Optional.empty());
-      assertContinuesAfterThePayment(run.give(new RunInput.Forked(fork, run.now, List.of())));
+      assertContinuesAfterThePayment(
+          run.give(
+              new RunInput.Forked(fork, run.now, List.of(), Optional.empty(), Optional.empty())));
     }
   }
 

@@ -14,6 +14,7 @@ import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunViews;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What people decide, and what agents may do without them. */
@@ -41,7 +42,14 @@ class ApprovalRulesTest {
   private static RunSimulator wants(RunSimulator play, String callId, String tool) {
     String key = play.facts(RunEvent.CallDispatched.class).getFirst().key();
     return play.give(
-        new RunInput.ToolRequested(SESSION, key, callId, tool, RunSimulator.json("{\"a\":1}")));
+        new RunInput.ToolRequested(
+            SESSION,
+            key,
+            callId,
+            tool,
+            RunSimulator.json("{\"a\":1}"),
+            Optional.empty(),
+            Optional.empty()));
   }
 
   private static List<SessionCommand.ToolSettled> told(RunSimulator play) {

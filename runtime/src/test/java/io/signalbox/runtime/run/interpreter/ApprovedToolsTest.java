@@ -87,7 +87,13 @@ class ApprovedToolsTest {
             .start("{}");
     run.give(
         new RunInput.ToolRequested(
-            new SessionId("default", "clerk", "s"), "r1-2", "c1", "pay", Json.object()));
+            new SessionId("default", "clerk", "s"),
+            "r1-2",
+            "c1",
+            "pay",
+            Json.object(),
+            Optional.empty(),
+            Optional.empty()));
     assertThat(approve(run.tool(ELSEWHERE)).sent()).isEmpty();
     assertThat(run.facts(RunEvent.CallSettled.class).getLast().outcome().toString())
         .contains("tool-changed");
@@ -116,7 +122,9 @@ class ApprovedToolsTest {
             Optional.of(Duration.ofSeconds(20)),
             Optional.empty(),
             Optional.of(new LimitExceeded("budget:b", OnLimit.WAIT)));
-    run.give(new RunInput.Performed(run.lastSent().key(), 1, limited, Optional.empty()));
+    run.give(
+        new RunInput.Performed(
+            run.lastSent().key(), 1, limited, Optional.empty(), Optional.empty()));
     run.tool(ELSEWHERE).pass(Duration.ofSeconds(21));
     assertRefused(run, 1);
   }
@@ -126,7 +134,9 @@ class ApprovedToolsTest {
     RunSimulator run = approve(waiting());
     var held = new GuardrailReport(GuardrailReport.Verdict.HELD, List.of(), List.of("user:bob"), 1);
     Outcome refused = new Outcome.Failed("authorization", 403, "held", Optional.empty());
-    run.give(new RunInput.Performed(run.lastSent().key(), 1, refused, Optional.of(held)));
+    run.give(
+        new RunInput.Performed(
+            run.lastSent().key(), 1, refused, Optional.of(held), Optional.empty()));
     assertRefused(approve(run.tool(ELSEWHERE)), 1);
   }
 

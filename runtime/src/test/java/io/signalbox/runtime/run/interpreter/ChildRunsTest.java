@@ -32,7 +32,7 @@ class ChildRunsTest {
       """;
 
   static RunSimulator pinned(RunSimulator play, String key) {
-    return play.give(new RunInput.ChildFound(key, Optional.of(CHILD), "sha256:c"));
+    return play.give(new RunInput.ChildFound(key, Optional.of(CHILD), "sha256:c", false));
   }
 
   static <T extends RunEffect> List<T> effects(RunSimulator play, Class<T> type) {
@@ -73,7 +73,8 @@ class ChildRunsTest {
                             true,
                             1,
                             Optional.of(List.of("default")),
-                            Optional.of("r1"))))
+                            Optional.of("r1"))),
+                    Optional.empty())
                 .withParentSpan(Optional.of(play.state.startInfo().span(RunSimulator.RUN))));
     assertThat(play.facts(RunEvent.ChildPinned.class))
         .singleElement()
@@ -134,7 +135,7 @@ class ChildRunsTest {
   void aMissingWorkflowIsAConfigurationError() {
     RunSimulator play = RunSimulator.of(AWAITED).start("{\"n\":1}");
     String key = effects(play, RunEffect.FindChild.class).getFirst().key();
-    play.give(new RunInput.ChildFound(key, Optional.empty(), ""));
+    play.give(new RunInput.ChildFound(key, Optional.empty(), "", false));
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
     WorkflowError error = play.view().error().orElseThrow();
     assertThat(error.type()).endsWith("/configuration");
@@ -210,7 +211,11 @@ class ChildRunsTest {
                 Map.of(),
                 "user:ada",
                 false,
-                Optional.of(new ParentRun("up", "/do/0/x", "up-3", true, 10)))));
+                Optional.of(
+                    new ParentRun(
+                        "up", "/do/0/x", "up-3", true, 10, Optional.empty(), Optional.empty())),
+                Optional.empty()),
+            ""));
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
     assertThat(play.view().error().orElseThrow().detail().orElse("")).contains("nesting");
     assertThat(play.view().parent().orElseThrow().run()).isEqualTo("up");

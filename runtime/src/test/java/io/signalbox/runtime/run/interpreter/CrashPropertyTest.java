@@ -7,6 +7,7 @@ import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.run.interpreter.decision.DslExtensionLimits;
 import io.signalbox.runtime.run.interpreter.decision.RunBounds;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
@@ -178,7 +179,8 @@ class CrashPropertyTest {
         standard.eventsQueued(),
         standard.nesting(),
         standard.processTimeout(),
-        standard.limits());
+        standard.limits(),
+        DslExtensionLimits.STANDARD);
   }
 
   private static boolean forks(ObjectNode source) {

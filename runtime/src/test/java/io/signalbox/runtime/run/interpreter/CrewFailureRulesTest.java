@@ -97,7 +97,13 @@ class CrewFailureRulesTest {
     fail(run, "a", 400);
     run.give(
         new RunInput.ToolRequested(
-            new SessionId("default", "b", "r1"), turnOf(run, "b"), "c1", "pay", json("{}")));
+            new SessionId("default", "b", "r1"),
+            turnOf(run, "b"),
+            "c1",
+            "pay",
+            json("{}"),
+            Optional.empty(),
+            Optional.empty()));
     assertThat(run.status()).isEqualTo(RunStatus.FAULTED);
   }
 

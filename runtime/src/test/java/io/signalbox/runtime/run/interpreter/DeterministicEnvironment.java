@@ -222,7 +222,9 @@ final class DeterministicEnvironment {
               w.key(),
               "c" + asked,
               List.of("idempotent", "held", "ask").get(chance.nextInt(3)),
-              Json.object().put("n", asked)));
+              Json.object().put("n", asked),
+              Optional.empty(),
+              Optional.empty()));
     } else {
       course.give(new RunInput.Performed(w.key(), w.attempt(), RandomEnvironments.outcome(chance)));
     }

@@ -179,6 +179,8 @@ final class FaultyRun {
                       List.of("broken"),
                       Optional.empty(),
                       List.of(),
+                      Optional.empty(),
+                      List.of(),
                       Optional.empty()))));
     }
     if (kind == Kind.FROZEN) {

@@ -6,6 +6,7 @@ import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.quota.TenantLimits;
@@ -27,6 +28,7 @@ import io.signalbox.runtime.run.state.RunStartInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -116,7 +118,10 @@ class FreezeRulesTest {
             java.util.Map.of(),
             TaintPolicy.DEFAULTS,
             frozen(Freeze.NAMESPACE, "top"),
-            AccessRules.BUILT_IN);
+            AccessRules.BUILT_IN,
+            Map.of(),
+            Map.of(),
+            TenantConnections.NONE);
     assertThat(FreezeRules.findFreeze(rules, begun)).isPresent();
     assertThat(FreezeRules.namespaces(begun)).containsExactly("elsewhere", "above", "top");
   }
@@ -192,6 +197,8 @@ class FreezeRulesTest {
                     List.of("pay"),
                     Optional.empty(),
                     List.of(),
+                    Optional.empty(),
+                    List.of(),
                     Optional.empty()))));
     curbed(play, TenantLimits.NONE).pass(Duration.ofSeconds(1));
     assertThat(play.sent()).isEmpty();
@@ -217,9 +224,25 @@ class FreezeRulesTest {
         play("- ask: {call: agent, with: {agent: helper, message: hi}}").start("{}");
     SessionId session = new SessionId("default", "helper", "s");
     String key = "r1-2";
-    play.give(new RunInput.ToolRequested(session, key, "c1", "pay", RunSimulator.json("{}")));
+    play.give(
+        new RunInput.ToolRequested(
+            session,
+            key,
+            "c1",
+            "pay",
+            RunSimulator.json("{}"),
+            Optional.empty(),
+            Optional.empty()));
     curbed(play, frozen(Freeze.AGENT, "helper")).succeed(play.lastSent().key(), 1, "{}");
-    play.give(new RunInput.ToolRequested(session, key, "c2", "look", RunSimulator.json("{}")));
+    play.give(
+        new RunInput.ToolRequested(
+            session,
+            key,
+            "c2",
+            "look",
+            RunSimulator.json("{}"),
+            Optional.empty(),
+            Optional.empty()));
     assertThat(play.sent()).hasSize(1);
     assertThat(told(play)).hasSize(1);
     curbed(play, TenantLimits.NONE).pass(Duration.ofSeconds(1));

@@ -80,7 +80,11 @@ class GuardrailHoldHandlerTest {
     String key = play.lastSent().key();
     play.give(
         new RunInput.Performed(
-            key, 1, refused(), Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK))));
+            key,
+            1,
+            refused(),
+            Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK)),
+            Optional.empty()));
     assertThat(play.status()).isEqualTo(RunStatus.WAITING);
     play.decide(asked(play), "approve", "user:bob", "boss");
     assertThat(play.sent()).hasSize(2);
@@ -118,7 +122,7 @@ class GuardrailHoldHandlerTest {
 
   private static void holdAndEdit(RunSimulator play, String arguments) {
     var held = Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK));
-    play.give(new RunInput.Performed(play.lastSent().key(), 1, refused(), held));
+    play.give(new RunInput.Performed(play.lastSent().key(), 1, refused(), held, Optional.empty()));
     play.edit(asked(play), Optional.of(arguments), Optional.empty(), "user:bob", "boss");
   }
 
@@ -133,7 +137,11 @@ class GuardrailHoldHandlerTest {
     String key = play.lastSent().key();
     play.give(
         new RunInput.Performed(
-            key, 2, refused(), Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK))));
+            key,
+            2,
+            refused(),
+            Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK)),
+            Optional.empty()));
     play.decide(asked(play), "approve", "user:bob", "boss").crash();
     play.fail(key, play.lastSent().attempt(), "communication", 503);
     assertThat(play.status()).isEqualTo(RunStatus.WAITING);
@@ -143,7 +151,8 @@ class GuardrailHoldHandlerTest {
             key,
             play.lastSent().attempt(),
             refused(),
-            Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK))));
+            Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK)),
+            Optional.empty()));
     play.decide(asked(play), "reject", "user:bob", "boss");
     assertThat(play.view().waitingFor().getFirst().kind()).isEqualTo("outcome");
     assertThat(play.sent()).allMatch(it -> it.key().equals(key));
@@ -157,7 +166,8 @@ class GuardrailHoldHandlerTest {
             play.lastSent().key(),
             1,
             new Outcome.Succeeded(RunSimulator.json("{\"card\":\"4111\"}"), Usage.NONE),
-            Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK))));
+            Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK)),
+            Optional.empty()));
     play.decide(asked(play), "reject", "user:bob", "boss");
     assertThat(play.output().path("withheld").asText()).contains("user:bob");
     assertThat(play.sent()).hasSize(1);
@@ -169,7 +179,11 @@ class GuardrailHoldHandlerTest {
     String key = play.lastSent().key();
     play.give(
         new RunInput.Performed(
-            key, 1, refused(), Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK))));
+            key,
+            1,
+            refused(),
+            Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK)),
+            Optional.empty()));
     play.limits =
         new TenantLimits(
             List.of(), List.of(new Freeze("f1", Freeze.TOOL, "t", "drill", "a", Instant.EPOCH)));
@@ -190,7 +204,8 @@ class GuardrailHoldHandlerTest {
             play.lastSent().key(),
             1,
             done,
-            Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK))));
+            Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK)),
+            Optional.empty()));
     assertThat(play.status()).isEqualTo(RunStatus.WAITING);
     play.decide(asked(play), "approve", "user:bob", "boss");
     assertThat(play.sent()).hasSize(1);
@@ -206,7 +221,8 @@ class GuardrailHoldHandlerTest {
             play.lastSent().key(),
             1,
             refused(),
-            Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK))));
+            Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK)),
+            Optional.empty()));
     play.decide(asked(play), "reject", "user:bob", "boss");
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
     assertThat(play.sent()).hasSize(1);
@@ -220,7 +236,8 @@ class GuardrailHoldHandlerTest {
             play.lastSent().key(),
             1,
             refused(),
-            Optional.of(guarded(Verdict.BLOCKED, GuardrailAction.BLOCK))));
+            Optional.of(guarded(Verdict.BLOCKED, GuardrailAction.BLOCK)),
+            Optional.empty()));
     assertThat(play.status()).isEqualTo(RunStatus.FAULTED);
     assertThat(play.facts(RunEvent.CallGuarded.class)).hasSize(1);
   }
@@ -236,12 +253,27 @@ class GuardrailHoldHandlerTest {
     String key = play.facts(RunEvent.CallDispatched.class).getFirst().key();
     for (int i = 1; i <= 3; i++) {
       play.give(
-          new RunInput.ToolRequested(SESSION, key, "c" + i, "t", RunSimulator.json("{\"a\":1}")));
+          new RunInput.ToolRequested(
+              SESSION,
+              key,
+              "c" + i,
+              "t",
+              RunSimulator.json("{\"a\":1}"),
+              Optional.empty(),
+              Optional.empty()));
     }
     assertThat(play.sent()).hasSize(2);
     assertThat(play.facts(RunEvent.ToolRefused.class).getFirst().rule())
         .isEqualTo("guardrail:rail");
-    play.give(new RunInput.ToolRequested(SESSION, key, "c4", "t", RunSimulator.json("{\"a\":2}")));
+    play.give(
+        new RunInput.ToolRequested(
+            SESSION,
+            key,
+            "c4",
+            "t",
+            RunSimulator.json("{\"a\":2}"),
+            Optional.empty(),
+            Optional.empty()));
     assertThat(play.sent()).hasSize(3);
   }
 
@@ -257,7 +289,11 @@ class GuardrailHoldHandlerTest {
     assertThat(play.facts(RunEvent.CallGuarded.class)).hasSize(1);
     play.give(
         new RunInput.Performed(
-            key, 1, refused(), Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK))));
+            key,
+            1,
+            refused(),
+            Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK)),
+            Optional.empty()));
     play.decide(asked(play), "approve", "user:bob", "boss");
     play.succeed(key, 1, "{\"message\":\"hello\"}");
     assertThat(play.status()).isEqualTo(RunStatus.COMPLETED);

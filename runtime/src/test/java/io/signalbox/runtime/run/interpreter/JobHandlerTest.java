@@ -37,7 +37,8 @@ class JobHandlerTest {
             Optional.empty()),
         by,
         Optional.empty(),
-        UUID.randomUUID().toString());
+        UUID.randomUUID().toString(),
+        Optional.empty());
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.signalbox.protocol.definition.EventCorrelation;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.runtime.run.interpreter.decision.DslExtensionLimits;
 import io.signalbox.runtime.run.interpreter.decision.RunBounds;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.interpreter.decision.RunLimits;
@@ -292,7 +293,8 @@ class ListenTest {
                 2,
                 10,
                 Duration.ofSeconds(60),
-                RunLimits.STANDARD));
+                RunLimits.STANDARD,
+                DslExtensionLimits.STANDARD));
     it.play().start("{}");
     it.give("1", "a", "1").give("2", "a", "2").give("3", "a", "3");
     assertThat(it.play().view().error().orElseThrow().detail().orElseThrow())
@@ -318,7 +320,8 @@ class ListenTest {
             2,
             10,
             Duration.ofSeconds(60),
-            RunLimits.STANDARD));
+            RunLimits.STANDARD,
+            DslExtensionLimits.STANDARD));
     SimulatedEvents it = new SimulatedEvents(play.start("{}"));
     it.give("1", "a", "1").give("2", "a", "2").give("3", "a", "3");
     assertThat(play.refusal).containsInstanceOf(Refusal.TooBusy.class);

@@ -51,7 +51,15 @@ class LocalCallDecisionsTest {
   @Test
   void aRuleForGatewayToolsNeverMatchesALocalCall() {
     Policy.Rule all =
-        new Policy.Rule("all", DENY, List.of("*"), Optional.empty(), List.of(), Optional.empty());
+        new Policy.Rule(
+            "all",
+            DENY,
+            List.of("*"),
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
+            List.of(),
+            Optional.empty());
     assertThat(new LocalCallScenario(false).enforce(all).reply(bash("x")).verdicts())
         .containsExactly("allowed");
   }

@@ -121,7 +121,8 @@ final class LocalCallScenario {
                   Optional.empty()),
               "user:ada",
               Optional.empty(),
-              UUID.randomUUID().toString()));
+              UUID.randomUUID().toString(),
+              Optional.empty()));
       call = run.facts(RunEvent.JobAsked.class).getLast().id();
     }
     return this;
@@ -147,7 +148,7 @@ final class LocalCallScenario {
       }
     }
     Outcome outcome = new Outcome.Succeeded(report.addTo(result), new Usage(1, 10, 5, 7));
-    run.give(new RunInput.Performed(run.lastSent().key(), 1, outcome, findings));
+    run.give(new RunInput.Performed(run.lastSent().key(), 1, outcome, findings, Optional.empty()));
     return this;
   }
 

@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.run.Outcome;
@@ -75,7 +76,9 @@ final class RandomEnvironments {
         List.of("idempotent", "held", "probe", "ask"),
         Optional.empty(),
         AgentDefinition.Limits.STANDARD,
-        Optional.empty());
+        Optional.empty(),
+        Optional.empty(),
+        AgentCapabilities.NONE);
   }
 
   /** What becomes of a call: mostly it succeeds. */

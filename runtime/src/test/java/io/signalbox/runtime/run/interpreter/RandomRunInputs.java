@@ -59,7 +59,7 @@ final class RandomRunInputs {
             RunInput.Tick::new,
             RunInput.Tick::new,
             RunInput.Tick::new,
-            RunInput.Recovered::new);
+            () -> new RunInput.Recovered(Set.of()));
   }
 
   void disturb(int times) {
@@ -131,7 +131,9 @@ final class RandomRunInputs {
         random.nextInt(9) == 0 ? "r1-77" : key(some.get()),
         "c" + random.nextInt(4),
         List.of("idempotent", "held", "ask", "nothing").get(random.nextInt(4)),
-        Json.object());
+        Json.object(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private RunInput resolve() {
@@ -175,7 +177,8 @@ final class RandomRunInputs {
                   Json.object(),
                   Map.of(),
                   "user:x",
-                  false));
+                  false),
+              "");
     };
   }
 

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
@@ -98,7 +99,8 @@ final class RecoverableRunSimulator {
                 RandomExpressions.input(seed),
                 Map.of(),
                 "user:ada",
-                false)));
+                false),
+            ""));
   }
 
   void pass(Duration time) {
@@ -202,7 +204,7 @@ final class RecoverableRunSimulator {
         snapshot.map(s -> from(s.bytes, journal.subList(s.turns, journal.size()))).orElse(replayed);
     laws.same("replay from the snapshot", state, back);
     state = back;
-    give(new RunInput.Recovered());
+    give(new RunInput.Recovered(Set.of()));
   }
 
   private static RunState from(byte[] snapshot, List<byte[]> rest) {

@@ -65,7 +65,13 @@ class ReplacedChildRunsTest {
     String key = child.facts(RunEvent.CallDispatched.class).getFirst().key();
     return child.give(
         new RunInput.ToolRequested(
-            new SessionId("default", "clerk", "s"), key, "c1", "pay", Json.object()));
+            new SessionId("default", "clerk", "s"),
+            key,
+            "c1",
+            "pay",
+            Json.object(),
+            Optional.empty(),
+            Optional.empty()));
   }
 
   private static RunSimulator replace(RunSimulator child) {
@@ -146,7 +152,9 @@ class ReplacedChildRunsTest {
             Optional.empty(),
             "user:bob",
             Optional.empty());
-    child.give(new RunInput.Forked(fork, child.now, List.of())).crash();
+    child
+        .give(new RunInput.Forked(fork, child.now, List.of(), Optional.empty(), Optional.empty()))
+        .crash();
     assertThat(child.state.startInfo().parent()).isEmpty();
     assertThat(FreezeRules.namespaces(child.state.startInfo()))
         .containsExactly("default", "default");

@@ -33,7 +33,15 @@ class ReplayHandlerTest {
             false);
     return run.give(
         new RunInput.Start(
-            start.inReplay(new ReplayMode("r1", ReplayOptions.LIVE, true, List.of(), List.of())),
+            start.inReplay(
+                new ReplayMode(
+                    "r1",
+                    ReplayOptions.LIVE,
+                    true,
+                    List.of(),
+                    List.of(),
+                    Optional.empty(),
+                    Optional.empty())),
             RunSimulator.TAG));
   }
 

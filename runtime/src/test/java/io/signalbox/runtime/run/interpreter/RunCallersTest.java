@@ -76,7 +76,13 @@ class RunCallersTest {
   private static RunSimulator agentPays(RunSimulator run) {
     return run.give(
         new RunInput.ToolRequested(
-            new SessionId("default", "clerk", "s"), "r1-2", "c1", "pay", Json.object()));
+            new SessionId("default", "clerk", "s"),
+            "r1-2",
+            "c1",
+            "pay",
+            Json.object(),
+            Optional.empty(),
+            Optional.empty()));
   }
 
   private static RunInput jobCall(
@@ -162,7 +168,10 @@ class RunCallersTest {
     String key = job.facts(RunEvent.CallDispatched.class).getLast().key();
     job.give(
         new RunInput.ChildFound(
-            key, Optional.of(new WorkflowRef("signalbox", "ask-agent", "1.0.0")), "sha256:0"));
+            key,
+            Optional.of(new WorkflowRef("signalbox", "ask-agent", "1.0.0")),
+            "sha256:0",
+            false));
     assertThat(job.effects)
         .filteredOn(RunEffect.StartChild.class::isInstance)
         .extracting(it -> ((RunEffect.StartChild) it).order().caller())

@@ -62,7 +62,8 @@ class RunForkHandlerTest {
             Optional.empty());
     TenantRules rules = new TenantRules(1, Map.of(), Map.of());
     var now = play.now.plus(Duration.ofDays(1));
-    RunInput forked = new RunInput.Forked(order, play.now, List.of());
+    RunInput forked =
+        new RunInput.Forked(order, play.now, List.of(), Optional.empty(), Optional.empty());
     var decision =
         new RunInterpreter(RunBounds.STANDARD, _ -> true)
             .decide(FORK, definition(tasks), rules, play.state, forked, now);
@@ -141,7 +142,9 @@ class RunForkHandlerTest {
             "r1-2",
             "c1",
             "t",
-            RunSimulator.json("{}")));
+            RunSimulator.json("{}"),
+            Optional.empty(),
+            Optional.empty()));
     Forked forked = fork(play, tasks);
     assertThat(forked.facts(RunEvent.CallDispatched.class).getFirst().key()).isEqualTo("r2-2");
     assertThat(forked.facts(RunEvent.TaskCancelled.class)).hasSize(1);

@@ -66,7 +66,10 @@ class RunInputValidatorTest {
             Optional.of(context).filter(it -> !it.isEmpty()).map(RunSimulator::json),
             "user:bob",
             Optional.empty());
-    return decide(yaml, run, new RunInput.Forked(fork, run.now, List.of()));
+    return decide(
+        yaml,
+        run,
+        new RunInput.Forked(fork, run.now, List.of(), Optional.empty(), Optional.empty()));
   }
 
   private static String refusal(RunInterpreter.Decision decision) {

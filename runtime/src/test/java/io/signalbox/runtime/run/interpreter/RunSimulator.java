@@ -12,6 +12,7 @@ import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.approval.StandingGrant;
+import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.policy.Policy;
@@ -139,7 +140,9 @@ public final class RunSimulator {
             List.of(granted),
             Optional.empty(),
             AgentDefinition.Limits.STANDARD,
-            Optional.empty()));
+            Optional.empty(),
+            Optional.empty(),
+            AgentCapabilities.NONE));
     return this;
   }
 
@@ -262,7 +265,8 @@ public final class RunSimulator {
         limits,
         authority,
         guardrails,
-        Map.of());
+        Map.of(),
+        TenantConnections.NONE);
   }
 
   JsonNode source() {
@@ -324,7 +328,7 @@ public final class RunSimulator {
     if (!replayed.equals(state)) {
       throw new AssertionError("replay differs:\n" + replayed + "\n" + state);
     }
-    return give(new RunInput.Recovered());
+    return give(new RunInput.Recovered(Set.of()));
   }
 
   RunSimulator succeed(String key, int attempt, String result) {

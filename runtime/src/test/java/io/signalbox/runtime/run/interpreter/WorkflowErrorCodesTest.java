@@ -47,6 +47,8 @@ class WorkflowErrorCodesTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
+            false,
             Optional.empty()));
     assertThat(errorCode(play)).contains("egress_denied");
   }

@@ -29,30 +29,6 @@ public record RunBounds(
     DslExtensionLimits beyond) {
   public static final RunBounds STANDARD = new RunBounds(1000, Duration.ofSeconds(30), 10, 200);
 
-  /** Uses the default limits for the DSL extensions. */
-  public RunBounds(
-      int eventsPerBatch,
-      Duration httpTimeout,
-      int attempts,
-      int toolCallsPerMessage,
-      int eventsPerListen,
-      int eventsQueued,
-      int nesting,
-      Duration processTimeout,
-      RunLimits limits) {
-    this(
-        eventsPerBatch,
-        httpTimeout,
-        attempts,
-        toolCallsPerMessage,
-        eventsPerListen,
-        eventsQueued,
-        nesting,
-        processTimeout,
-        limits,
-        DslExtensionLimits.STANDARD);
-  }
-
   /** Uses the defaults for all other limits. */
   public RunBounds(
       int eventsPerBatch, Duration httpTimeout, int attempts, int toolCallsPerMessage) {
@@ -65,6 +41,7 @@ public record RunBounds(
         1000,
         10,
         Duration.ofSeconds(60),
-        RunLimits.STANDARD);
+        RunLimits.STANDARD,
+        DslExtensionLimits.STANDARD);
   }
 }

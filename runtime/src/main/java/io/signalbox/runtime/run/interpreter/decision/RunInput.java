@@ -35,17 +35,7 @@ public sealed interface RunInput {
       implements RunInput {
     /** Starts a run whose id no run that was lost in a failover had. */
     public Start(StartRun command, String tag) {
-      this(command, tag, Optional.empty());
-    }
-
-    /** Starts a run that replaces no child run. */
-    public Start(StartRun command, String tag, Optional<RowsLost> lost) {
-      this(command, tag, lost, Optional.empty());
-    }
-
-    /** Starts a run without a tag. If its definition had secrets, none would be sent. */
-    public Start(StartRun request) {
-      this(request, "");
+      this(command, tag, Optional.empty(), Optional.empty());
     }
   }
 
@@ -59,15 +49,10 @@ public sealed interface RunInput {
       Optional<GuardrailReport> guardrailReport,
       Optional<ReplayNote> replayed)
       implements RunInput {
-    /** Creates an executor's answer. */
-    public Performed(
-        String key, int attempt, Outcome outcome, Optional<GuardrailReport> guardrailReport) {
-      this(key, attempt, outcome, guardrailReport, Optional.empty());
-    }
 
     /** Creates an answer without guardrail findings. */
     public Performed(String key, int attempt, Outcome outcome) {
-      this(key, attempt, outcome, Optional.empty());
+      this(key, attempt, outcome, Optional.empty(), Optional.empty());
     }
   }
 
@@ -146,12 +131,6 @@ public sealed interface RunInput {
           .orElseGet(
               () -> memory.orElse(List.of()).stream().flatMap(RecalledMessage::contents).toList());
     }
-
-    /** Creates a request without earlier messages. */
-    public ToolRequested(
-        SessionId session, String agentKey, String callId, String tool, JsonNode arguments) {
-      this(session, agentKey, callId, tool, arguments, Optional.empty(), Optional.empty());
-    }
   }
 
   /**
@@ -168,12 +147,6 @@ public sealed interface RunInput {
       Optional<String> approvedTask,
       Optional<String> exportingTask)
       implements RunInput {
-    /**
-     * Creates the input for a history in which nothing was approved and no task set the context.
-     */
-    public Forked(ForkRun command, Instant since, List<RunEvent.EventEmitted> emitted) {
-      this(command, since, emitted, Optional.empty(), Optional.empty());
-    }
 
     public Forked {
       emitted = List.copyOf(emitted);
@@ -186,11 +159,7 @@ public sealed interface RunInput {
    * @param workflow absent if it does not exist
    */
   record ChildFound(String key, Optional<WorkflowRef> workflow, String digest, boolean hasAgents)
-      implements RunInput {
-    public ChildFound(String key, Optional<WorkflowRef> workflow, String digest) {
-      this(key, workflow, digest, false);
-    }
-  }
+      implements RunInput {}
 
   /** The child run of an abandoned task has stopped. {@code status} is its status. */
   record ChildStopped(String key, String status) implements RunInput {}
@@ -214,12 +183,7 @@ public sealed interface RunInput {
       Optional<String> process,
       String ticket,
       Optional<Caller> caller)
-      implements RunInput {
-    /** Creates a request that has the rights of the credential that opened the job. */
-    public JobRequested(JobRequest request, String by, Optional<String> process, String ticket) {
-      this(request, by, process, ticket, Optional.empty());
-    }
-  }
+      implements RunInput {}
 
   /** Time has passed, so due work is executed. */
   record Tick() implements RunInput {}
@@ -232,11 +196,6 @@ public sealed interface RunInput {
   record Recovered(Set<String> inFlight) implements RunInput {
     public Recovered {
       inFlight = Set.copyOf(inFlight);
-    }
-
-    /** Creates a recovery with no surviving calls. */
-    public Recovered() {
-      this(Set.of());
     }
   }
 
