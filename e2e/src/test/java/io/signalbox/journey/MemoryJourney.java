@@ -78,7 +78,18 @@ class MemoryJourney {
   }
 
   @Test
+  void aKnowledgeBaseAcceptsTheResponseOfItsGet() throws Exception {
+    String path = "/v1/knowledge/returned";
+    client.put(path, "every: PT1H").expect(200);
+    JsonNode read = client.get(path).expect(200).json();
+    assertThat(client.put(path, read.toString()).expect(200).json().path("sources"))
+        .isEqualTo(read.path("sources"));
+    client.send("DELETE", path, "").expect(204);
+  }
+
+  @Test
   void semanticAndKeywordSearchStayWithinTheirScope() throws Exception {
+
     add(
         "agent:finder",
         "items: [{text: The puppy is ill}, {text: Order QX-4711 is late}, {text: Order QX-4712 is"

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.extension.Extension;
+import io.signalbox.extension.ExtensionContext;
 import io.signalbox.extension.ExtensionRegistry;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.runtime.erasure.ErasureHook;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -29,6 +32,8 @@ class ResourceKindJourney implements ReferenceScenarios {
   record Runbook(String name, String owner, List<String> steps) {}
 
   record RunbookExtension() implements Extension {
+    static final RecordingErasureHook HOOK = new RecordingErasureHook();
+
     @Override
     public String name() {
       return "runbooks";
@@ -37,6 +42,11 @@ class ResourceKindJourney implements ReferenceScenarios {
     @Override
     public List<ResourceKind<?>> resourceKinds() {
       return List.of(new RunbookKind());
+    }
+
+    @Override
+    public Optional<ErasureHook> erasureHook(ExtensionContext node) {
+      return Optional.of(HOOK);
     }
   }
 
@@ -110,6 +120,29 @@ class ResourceKindJourney implements ReferenceScenarios {
     reader.send("DELETE", path, "").problem(403);
     assertThat(reader.get(path).expect(200).json()).isEqualTo(stored);
     awaitAuditEntry("action=runbooks.put&actor=user:reader", path);
+  }
+
+  @Test
+  void anErasureReachesTheExtensionsHookAndReportsItsFailure() throws Exception {
+    admin.deploy("erasable", "do: [{only: {set: {done: true}}}]");
+    String run = admin.start("erasable", "");
+    admin.completed(run);
+    String path = "/v1/audit/erasures";
+    assertThat(
+            admin
+                .post(path, "{runs: ['" + run + "'], labels: {customer: c7}, reason: asked}")
+                .expect(200)
+                .json()
+                .path("erased"))
+        .contains(Client.yaml("{extension: runbooks, id: c7}"));
+    Eventually.get(
+        "the hook has erased the run", RunbookExtension.HOOK::runs, it -> it.contains(run));
+    assertThat(
+            admin
+                .post(path, "{labels: {broken: b}, reason: asked}")
+                .problem(409)
+                .findValuesAsText("extension"))
+        .containsExactly("runbooks");
   }
 
   private void awaitAuditEntry(String query, String target) throws Exception {

@@ -17,6 +17,7 @@ final class UnknownVariableFinder {
       Set.of(
           "SIGNALBOX_BACKGROUND_CACHE",
           "SIGNALBOX_DB_URL",
+          "SIGNALBOX_EXTENSIONS",
           "SIGNALBOX_JAVA_OPTS",
           "SIGNALBOX_KEY",
           "SIGNALBOX_MVN",

@@ -123,12 +123,8 @@ public record ExtensionEraser(
   }
 
   private boolean hasStoredMemories(String tenant) {
-    return !database
-        .callOrRefuse(
-            it ->
-                Sql.query(
-                    it, "select 1 from memory_scope where tenant = ? limit 1", _ -> true, tenant))
-        .isEmpty();
+    return database.callOrRefuse(
+        it -> Sql.exists(it, "select 1 from memory_scope where tenant = ? limit 1", tenant));
   }
 
   private static void refuseAbsent(String name, ObjectNode result) {

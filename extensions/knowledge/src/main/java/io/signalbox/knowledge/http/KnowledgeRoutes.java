@@ -111,6 +111,12 @@ public record KnowledgeRoutes(KnowledgeService knowledge, DefinitionGuard guard)
     if (!(call.jsonOrEmpty() instanceof ObjectNode sent)) {
       return call.jsonOrEmpty();
     }
+    // The response of a GET can be sent back. It has the sources beside the results of reading
+    // them.
+    if (sent.get("sources") instanceof ObjectNode sources) {
+      sent.remove(List.of("sources", "lookedAt", "documents", "skipped"));
+      sources.forEachEntry(sent::putIfAbsent);
+    }
     ObjectNode stored =
         sent.toString().contains(PlainCredentials.MASK)
             ? (ObjectNode) Json.tree(knowledge.get(call.tenant(), knowledgeName(call)).sources())

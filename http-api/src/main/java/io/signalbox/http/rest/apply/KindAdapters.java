@@ -8,6 +8,7 @@ import static io.signalbox.http.rest.apply.KindDescription.managed;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.openapi.OpenApiService;
 import java.util.ArrayList;
@@ -38,6 +39,17 @@ record KindAdapters(List<KindAdapter> all) {
     List<KindAdapter> all = new ArrayList<>(Stream.concat(simple, withOwnRoutes()).toList());
     all.sort(Comparator.comparingInt(KindAdapters::rank));
     return new KindAdapters(all);
+  }
+
+  /** Leaves out the kinds of extensions that are not installed. */
+  KindAdapters servedBy(List<HttpEndpoint> routes) {
+    return new KindAdapters(
+        all.stream()
+            .filter(
+                kind ->
+                    routes.stream()
+                        .anyMatch(it -> it.pattern().startsWith(kind.description().path())))
+            .toList());
   }
 
   Optional<KindAdapter> find(String kind) {

@@ -65,7 +65,7 @@ public final class ResourceFileRoutes {
       Function<ModuleClients, List<HttpEndpoint>> trialEndpoints) {
     this.references = references;
     this.modules = references.modules();
-    this.kinds = KindAdapters.of(registered);
+    this.kinds = KindAdapters.of(registered).servedBy(endpoints);
     this.endpoints = List.copyOf(endpoints);
     this.trialEndpoints = trialEndpoints;
   }

@@ -1,0 +1,33 @@
+package io.signalbox.example;
+
+import com.typesafe.config.Config;
+import io.signalbox.agents.tool.ToolSet;
+import io.signalbox.extension.Extension;
+import io.signalbox.extension.ExtensionContext;
+import io.signalbox.http.RouteContext;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import java.util.List;
+
+/** Adds the tool {@code greeting.compose} and the route {@code GET /v1/greetings/{name}}. */
+public record GreetingExtension() implements Extension {
+  @Override
+  public String name() {
+    return "greetings";
+  }
+
+  @Override
+  public List<ToolSet> tools(Config config) {
+    return List.of(GreetingTools.from(config));
+  }
+
+  @Override
+  public List<HttpEndpoint> routes(ExtensionContext node, RouteContext api) {
+    GreetingTools greetings = GreetingTools.from(node.config());
+    // The permission greeting:read follows from the method and the path.
+    return List.of(
+        HttpEndpoint.get(
+            "/v1/greetings/{name}",
+            HttpEndpoint.blocking(call -> ApiResponse.ok(greetings.compose(call.path("name"))))));
+  }
+}
