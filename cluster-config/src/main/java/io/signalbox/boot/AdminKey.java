@@ -1,7 +1,7 @@
 package io.signalbox.boot;
 
 import io.signalbox.protocol.Sha256;
-import io.signalbox.runtime.access.AccessActor;
+import io.signalbox.runtime.access.AdminCredential;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -85,8 +85,8 @@ record AdminKey(String text, boolean created, boolean generated) {
   }
 
   /** Returns the key's holder. Only a generated key is known to belong to a single person. */
-  AccessActor.Administrator administrator() {
-    return new AccessActor.Administrator(digest(), generated);
+  AdminCredential administrator() {
+    return new AdminCredential(digest(), generated);
   }
 
   private static AdminKey read(Path file) throws IOException {

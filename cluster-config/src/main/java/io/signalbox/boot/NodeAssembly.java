@@ -188,6 +188,7 @@ final class NodeAssembly implements AutoCloseable {
             blobs,
             Optional.of(settings.adminKey().administrator()),
             this::isHomedElsewhere,
+            settings.http().askTimeout(),
             eraser);
     catalog.complete(runtime.connections());
     modelCallRules.complete(runtime.modelCallRules()::apply);

@@ -83,6 +83,10 @@ class ForgedKeysJourney {
     }
     tenant.post("/v1/keys", "{principal: 'user:tina', roles: [gateway-operator]}").problem(403);
     tenant.post("/v1/keys/" + key.path("id").asText() + "/rotate", "{}").problem(403);
+    Eventually.get(
+        "the refused rotation is audited",
+        () -> admin.get("/v1/audit?actor=user:tina").expect(200).response().body(),
+        it -> it.contains("/rotate"));
     tenant.put("/v1/roles/gateway-operator", "{members: ['user:tina']}").problem(422);
   }
 

@@ -1,9 +1,10 @@
 package io.signalbox.http;
 
-import io.signalbox.http.core.ModuleClient;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.AuthenticationResult;
+import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
+import io.signalbox.protocol.access.CallerAuthenticator;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
 import java.time.Duration;
@@ -45,7 +46,7 @@ final class AccessWatcher {
   private static final int MAX_UNVERIFIED_CHECKS = 30;
 
   private final ActorSystem<?> system;
-  private final ModuleClient<AccessCommand, AccessCommand.Reply> access;
+  private final CallerAuthenticator access;
   private final Set<OpenRequest> open = ConcurrentHashMap.newKeySet();
   private final Set<String> checking = ConcurrentHashMap.newKeySet();
 
@@ -62,15 +63,13 @@ final class AccessWatcher {
     }
   }
 
-  private AccessWatcher(
-      ActorSystem<?> system, ModuleClient<AccessCommand, AccessCommand.Reply> access) {
+  private AccessWatcher(ActorSystem<?> system, CallerAuthenticator access) {
     this.system = system;
     this.access = access;
   }
 
   /** Starts a watcher that runs as long as the actor system. */
-  static AccessWatcher start(
-      ActorSystem<?> system, ModuleClient<AccessCommand, AccessCommand.Reply> access) {
+  static AccessWatcher start(ActorSystem<?> system, CallerAuthenticator access) {
     AccessWatcher watcher = new AccessWatcher(system, access);
     var _ =
         system
@@ -155,15 +154,13 @@ final class AccessWatcher {
     }
     var _ =
         access
-            .ask(
-                AccessCommand.Reply.class,
-                replyTo -> new AccessCommand.Authenticate(credential, true, replyTo))
+            .recheck(credential)
             .whenComplete((_, _) -> checking.remove(credential))
             .thenAccept(reply -> requests.forEach(request -> apply(request, reply)));
   }
 
-  private void apply(OpenRequest request, AccessCommand.Reply reply) {
-    if (!(reply instanceof AccessCommand.Reply.Authenticated(Principal current))) {
+  private void apply(OpenRequest request, AuthenticationResult reply) {
+    if (!(reply instanceof Authenticated(Principal current))) {
       end(request, RequestAuthenticator.rejection(reply));
     } else if (hasLostAccess(request.principal, current)) {
       end(

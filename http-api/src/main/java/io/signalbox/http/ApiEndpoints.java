@@ -81,7 +81,7 @@ final class ApiEndpoints {
             jobs,
             models,
             mcp.jobTools(jobs),
-            new RequestAuthenticator(modules.access())::hasAccess,
+            new RequestAuthenticator(modules.access().authenticator())::hasAccess,
             clock);
     List<HttpEndpoint> extensions = dependencies.extensionRoutes().apply(context);
     RestEndpoints rest =
@@ -136,7 +136,7 @@ final class ApiEndpoints {
                     dependencies.signOn().logins(), personalKeys, cookie::publicUrl, clock)
                 .endpoints(),
             new ScimRoutes(dependencies.signOn().scim(), cookie::publicUrl).endpoints(),
-            new ConsoleSessionRoutes(modules.access(), cookie).endpoints())
+            new ConsoleSessionRoutes(modules.access().signIn(), cookie).endpoints())
         .flatMap(List::stream)
         .toList();
   }

@@ -8,18 +8,15 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.FormParser;
 import io.signalbox.http.core.HttpEndpoint;
-import io.signalbox.http.core.ModuleClient;
 import io.signalbox.http.core.PathPrefix;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.access.AccessCommand;
-import io.signalbox.protocol.access.AccessCommand.Reply;
+import io.signalbox.protocol.access.ConsoleSignIn;
 import io.signalbox.protocol.access.IssuerError;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -37,13 +34,10 @@ final class ConsoleSessionRoutes {
   /** In the cookie, the page to open after the sign-in follows this character. */
   private static final String PAGE_SEPARATOR = "~";
 
-  /** Covers three requests to an issuer, each of which has its own timeout. */
-  private static final Duration ISSUER_TIMEOUT = Duration.ofSeconds(15);
-
-  private final ModuleClient<AccessCommand, Reply> access;
+  private final ConsoleSignIn access;
   private final ConsoleSessionCookie cookie;
 
-  ConsoleSessionRoutes(ModuleClient<AccessCommand, Reply> access, ConsoleSessionCookie cookie) {
+  ConsoleSessionRoutes(ConsoleSignIn access, ConsoleSessionCookie cookie) {
     this.access = access;
     this.cookie = cookie;
   }
@@ -59,15 +53,10 @@ final class ConsoleSessionRoutes {
   }
 
   private CompletionStage<ApiResponse> listSignInMethods(ApiCall call) {
-    return access
-        .ask(Reply.SignInOptions.class, AccessCommand.ListSignInOptions::new)
-        .thenApply(options -> toResponse(options, PathPrefix.of(call.request())));
-  }
-
-  private static ApiResponse toResponse(Reply.SignInOptions target, String prefix) {
+    String prefix = PathPrefix.of(call.request());
     ObjectNode methods = Json.object().put("key", true);
     ArrayNode issuers = methods.putArray("oidc");
-    new TreeMap<>(target.issuers())
+    new TreeMap<>(access.issuers())
         .forEach(
             (name, label) ->
                 issuers
@@ -79,7 +68,7 @@ final class ConsoleSessionRoutes {
                         prefix
                             + "/v1/session/start?issuer="
                             + URLEncoder.encode(name, StandardCharsets.UTF_8)));
-    return ApiResponse.ok(methods);
+    return completedStage(ApiResponse.ok(methods));
   }
 
   private CompletionStage<ApiResponse> startOidcSignIn(ApiCall call) {
@@ -91,18 +80,13 @@ final class ConsoleSessionRoutes {
             .map(it -> PAGE_SEPARATOR + URLEncoder.encode(it, StandardCharsets.UTF_8))
             .orElse("");
     return access
-        .ask(
-            Reply.class,
-            ISSUER_TIMEOUT,
-            replyTo -> new AccessCommand.BeginOidcSignIn(issuer, redirectUri(call), replyTo))
+        .beginOidcSignIn(issuer, redirectUri(call))
+        .thenApply(step -> expect(ConsoleSignIn.Redirect.class, step))
         .thenApply(
-            reply -> {
-              if (reply instanceof Reply.Redirect(String target, String signInState)) {
-                return redirect(
-                    target, oidcStateCookie(call, signInState + page) + "; Max-Age=600");
-              }
-              throw RequestAuthenticator.rejection(reply);
-            });
+            it ->
+                redirect(
+                    it.location(),
+                    oidcStateCookie(call, it.browserState().text() + page) + "; Max-Age=600"));
   }
 
   /**
@@ -134,22 +118,13 @@ final class ConsoleSessionRoutes {
                   call.query("error").orElse(""), call.query("error_description").orElse(""))));
     }
     return access
-        .ask(
-            Reply.class,
-            ISSUER_TIMEOUT,
-            replyTo ->
-                new AccessCommand.CompleteOidcSignIn(
-                    redirectUri(call), state, code, signInState, replyTo))
+        .completeOidcSignIn(redirectUri(call), state, code, signInState)
         .thenApply(
-            reply -> {
-              if (reply instanceof Reply.SessionStarted(String session)) {
-                return redirect(
+            step ->
+                redirect(
                     kept.length == 2 ? consolePage(kept[1]) : "/",
-                    cookie.setCookieValue(call.request(), session),
-                    oidcStateCookie(call, "") + "; Max-Age=0");
-              }
-              throw RequestAuthenticator.rejection(reply);
-            });
+                    sessionCookie(call, step),
+                    oidcStateCookie(call, "") + "; Max-Age=0"));
   }
 
   /** Accepts only a path of this site, so that a link cannot lead elsewhere after the sign-in. */
@@ -183,28 +158,18 @@ final class ConsoleSessionRoutes {
     String key = fields.requiredText("key").strip();
     fields.validate();
     return access
-        .ask(Reply.class, replyTo -> new AccessCommand.SignIn(key, replyTo))
-        .thenApply(
-            reply -> {
-              if (reply instanceof Reply.SessionStarted(String session)) {
-                return ApiResponse.noContent()
-                    .withHeader("Set-Cookie", cookie.setCookieValue(call.request(), session));
-              }
-              throw RequestAuthenticator.rejection(reply);
-            });
+        .signIn(key)
+        .thenApply(it -> ApiResponse.noContent().withHeader("Set-Cookie", sessionCookie(call, it)));
   }
 
   private CompletionStage<ApiResponse> signOutAtIssuer(ApiCall call) {
     String token = FormParser.parse(call.body().utf8String()).getOrDefault("logout_token", "");
     return access
-        .ask(
-            Reply.class,
-            ISSUER_TIMEOUT,
-            replyTo -> new AccessCommand.SignOutAtIssuer(token, replyTo))
+        .signOutAtIssuer(token)
         .thenApply(
-            reply -> {
-              if (reply instanceof Reply.Rejected rejected) {
-                throw ProblemException.malformed(rejected.why());
+            rejection -> {
+              if (rejection.isPresent()) {
+                throw ProblemException.malformed(rejection.get().why());
               }
               return ApiResponse.ok(Json.object());
             });
@@ -217,10 +182,20 @@ final class ConsoleSessionRoutes {
         .map(
             session -> {
               RequestOrigin.requireSameOrigin(call.request());
-              return access
-                  .ask(Reply.Done.class, replyTo -> new AccessCommand.SignOut(session, replyTo))
-                  .thenApply(_ -> signedOut);
+              return access.signOut(session).thenApply(_ -> signedOut);
             })
         .orElseGet(() -> completedStage(signedOut));
+  }
+
+  private String sessionCookie(ApiCall call, ConsoleSignIn.Step step) {
+    return cookie.setCookieValue(
+        call.request(), expect(ConsoleSignIn.Started.class, step).session().text());
+  }
+
+  private static <T> T expect(Class<T> type, ConsoleSignIn.Step step) {
+    if (step instanceof ConsoleSignIn.Denied denied) {
+      throw RequestAuthenticator.rejection(denied.reason());
+    }
+    return type.cast(step);
   }
 }

@@ -6,6 +6,7 @@ import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.audit.AuditTrail;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -101,7 +103,9 @@ final class HttpAuditor {
       HttpRequest request,
       RequestRouter.Match match,
       Optional<Principal> caller,
-      Throwable failure) {
+      Throwable thrown) {
+    Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+    Throwable failure = cause instanceof RefusalException ? ProblemMapper.toProblem(cause) : thrown;
     if (!ProblemException.hasStatus(401, failure) && !ProblemException.hasStatus(403, failure)) {
       return;
     }

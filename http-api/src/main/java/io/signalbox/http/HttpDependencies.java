@@ -8,7 +8,7 @@ import io.signalbox.http.runs.BlobInliner;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunEntityClient;
 import io.signalbox.protocol.Refusal;
-import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.AccessServices;
 import io.signalbox.protocol.access.SignOnServices;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.audit.AuditArchive;
@@ -53,7 +53,7 @@ public record HttpDependencies(
     ActorRef<CatalogCommand> catalog,
     ActorRef<EventCommand> events,
     ActorRef<ViewQuery> views,
-    ActorRef<AccessCommand> access,
+    AccessServices access,
     ActorRef<McpDirectRequest> mcp,
     ActorRef<ApprovalLinkCommand> links,
     AuditArchive audit,
@@ -97,14 +97,7 @@ public record HttpDependencies(
                     : Optional.empty(),
             system,
             settings),
-        client(
-            access(),
-            reply ->
-                reply instanceof AccessCommand.Reply.Refused(Refusal reason)
-                    ? Optional.of(reason)
-                    : Optional.empty(),
-            system,
-            settings),
+        access,
         client(links(), _ -> Optional.empty(), system, settings),
         new RunEntityClient(system, blobs(), settings.askTimeout()),
         new BlobInliner(

@@ -243,11 +243,12 @@ public final class HttpModule {
         system,
         settings,
         new RequestRouter(endpoints, console::find),
-        new RequestAuthenticator(modules.access()),
-        AccessWatcher.start(system, modules.access()),
+        new RequestAuthenticator(modules.access().authenticator()),
+        AccessWatcher.start(system, modules.access().authenticator()),
         new HomeClusterProxy(
             system, settings.homeClusters(), settings.maxRequestDuration().plusSeconds(10)),
-        new IdempotencyFilter(modules.access(), settings.maxRequestDuration().plusSeconds(10)),
+        new IdempotencyFilter(
+            modules.access().idempotency(), settings.maxRequestDuration().plusSeconds(10)),
         new NamespaceScopeGuard(modules),
         modules,
         new HttpAuditor(AuditTrail.of(system), InstantSource.system()),

@@ -6,13 +6,15 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HexDigests;
 import io.signalbox.http.core.HttpEndpoint.Handler;
-import io.signalbox.http.core.ModuleClient;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.runs.RunIds;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.IdempotencyStore;
+import io.signalbox.protocol.access.IdempotencyStore.Claim;
+import io.signalbox.protocol.access.IdempotencyStore.Claimed;
+import io.signalbox.protocol.access.IdempotencyStore.StoredResponse;
 import io.signalbox.protocol.access.OwnedNames;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -22,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,13 +39,12 @@ final class IdempotencyFilter {
   private static final String RIGHTS = "rights";
   private static final Pattern KEY_PATTERN = Pattern.compile("[\\x21-\\x7e]{1,256}");
 
-  private final ModuleClient<AccessCommand, AccessCommand.Reply> access;
+  private final IdempotencyStore store;
   private final Duration maxRequestDuration;
 
   /** Creates the filter, given the longest time that a request can take. */
-  IdempotencyFilter(
-      ModuleClient<AccessCommand, AccessCommand.Reply> access, Duration maxRequestDuration) {
-    this.access = access;
+  IdempotencyFilter(IdempotencyStore store, Duration maxRequestDuration) {
+    this.store = store;
     this.maxRequestDuration = maxRequestDuration;
   }
 
@@ -64,29 +64,25 @@ final class IdempotencyFilter {
     String hash = HexDigests.sha256("POST", target, HexDigests.sha256(call.body().toArrayUnsafe()));
     String sharedSeed = HexDigests.sha256(key.get(), hash);
     String caller = OwnedNames.key(call.caller().owner());
-    return ask(replyTo ->
-            new AccessCommand.ClaimIdempotencyKey(
-                call.tenant(),
-                caller,
-                key.get(),
-                RunIds.derive(sharedSeed),
-                hash,
-                maxRequestDuration,
-                replyTo))
+    Claim claim =
+        new Claim(
+            call.tenant(), caller, key.get(), RunIds.derive(sharedSeed), hash, maxRequestDuration);
+    return store
+        .claim(claim)
         .thenCompose(
-            reply -> {
-              if (reply instanceof AccessCommand.Reply.Claimed claim) {
-                String seed =
-                    claim.begunEarlier() ? sharedSeed : HexDigests.sha256(caller, sharedSeed);
-                return execute(call.withIdempotencySeed(seed), claim.key(), handler);
-              }
-              return CompletableFuture.completedStage(
-                  replay(call, (AccessCommand.Reply.Replay) reply));
-            });
+            result ->
+                switch (result) {
+                  case Claimed it -> {
+                    String seed =
+                        it.begunEarlier() ? sharedSeed : HexDigests.sha256(caller, sharedSeed);
+                    yield execute(call.withIdempotencySeed(seed), it.key(), handler);
+                  }
+                  case StoredResponse it -> CompletableFuture.completedStage(replay(call, it));
+                });
   }
 
   /** A principal's narrower key must not read what its broader key was told. */
-  private static ApiResponse replay(ApiCall call, AccessCommand.Reply.Replay replay) {
+  private static ApiResponse replay(ApiCall call, StoredResponse replay) {
     for (JsonNode grant : replay.body().path(RIGHTS)) {
       String permission = grant.path("permission").asText();
       if (!call.caller().rights().allowsIn(grant.path("namespace").asText(), permission)) {
@@ -121,18 +117,14 @@ final class IdempotencyFilter {
   private CompletionStage<ApiResponse> storeOrRelease(
       ApiCall call, String key, ApiResponse response) {
     String tenant = call.tenant();
-    CompletionStage<AccessCommand.Reply> settled =
+    CompletionStage<?> settled =
         response instanceof ApiResponse.JsonResponse it && it.status() < 500 && it.status() != 429
-            ? ask(
-                replyTo ->
-                    new AccessCommand.StoreResponse(
-                        tenant,
-                        key,
-                        it.status(),
-                        serialize(call, it)
-                            .set(RIGHTS, Json.tree(call.caller().rights().simplified())),
-                        replyTo))
-            : ask(replyTo -> new AccessCommand.ReleaseIdempotencyKey(tenant, key, replyTo));
+            ? store.store(
+                tenant,
+                key,
+                it.status(),
+                serialize(call, it).set(RIGHTS, Json.tree(call.caller().rights().simplified())))
+            : store.release(tenant, key);
     return settled.handle(
         (_, failure) -> {
           if (failure != null) {
@@ -142,21 +134,16 @@ final class IdempotencyFilter {
         });
   }
 
-  private CompletionStage<AccessCommand.Reply> ask(
-      Function<ActorRef<AccessCommand.Reply>, AccessCommand> command) {
-    return access.ask(AccessCommand.Reply.class, command);
-  }
-
   private static ObjectNode serialize(ApiCall call, ApiResponse.JsonResponse response) {
     ObjectNode json = Json.object();
-    json.set(AccessCommand.RUNS_FIELD, Json.tree(StoredResponseRuns.of(call, response)));
+    json.set(IdempotencyStore.RUNS_FIELD, Json.tree(StoredResponseRuns.of(call, response)));
     json.set("headers", Json.tree(response.headers()));
     response.kept().or(response::body).ifPresent(body -> json.set("body", body));
     return json;
   }
 
-  private static ApiResponse.JsonResponse deserialize(AccessCommand.Reply.Replay replay) {
-    JsonNode erasedRun = replay.body().path(AccessCommand.ERASED_RUN_FIELD);
+  private static ApiResponse.JsonResponse deserialize(StoredResponse replay) {
+    JsonNode erasedRun = replay.body().path(IdempotencyStore.ERASED_RUN_FIELD);
     if (erasedRun.isTextual()) {
       throw ProblemException.of(
               410,

@@ -5,10 +5,14 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.HttpEndpoint.Access;
-import io.signalbox.http.core.ModuleClient;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.llm.error.ModelErrors;
-import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.AuthenticationResult;
+import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
+import io.signalbox.protocol.access.AuthenticationResult.OtherCluster;
+import io.signalbox.protocol.access.AuthenticationResult.Rejected;
+import io.signalbox.protocol.access.AuthenticationResult.Unknown;
+import io.signalbox.protocol.access.CallerAuthenticator;
 import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -33,9 +37,9 @@ final class RequestAuthenticator {
   /** A token of Entra ID with its maximum of 200 groups has about 12 KB, and more with names. */
   static final int MAX_CREDENTIAL_LENGTH = 32_768;
 
-  private final ModuleClient<AccessCommand, AccessCommand.Reply> access;
+  private final CallerAuthenticator access;
 
-  RequestAuthenticator(ModuleClient<AccessCommand, AccessCommand.Reply> access) {
+  RequestAuthenticator(CallerAuthenticator access) {
     this.access = access;
   }
 
@@ -119,17 +123,14 @@ final class RequestAuthenticator {
   private CompletionStage<RequestCaller> resolveCaller(HttpRequest request) {
     String credential = credentialOf(request);
     return access
-        .ask(
-            AccessCommand.Reply.class,
-            replyTo -> new AccessCommand.Authenticate(credential, replyTo))
+        .authenticate(credential)
         .thenApply(
             reply ->
                 switch (reply) {
-                  case AccessCommand.Reply.Authenticated(Principal principal) ->
+                  case Authenticated(Principal principal) ->
                       new RequestCaller.Local(Optional.of(principal), credential);
-                  case AccessCommand.Reply.OtherCluster(String tenant) ->
-                      new RequestCaller.Remote(tenant);
-                  default -> throw rejection(reply);
+                  case OtherCluster(String tenant) -> new RequestCaller.Remote(tenant);
+                  case Unknown _, Rejected _ -> throw rejection(reply);
                 });
   }
 
@@ -155,8 +156,8 @@ final class RequestAuthenticator {
   }
 
   /** Returns the 401 problem that explains why authentication failed. */
-  static ProblemException rejection(AccessCommand.Reply reply) {
-    return reply instanceof AccessCommand.Reply.Rejected(String rule, String reason)
+  static ProblemException rejection(AuthenticationResult reply) {
+    return reply instanceof Rejected(String rule, String reason)
         ? unauthorized(reason, INVALID_TOKEN_PARAMETER).withMember("rule", TextNode.valueOf(rule))
         : unknownCredential();
   }

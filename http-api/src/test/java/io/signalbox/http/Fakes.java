@@ -4,7 +4,6 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.WorkflowRef;
-import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.TenantRoles;
@@ -23,14 +22,12 @@ import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
 import io.signalbox.protocol.view.ViewQuery.RunRow;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * In-memory fakes of the other modules that follow the protocol.
@@ -38,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Longer than 300 lines because it holds the fake of every module that this one calls.
  */
 final class Fakes {
-  private static final Map<String, Principal> KEYS =
+  static final Map<String, Principal> KEYS =
       Map.of(
           "admin-key", new Principal("default", "user:root", Set.of("admin"), true),
           "carol-key", new Principal("default", "user:carol", Set.of("compliance"), false),
@@ -353,124 +350,6 @@ final class Fakes {
             && !all.isEmpty()
             && all.getLast().type().equals("workflow.completed");
     return new ViewQuery.Reply.Events(wanted, wanted.size() >= it.limit(), ended);
-  }
-
-  static Behavior<AccessCommand> access() {
-    Map<String, AccessCommand.Reply> claims = new HashMap<>();
-    Map<String, String> hashes = new HashMap<>();
-    return Behaviors.receiveMessage(
-        command -> {
-          switch (command) {
-            case AccessCommand.Authenticate it ->
-                it.replyTo()
-                    .tell(
-                        Optional.ofNullable(KEYS.get(it.bearer()))
-                            .<AccessCommand.Reply>map(AccessCommand.Reply.Authenticated::new)
-                            .orElseGet(AccessCommand.Reply.Unknown::new));
-            case AccessCommand.ClaimIdempotencyKey it -> {
-              String key = it.tenant() + "|" + it.key();
-              String known = hashes.putIfAbsent(key, it.requestHash());
-              it.replyTo()
-                  .tell(
-                      claimed(
-                          it.key(), known, it.requestHash(), Optional.ofNullable(claims.get(key))));
-            }
-            case AccessCommand.StoreResponse it -> {
-              claims.put(
-                  it.tenant() + "|" + it.key(),
-                  new AccessCommand.Reply.Replay(it.status(), it.body()));
-              it.replyTo().tell(new AccessCommand.Reply.Done());
-            }
-            case AccessCommand.ReleaseIdempotencyKey it -> {
-              hashes.remove(it.tenant() + "|" + it.key());
-              it.replyTo().tell(new AccessCommand.Reply.Done());
-            }
-            case AccessCommand.CreateKey it ->
-                it.replyTo()
-                    .tell(
-                        new AccessCommand.Reply.Created(
-                            new AccessCommand.Key(
-                                "k1",
-                                it.principal(),
-                                it.roles(),
-                                FakeBackendState.T,
-                                it.expires(),
-                                it.scopes(),
-                                it.label(),
-                                false,
-                                Optional.empty()),
-                            "s3cret"));
-            case AccessCommand.RotateKey it ->
-                it.replyTo()
-                    .tell(new AccessCommand.Reply.Refused(new Refusal.NotFound("no such key")));
-            case AccessCommand.SignIn it ->
-                it.replyTo()
-                    .tell(
-                        KEYS.containsKey(it.key())
-                            ? new AccessCommand.Reply.SessionStarted(it.key())
-                            : new AccessCommand.Reply.Unknown());
-            case AccessCommand.ListSignInOptions it ->
-                it.replyTo()
-                    .tell(
-                        new AccessCommand.Reply.SignInOptions(
-                            Map.of("https://login.example", "Acme")));
-            case AccessCommand.BeginOidcSignIn it ->
-                it.replyTo()
-                    .tell(
-                        new AccessCommand.Reply.Redirect(
-                            it.issuer() + "?back=" + it.back(), "kept"));
-            case AccessCommand.CompleteOidcSignIn it ->
-                it.replyTo()
-                    .tell(
-                        it.kept().equals("kept") && it.state().equals("good")
-                            ? new AccessCommand.Reply.SessionStarted(it.code())
-                            : new AccessCommand.Reply.Rejected("session:state", "not from here"));
-            case AccessCommand.SignOut it -> it.replyTo().tell(new AccessCommand.Reply.Done());
-            case AccessCommand.SignOutAtIssuer it ->
-                it.replyTo().tell(new AccessCommand.Reply.Done());
-            case AccessCommand.ActFor it ->
-                it.replyTo().tell(new AccessCommand.Reply.Authenticated(it.by()));
-            case AccessCommand.Simulate it ->
-                it.replyTo().tell(new AccessCommand.Reply.Document(Json.object()));
-            case AccessCommand.RecordPendingResult it ->
-                it.replyTo().tell(new AccessCommand.Reply.PendingResult(Optional.of(it.run())));
-            case AccessCommand.FindPendingResult it ->
-                it.replyTo().tell(new AccessCommand.Reply.PendingResult(Optional.empty()));
-            case AccessCommand.DeliverPendingResult it ->
-                it.replyTo().tell(new AccessCommand.Reply.PendingResult(Optional.of(it.run())));
-            case AccessCommand.FindApprovalNeeds it ->
-                it.replyTo().tell(new AccessCommand.Reply.Document(Json.object()));
-            case AccessCommand.FindDeniedTools it ->
-                it.replyTo().tell(new AccessCommand.Reply.DeniedTools(Set.of()));
-            case AccessCommand.ReplayPolicies it ->
-                it.replyTo().tell(new AccessCommand.Reply.Document(Json.object()));
-            case AccessCommand.ListKeys it ->
-                it.replyTo().tell(new AccessCommand.Reply.Keys(List.of()));
-            case AccessCommand.RevokeToken it ->
-                it.replyTo().tell(new AccessCommand.Reply.Revocations(List.of()));
-            case AccessCommand.RevokeTokensOf it ->
-                it.replyTo().tell(new AccessCommand.Reply.Revocations(List.of()));
-            case AccessCommand.ListRevocations it ->
-                it.replyTo().tell(new AccessCommand.Reply.Revocations(List.of()));
-            case AccessCommand.RevokeKey it ->
-                it.replyTo()
-                    .tell(new AccessCommand.Reply.Refused(new Refusal.NotFound("no such key")));
-          }
-          return Behaviors.same();
-        });
-  }
-
-  private static AccessCommand.Reply claimed(
-      String key, @Nullable String known, String hash, Optional<AccessCommand.Reply> kept) {
-    if (known == null) {
-      return new AccessCommand.Reply.Claimed(key, false);
-    }
-    if (!known.equals(hash)) {
-      return new AccessCommand.Reply.Refused(
-          new Refusal.Invalid("this key came with another request", List.of()));
-    }
-    return kept.orElseGet(
-        () -> new AccessCommand.Reply.Refused(new Refusal.Conflict("still under way")));
   }
 
   static Behavior<SessionCommand> session(String agent) {

@@ -94,7 +94,7 @@ final class TestHttpServer {
         KIT.spawn(Fakes.catalog(WORLD)),
         KIT.spawn(Fakes.events(WORLD)),
         KIT.spawn(Fakes.views(WORLD)),
-        KIT.spawn(Fakes.access()),
+        FakeAccess.services(),
         KIT.spawn(Behaviors.ignore()),
         KIT.spawn(FakeLinks.create()),
         new FakeArchive(),

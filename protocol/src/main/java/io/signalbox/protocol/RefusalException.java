@@ -17,6 +17,13 @@ public final class RefusalException extends RuntimeException {
         new Refusal.Invalid(detail, List.of(new ValidationError("", detail))));
   }
 
+  /** Creates a refusal for the part of a request at this JSON pointer. */
+  public static RefusalException invalidField(String pointer, String message) {
+    return new RefusalException(
+        new Refusal.Invalid(
+            "The request is invalid.", List.of(new ValidationError(pointer, message))));
+  }
+
   public static RefusalException notFound(String detail) {
     return new RefusalException(new Refusal.NotFound(detail));
   }

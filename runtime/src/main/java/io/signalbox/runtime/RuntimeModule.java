@@ -2,7 +2,7 @@ package io.signalbox.runtime;
 
 import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.NodeRole;
-import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.AccessServices;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.audit.AuditLogId;
 import io.signalbox.protocol.audit.AuditNote;
@@ -25,7 +25,9 @@ import io.signalbox.protocol.support.concurrent.CpuScheduler;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer;
 import io.signalbox.protocol.view.ViewQuery;
-import io.signalbox.runtime.access.AccessActor;
+import io.signalbox.runtime.access.AccessAssembly;
+import io.signalbox.runtime.access.AdminCredential;
+import io.signalbox.runtime.access.CredentialVerifier;
 import io.signalbox.runtime.audit.AuditLogEntity;
 import io.signalbox.runtime.audit.CheckpointSigner;
 import io.signalbox.runtime.audit.JdbcAuditArchive;
@@ -60,7 +62,6 @@ import io.signalbox.runtime.transcript.BackgroundTranscriptAnalyzer;
 import io.signalbox.runtime.view.JournalReader;
 import io.signalbox.runtime.view.ViewActor;
 import io.signalbox.runtime.wake.WakeService;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -101,7 +102,7 @@ public final class RuntimeModule {
       ActorRef<CatalogCommand> catalog,
       ActorRef<EventCommand> events,
       ActorRef<ViewQuery> views,
-      ActorRef<AccessCommand> access,
+      AccessServices access,
       AuditArchive audit,
       Function<String, CompletionStage<ModelCallRules>> modelCallRules,
       TenantConnectionSource connections,
@@ -132,6 +133,7 @@ public final class RuntimeModule {
    * @param blobs stores large values
    * @param administrator the admin key, if there is one
    * @param isHomedElsewhere tests whether a tenant's home is another cluster
+   * @param accessTimeout the longest time for which a request waits for an access service
    */
   public static Services start(
       ActorSystem<?> system,
@@ -144,8 +146,9 @@ public final class RuntimeModule {
       QuotaPrefetcher quotaReserver,
       ActorRef<Perform> dispatcher,
       BlobStore blobs,
-      Optional<AccessActor.Administrator> administrator,
+      Optional<AdminCredential> administrator,
       Predicate<String> isHomedElsewhere,
+      Duration accessTimeout,
       ExtensionEraser extensions) {
     InstantSource clock = InstantSource.system();
     ContentKeyStore keys = ContentKeyStore.of(Adapter.toClassic(system));
@@ -230,19 +233,19 @@ public final class RuntimeModule {
         catalogActor,
         events,
         spawn(system, ViewActor.create(database, settings.views()), "views"),
-        spawn(
-            system,
-            AccessActor.create(
-                database,
+        new AccessAssembly(
+                new CredentialVerifier(
+                    database,
+                    administrator,
+                    new OidcAuthenticator(settings.tokens(), clock),
+                    isHomedElsewhere,
+                    settings.sessions()),
+                catalog.tenantRules(),
+                keys,
                 Cluster.get(system).selfMember().uniqueAddress().toString(),
-                administrator,
-                Optional.of(catalog.tenantRules()),
-                Optional.of(new OidcAuthenticator(settings.tokens(), clock)),
-                isHomedElsewhere,
-                settings.sessions(),
-                new SecureRandom(),
-                clock),
-            "access"),
+                accessTimeout,
+                clock)
+            .start(system, "signalbox-access"),
         new JdbcAuditArchive(
             database,
             settings.audit(),

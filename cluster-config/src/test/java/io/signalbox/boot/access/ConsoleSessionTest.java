@@ -1,41 +1,47 @@
 package io.signalbox.boot.access;
 
+import static io.signalbox.protocol.support.concurrent.Blocking.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Suppliers;
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.protocol.access.AccessCommand;
-import io.signalbox.protocol.access.AccessCommand.Reply;
+import io.signalbox.boot.catalog.TestCatalogs;
+import io.signalbox.protocol.access.AccessServices;
+import io.signalbox.protocol.access.ApiKey;
+import io.signalbox.protocol.access.AuthenticationResult;
+import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
+import io.signalbox.protocol.access.AuthenticationResult.Unknown;
+import io.signalbox.protocol.access.ConsoleSignIn;
 import io.signalbox.protocol.access.Principal;
-import io.signalbox.runtime.access.AccessActor;
+import io.signalbox.runtime.catalog.TenantRulesCache;
 import io.signalbox.runtime.definition.DefinitionDigests;
-import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Tests how long a console session lasts. Two actors represent two nodes, or one node before and
- * after a restart.
+ * Tests how long a console session lasts. Two sets of services represent two nodes, or one node
+ * before and after a restart.
  */
 class ConsoleSessionTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
   private static final ActorTestKit KIT = ActorTestKit.create();
+  private static final Supplier<TenantRulesCache> RULES =
+      Suppliers.memoize(() -> TestCatalogs.open(DATABASE.database(), List.of()).tenantRules());
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final String ADMIN = "sbk_administrator";
 
-  private final ActorRef<AccessCommand> here = start();
-  private final ActorRef<AccessCommand> there = start();
+  private final AccessServices here = start();
+  private final AccessServices there = start();
 
   @AfterAll
   static void stop() {
@@ -44,98 +50,81 @@ class ConsoleSessionTest {
 
   @Test
   void aSessionIsItsKeyOnEveryNode() {
-    Reply.Created key = key();
+    ApiKey.Issued key = key();
     String session = signIn(key.secret());
     assertThat(session).startsWith("sbs_").isNotEqualTo(signIn(key.secret()));
-    Principal who = ((Reply.Authenticated) authenticate(there, session)).principal();
+    Principal who = ((Authenticated) authenticate(there, session)).principal();
     assertThat(who.id()).isEqualTo("user:carol");
     assertThat(who.tenant()).isEqualTo("acme");
     assertThat(who.roles()).containsExactly("officer");
-    Principal admin = ((Reply.Authenticated) authenticate(there, signIn(ADMIN))).principal();
+    Principal admin = ((Authenticated) authenticate(there, signIn(ADMIN))).principal();
     assertThat(admin.localAdmin()).isTrue();
   }
 
   @Test
   void itEndsWhereItIsEndedAndWithItsKey() {
-    Reply.Created key = key();
+    ApiKey.Issued key = key();
     String one = signIn(key.secret());
     String other = signIn(key.secret());
-    ask(here, to -> new AccessCommand.SignOut(one, to));
+    await(here.signIn().signOut(one));
     assertEnds(one);
-    assertThat(authenticate(there, other)).isInstanceOf(Reply.Authenticated.class);
-    ask(here, to -> new AccessCommand.RevokeKey("acme", key.key().id(), to));
+    assertThat(authenticate(there, other)).isInstanceOf(Authenticated.class);
+    await(here.credentials().revokeKey("acme", key.key().id()));
     assertEnds(other);
-    assertThat(ask(here, to -> new AccessCommand.SignIn(key.secret(), to)))
-        .isInstanceOf(Reply.Unknown.class);
+    assertThat(await(here.signIn().signIn(key.secret())))
+        .isEqualTo(new ConsoleSignIn.Denied(new Unknown()));
   }
 
   @Test
   void itEndsAsSoonAsItsKeyIsReplacedThoughProgramsMayGoOnForAWhile() {
-    Reply.Created key = key();
+    ApiKey.Issued key = key();
     String session = signIn(key.secret());
     Duration overlap = Duration.ofHours(1);
-    ask(here, to -> new AccessCommand.RotateKey("acme", key.key().id(), overlap, false, to));
+    await(here.credentials().rotateKey("acme", key.key().id(), overlap, false));
     assertEnds(session);
-    assertThat(authenticate(here, key.secret())).isInstanceOf(Reply.Authenticated.class);
-    assertThat(ask(here, to -> new AccessCommand.SignIn(key.secret(), to)))
-        .isInstanceOf(Reply.Unknown.class);
+    assertThat(authenticate(here, key.secret())).isInstanceOf(Authenticated.class);
+    assertThat(await(here.signIn().signIn(key.secret())))
+        .isEqualTo(new ConsoleSignIn.Denied(new Unknown()));
   }
 
   @Test
   void whoDoesSomethingStaysSignedInAndNotForEver() throws SQLException {
     String session = signIn(key().secret());
     sql("update console_session set idle_at = now() + interval '10 seconds'", session);
-    assertThat(authenticate(here, session)).isInstanceOf(Reply.Authenticated.class);
+    assertThat(authenticate(here, session)).isInstanceOf(Authenticated.class);
     sql("update console_session set idle_at = idle_at - interval '5 minutes'", session);
-    assertThat(authenticate(there, session)).isInstanceOf(Reply.Authenticated.class);
+    assertThat(authenticate(there, session)).isInstanceOf(Authenticated.class);
     sql("update console_session set ends_at = now()", session);
     assertEnds(session);
     String idle = signIn(key().secret());
     sql("update console_session set idle_at = now()", idle);
-    assertThat(authenticate(here, idle)).isInstanceOf(Reply.Unknown.class);
+    assertThat(authenticate(here, idle)).isInstanceOf(Unknown.class);
   }
 
   private void assertEnds(String session) {
-    for (ActorRef<AccessCommand> node : Set.of(here, there)) {
+    for (AccessServices node : Set.of(here, there)) {
       KIT.createTestProbe()
           .awaitAssert(
-              TIMEOUT,
-              () -> assertThat(authenticate(node, session)).isInstanceOf(Reply.Unknown.class));
+              TIMEOUT, () -> assertThat(authenticate(node, session)).isInstanceOf(Unknown.class));
     }
   }
 
-  private static ActorRef<AccessCommand> start() {
-    return KIT.spawn(
-        AccessActor.create(
-            DATABASE.database(),
-            "",
-            Optional.of(DefinitionDigests.sha256(ADMIN)),
-            new SecureRandom(),
-            InstantSource.system()));
+  private static AccessServices start() {
+    return TestAccess.start(KIT.system(), DATABASE.database(), RULES.get(), "", ADMIN);
   }
 
-  private Reply.Created key() {
-    return (Reply.Created)
-        ask(
-            here,
-            to ->
-                new AccessCommand.CreateKey(
-                    "acme", "user:carol", Set.of("officer"), Optional.empty(), to));
+  private ApiKey.Issued key() {
+    return await(
+        here.credentials()
+            .createKey("acme", TestAccess.key("user:carol", Set.of("officer"), Optional.empty())));
   }
 
   private String signIn(String key) {
-    return ((Reply.SessionStarted) ask(here, to -> new AccessCommand.SignIn(key, to))).session();
+    return ((ConsoleSignIn.Started) await(here.signIn().signIn(key))).session().text();
   }
 
-  private static Reply authenticate(ActorRef<AccessCommand> node, String secret) {
-    return ask(node, to -> new AccessCommand.Authenticate(secret, to));
-  }
-
-  private static Reply ask(
-      ActorRef<AccessCommand> node, Function<ActorRef<Reply>, AccessCommand> question) {
-    TestProbe<Reply> probe = KIT.createTestProbe();
-    node.tell(question.apply(probe.ref()));
-    return probe.receiveMessage(TIMEOUT);
+  private static AuthenticationResult authenticate(AccessServices node, String secret) {
+    return await(node.authenticator().authenticate(secret));
   }
 
   private static void sql(String update, String session) throws SQLException {

@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 
@@ -52,6 +55,17 @@ public final class ProblemException extends RuntimeException {
   public static boolean hasStatus(int status, Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause instanceof ProblemException problem && problem.status == status;
+  }
+
+  /** Returns the result of a lookup, or nothing if it fails with 404. */
+  public static <T> CompletionStage<Optional<T>> emptyIfNotFound(CompletionStage<T> lookup) {
+    return lookup
+        .thenApply(Optional::of)
+        .exceptionallyCompose(
+            failure ->
+                hasStatus(404, failure)
+                    ? CompletableFuture.completedStage(Optional.empty())
+                    : CompletableFuture.failedStage(failure));
   }
 
   public static ProblemException malformed(String detail) {

@@ -130,9 +130,8 @@ public final class JobToolService {
         Blocking.await(catalog.resolveToolName(call, "tools/call", params)).path("name").asText();
     try {
       RunStarter.StartRequest request =
-          Blocking.await(
-                  McpCallHandler.planTool(
-                      catalog, call, JobService.runId(call).id(), name, arguments))
+          new McpRunPlanner(catalog, call, JobService.runId(call).id())
+              .planTool(name, arguments)
               .startRequest();
       boolean isDirect =
           request.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)

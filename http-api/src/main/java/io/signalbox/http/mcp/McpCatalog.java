@@ -8,7 +8,6 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.CatalogLister;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -134,15 +133,12 @@ final class McpCatalog {
         all.stream().filter(it -> it.kind().equals("tool")).map(CatalogResource::name).toList();
     return modules
         .access()
-        .ask(
-            AccessCommand.Reply.DeniedTools.class,
-            replyTo ->
-                new AccessCommand.FindDeniedTools(
-                    call.tenant(), call.caller().caller(), tools, replyTo))
+        .policies()
+        .findDeniedTools(call.tenant(), call.caller().caller(), tools)
         .thenApply(
             denied ->
                 all.stream()
-                    .filter(it -> !it.kind().equals("tool") || !denied.tools().contains(it.name()))
+                    .filter(it -> !it.kind().equals("tool") || !denied.contains(it.name()))
                     .toList());
   }
 

@@ -47,7 +47,17 @@ public record McpEndpoints(
     McpMethodHandler methods = new McpMethodHandler(system, federated, sessions, catalog);
     McpCallHandler calls =
         new McpCallHandler(
-            system, settings, callTimeout, modules, starter, sessions, catalog, approvals, tasks);
+            sessions,
+            new McpCallExecutor(
+                settings,
+                callTimeout,
+                modules.runs(),
+                starter,
+                sessions,
+                catalog,
+                approvals,
+                tasks,
+                new McpPendingResults(modules)));
     McpStatelessHandler stateless =
         new McpStatelessHandler(
             sessions, methods, calls, catalog, new McpStatelessTasks(modules, tasks, approvals));

@@ -5,8 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.access.AccessCommand;
-import io.signalbox.protocol.access.AccessCommand.Reply;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.mcp.McpPins;
@@ -21,34 +19,17 @@ import java.util.concurrent.CompletionStage;
 record McpPendingResults(ModuleClients modules) {
   /** Finds the run whose result is pending for this caller and call. */
   CompletionStage<Optional<String>> find(ApiCall call, JsonNode params) {
-    return modules
-        .access()
-        .ask(
-            Reply.PendingResult.class,
-            replyTo ->
-                new AccessCommand.FindPendingResult(call.tenant(), key(call, params), replyTo))
-        .thenApply(Reply.PendingResult::run);
+    return modules.access().pendingResults().find(call.tenant(), key(call, params));
   }
 
   /** Records that the caller was asked to come back for the run's result. */
   CompletionStage<?> markPending(ApiCall call, JsonNode params, String run) {
-    return modules
-        .access()
-        .ask(
-            Reply.PendingResult.class,
-            replyTo ->
-                new AccessCommand.RecordPendingResult(
-                    call.tenant(), key(call, params), run, replyTo));
+    return modules.access().pendingResults().markPending(call.tenant(), key(call, params), run);
   }
 
-  /** Marks the result as delivered, and returns whether it was still pending. */
-  CompletionStage<Boolean> markDelivered(ApiCall call, String run) {
-    return modules
-        .access()
-        .ask(
-            Reply.PendingResult.class,
-            replyTo -> new AccessCommand.DeliverPendingResult(call.tenant(), run, replyTo))
-        .thenApply(it -> it.run().isPresent());
+  /** Marks the result as delivered. */
+  CompletionStage<?> markDelivered(ApiCall call, String run) {
+    return modules.access().pendingResults().markDelivered(call.tenant(), run);
   }
 
   private static String key(ApiCall call, JsonNode params) {

@@ -43,11 +43,6 @@ final class McpRequestException extends RuntimeException {
     return message;
   }
 
-  /** Returns whether the failure was caused by the request instead of by an internal error. */
-  static boolean isRequestError(Throwable failure) {
-    return unwrap(failure) instanceof McpRequestException;
-  }
-
   private static Throwable unwrap(Throwable failure) {
     return failure instanceof CompletionException && failure.getCause() != null
         ? failure.getCause()

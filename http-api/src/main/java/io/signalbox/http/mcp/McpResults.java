@@ -20,9 +20,12 @@ final class McpResults {
 
   /** Returns the output converter that the run's labels select. */
   static Function<RunView, JsonNode> converterFor(RunView run) {
-    return McpTasks.isRaw(run.labels())
-        ? view -> view.output().orElseGet(Json::object)
-        : McpResults::structured;
+    return McpTasks.isRaw(run.labels()) ? McpResults::raw : McpResults::structured;
+  }
+
+  /** Returns the output of a federated server, which is already an MCP result. */
+  static JsonNode raw(RunView run) {
+    return run.output().orElseGet(Json::object);
   }
 
   /** Returns whether the run was started by a call with these parameters. */

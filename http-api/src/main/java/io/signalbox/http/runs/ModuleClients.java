@@ -2,7 +2,7 @@ package io.signalbox.http.runs;
 
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ModuleClient;
-import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.AccessServices;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.DefinitionOwners;
@@ -18,7 +18,7 @@ public record ModuleClients(
     ModuleClient<CatalogCommand, CatalogReply> catalog,
     ModuleClient<EventCommand, EventCommand.Reply> events,
     ModuleClient<ViewQuery, ViewQuery.Reply> views,
-    ModuleClient<AccessCommand, AccessCommand.Reply> access,
+    AccessServices access,
     ModuleClient<ApprovalLinkCommand, ApprovalLinkCommand.Reply> links,
     RunEntityClient runs,
     BlobInliner blobInliner) {

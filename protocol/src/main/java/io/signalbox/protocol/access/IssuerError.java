@@ -1,6 +1,7 @@
 package io.signalbox.protocol.access;
 
 import com.google.common.base.Ascii;
+import io.signalbox.protocol.access.AuthenticationResult.Rejected;
 
 /** Reports an error of an OpenID Connect issuer (RFC 6749) in the issuer's own words. */
 public final class IssuerError {
@@ -16,8 +17,8 @@ public final class IssuerError {
   }
 
   /** Returns the rejection of a sign-in for which the issuer gave this reason. */
-  public static AccessCommand.Reply.Rejected rejection(String reason) {
-    return new AccessCommand.Reply.Rejected(
+  public static Rejected rejection(String reason) {
+    return new Rejected(
         "session:issuer",
         reason.isEmpty()
             ? "The issuer did not return an authorization code."

@@ -1,6 +1,6 @@
 package io.signalbox.runtime.access;
 
-import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.ApiKey;
 import io.signalbox.protocol.access.KeyFilter;
 import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.Permissions;
@@ -84,7 +84,7 @@ final class ApiKeyTable {
     return Sql.exists(connection, sql, hash);
   }
 
-  static void insert(Connection connection, String tenant, AccessCommand.Key key, String hash)
+  static void insert(Connection connection, String tenant, ApiKey key, String hash)
       throws SQLException {
     Sql.update(
         connection,
@@ -108,7 +108,7 @@ final class ApiKeyTable {
   }
 
   /** Returns and locks the key, unless it is expired or revoked. */
-  static Optional<AccessCommand.Key> findForUpdate(Connection connection, String tenant, String id)
+  static Optional<ApiKey> findForUpdate(Connection connection, String tenant, String id)
       throws SQLException {
     String sql =
         "select %s from api_key where tenant = ? and id = ? and %s for update"
@@ -174,21 +174,21 @@ final class ApiKeyTable {
         Sql.query(connection, sql, row -> row.getString("role"), tenant, principal));
   }
 
-  private static AccessCommand.Key readKey(ResultSet row) throws SQLException {
-    return new AccessCommand.Key(
+  private static ApiKey readKey(ResultSet row) throws SQLException {
+    return new ApiKey(
         row.getString("id"),
         row.getString("principal"),
         PersonTable.texts(row, "roles"),
         Sql.instant(row, "created_at"),
         Sql.optionalInstant(row, "expires_at"),
         KeyScopeCodec.decode(row.getString("scopes")),
-        new AccessCommand.KeyLabel(Sql.optionalText(row, "name"), Sql.optionalText(row, "team")),
+        new ApiKey.Label(Sql.optionalText(row, "name"), Sql.optionalText(row, "team")),
         row.getBoolean("personal"),
         Sql.optionalInstant(row, "last_used_at"));
   }
 
   /** Lists the keys that are not revoked, newest first. */
-  static AccessCommand.Reply list(Connection connection, String tenant, KeyFilter filter)
+  static ApiKey.Page list(Connection connection, String tenant, KeyFilter filter)
       throws SQLException {
     VisibilitySql.Condition visible =
         new VisibilitySql("principal", PAYER, "null::text").spending(filter.visibility());
@@ -213,7 +213,7 @@ final class ApiKeyTable {
     parameters.add(filter.limit() + 1);
 
     List<String> ids = new ArrayList<>();
-    List<AccessCommand.Key> keys = new ArrayList<>();
+    List<ApiKey> keys = new ArrayList<>();
     List<String> unreadable = new ArrayList<>();
     Sql.query(
         connection,
@@ -228,7 +228,7 @@ final class ApiKeyTable {
           return ids.add(id);
         },
         parameters.toArray());
-    return new AccessCommand.Reply.Keys(
+    return new ApiKey.Page(
         keys,
         unreadable,
         ids.size() > filter.limit() ? Optional.of(ids.get(filter.limit() - 1)) : Optional.empty());

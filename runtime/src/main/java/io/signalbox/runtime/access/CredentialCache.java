@@ -1,79 +1,71 @@
 package io.signalbox.runtime.access;
 
 import com.google.common.cache.CacheBuilder;
-import io.signalbox.protocol.access.AccessCommand.Reply;
+import io.signalbox.protocol.access.AuthenticationResult;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.apache.pekko.actor.typed.ActorRef;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Caches the holder of each credential for about a second, so that not every request queries the
- * database. Only the owning actor uses it.
+ * database. Concurrent requests share one lookup, and a failure is not cached.
  */
 final class CredentialCache {
+  /** The topic on which nodes learn that cached credentials may be invalid. */
+  static final String REVOCATIONS = "signalbox-revocations";
+
   private static final Duration TIME_TO_LIVE = Duration.ofMillis(900);
   private static final int MAX_ENTRIES = 10_000;
 
-  private final Map<String, CachedReply> cache =
-      CacheBuilder.newBuilder().maximumSize(MAX_ENTRIES).<String, CachedReply>build().asMap();
-  private final Map<String, List<ActorRef<Reply>>> waiters = new HashMap<>();
-  private long epoch;
+  private final Map<String, Lookup> lookups =
+      CacheBuilder.newBuilder().maximumSize(MAX_ENTRIES).<String, Lookup>build().asMap();
+  private final Runnable notifyOtherNodes;
 
-  private record CachedReply(Reply reply, Instant since) {}
-
-  Optional<Reply> find(String hash, Instant now) {
-    return Optional.ofNullable(cache.get(hash))
-        .filter(it -> !it.since().plus(TIME_TO_LIVE).isBefore(now))
-        .map(CachedReply::reply);
-  }
-
-  /**
-   * Registers a waiter for the key. Returns true if it is the first, in which case the caller must
-   * start the lookup.
-   */
-  boolean addWaiter(String hash, ActorRef<Reply> replyTo) {
-    List<ActorRef<Reply>> waiting = waiters.get(hash);
-    if (waiting != null) {
-      waiting.add(replyTo);
-      return false;
+  private record Lookup(CompletableFuture<AuthenticationResult> result, Instant started) {
+    boolean isUsable(Instant now) {
+      return !result.isDone()
+          || !(result.isCompletedExceptionally() || started.plus(TIME_TO_LIVE).isBefore(now));
     }
-    waiters.put(hash, new ArrayList<>(List.of(replyTo)));
-    return true;
   }
 
-  /**
-   * Returns the number of revocations so far. A lookup that started before a revocation must not be
-   * cached after it.
-   */
-  long epoch() {
-    return epoch;
+  CredentialCache(Runnable notifyOtherNodes) {
+    this.notifyOtherNodes = notifyOtherNodes;
   }
 
-  int pendingLookups() {
-    return waiters.size();
-  }
-
-  /**
-   * Completes a lookup and returns the waiters to answer.
-   *
-   * @param since the time at which the database was queried
-   */
-  List<ActorRef<Reply>> complete(String hash, Reply reply, long lookupEpoch, Instant since) {
-    if (lookupEpoch == epoch && !(reply instanceof Reply.Refused)) {
-
-      cache.put(hash, new CachedReply(reply, since));
+  CompletionStage<AuthenticationResult> get(
+      String hash, Instant now, Supplier<CompletionStage<AuthenticationResult>> load) {
+    Lookup known = lookups.get(hash);
+    if (known != null && known.isUsable(now)) {
+      return known.result();
     }
-    List<ActorRef<Reply>> waiting = waiters.remove(hash);
-    return waiting == null ? List.of() : waiting;
+    // A lookup starts only once it is in the map, so that a revocation discards every earlier one.
+    CompletableFuture<Boolean> start = new CompletableFuture<>();
+    Lookup fresh = new Lookup(start.thenCompose(_ -> load.get()), now);
+    Lookup chosen =
+        Objects.requireNonNull(
+            lookups.merge(hash, fresh, (old, _) -> old.isUsable(now) ? old : fresh));
+    if (chosen.equals(fresh)) {
+      start.complete(true);
+    }
+    return chosen.result();
   }
 
-  void invalidateAll() {
-    epoch++;
-    cache.clear();
+  /**
+   * Clears all nodes' caches after a change, even a failed one, because it may have been committed.
+   */
+  <T> CompletionStage<T> clearAfter(CompletionStage<T> change) {
+    return change.whenComplete(
+        (_, _) -> {
+          clear();
+          notifyOtherNodes.run();
+        });
+  }
+
+  void clear() {
+    lookups.clear();
   }
 }

@@ -1,16 +1,17 @@
 package io.signalbox.runtime.access;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
-import io.signalbox.protocol.access.AccessCommand;
-import io.signalbox.protocol.access.AccessCommand.Reply;
+import io.signalbox.protocol.access.IdempotencyStore;
+import io.signalbox.protocol.access.IdempotencyStore.Claim;
+import io.signalbox.protocol.access.IdempotencyStore.ClaimResult;
+import io.signalbox.protocol.access.IdempotencyStore.StoredResponse;
 import io.signalbox.runtime.storage.Sql;
+import java.sql.Array;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
@@ -36,10 +37,10 @@ final class IdempotencyKeyTable {
       Connection connection, String tenant, String key, String otherKey) throws SQLException {
     return Sql.query(
             connection,
-            "select key, coalesce(caller, '') from idempotency where tenant = ? and key in (?, ?)"
+            "select key, coalesce(caller, '') as caller from idempotency where tenant = ? and key in (?, ?)"
                 + " and claimed_at >= now() - "
                 + RETENTION,
-            row -> Map.entry(row.getString(1), row.getString(2)),
+            row -> Map.entry(row.getString("key"), row.getString("caller")),
             tenant,
             key,
             otherKey)
@@ -48,122 +49,92 @@ final class IdempotencyKeyTable {
   }
 
   /**
-   * Claims a key for a request that this node is about to process. Returns nothing if that
-   * succeeds, and otherwise the reply to the request.
+   * Claims a key for this node. Returns nothing if that succeeds, and otherwise the stored
+   * response.
    */
-  static Optional<Reply> claim(
-      Connection connection, String node, String key, AccessCommand.ClaimIdempotencyKey command)
+  static Optional<ClaimResult> claim(Connection connection, String node, String key, Claim claim)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "insert into idempotency as i (tenant, key, request_hash, owner, lapses_at, caller)"
-                + " values (?, ?, ?, ?, now() + ? * interval '1 second', ?)"
-                + " on conflict (tenant, key) do update"
-                + " set caller = excluded.caller,"
-                + " request_hash = excluded.request_hash, owner = excluded.owner, lapses_at ="
-                + " excluded.lapses_at, status = null, body = null, runs = null, claimed_at = now() where"
-                + " i.claimed_at < now() - "
-                + RETENTION
-                + " or (i.status is null and i.request_hash = excluded.request_hash and "
-                + STALE
-                + ")")) {
-      statement.setString(1, command.tenant());
-      statement.setString(2, key);
-      statement.setString(3, command.requestHash());
-      statement.setString(4, node);
-      statement.setLong(5, command.within().toSeconds());
-      statement.setString(6, command.caller());
-      return statement.executeUpdate() == 1
-          ? Optional.empty()
-          : Optional.of(replyForExisting(connection, command.tenant(), key, command.requestHash()));
-    }
+    String sql =
+        """
+        insert into idempotency as i (tenant, key, request_hash, owner, lapses_at, caller)
+        values (?, ?, ?, ?, now() + ? * interval '1 second', ?)
+        on conflict (tenant, key) do update
+        set caller = excluded.caller, request_hash = excluded.request_hash, owner = excluded.owner,
+          lapses_at = excluded.lapses_at, status = null, body = null, runs = null, claimed_at = now()
+        where i.claimed_at < now() - %s
+          or (i.status is null and i.request_hash = excluded.request_hash and %s)
+        """
+            .formatted(RETENTION, STALE);
+    long seconds = claim.within().toSeconds();
+    int claimed =
+        Sql.update(
+            connection,
+            sql,
+            claim.tenant(),
+            key,
+            claim.requestHash(),
+            node,
+            seconds,
+            claim.caller());
+    return claimed == 1 ? Optional.empty() : Optional.of(findResponse(connection, key, claim));
   }
 
-  /** Stores the response, unless another node has taken over the claim. */
-  static void storeResponse(
+  static int storeResponse(
       Connection connection, String node, String tenant, String key, int status, JsonNode body)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "update idempotency set (status, body, runs) = (?, ?::json, ?) where tenant = ? and key = ?"
-                + " and status is null and owner = ?")) {
-      statement.setInt(1, status);
-      statement.setString(2, body.toString());
-      statement.setArray(
-          3,
-          Sql.textArray(
-              connection,
-              body.path(AccessCommand.RUNS_FIELD).valueStream().toList(),
-              JsonNode::asText));
-      statement.setString(4, tenant);
-      statement.setString(5, key);
-      statement.setString(6, node);
-      statement.executeUpdate();
-    }
+    String sql =
+        "update idempotency set (status, body, runs) = (?, ?::json, ?) where tenant = ? and key = ?"
+            + " and status is null and owner = ?";
+    List<JsonNode> ids = body.path(IdempotencyStore.RUNS_FIELD).valueStream().toList();
+    Array runs = Sql.textArray(connection, ids, JsonNode::asText);
+    return Sql.update(connection, sql, status, body.toString(), runs, tenant, key, node);
   }
 
-  /** Releases this node's claim. */
-  static void release(Connection connection, String node, String tenant, String key)
+  static int release(Connection connection, String node, String tenant, String key)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "delete from idempotency where tenant = ? and key = ? and status is null"
-                + " and owner = ?")) {
-      statement.setString(1, tenant);
-      statement.setString(2, key);
-      statement.setString(3, node);
-      statement.executeUpdate();
-    }
+    String sql =
+        "delete from idempotency where tenant = ? and key = ? and status is null and owner = ?";
+    return Sql.update(connection, sql, tenant, key, node);
   }
 
   /** Deletes one batch of expired responses. */
   static int deleteExpired(Connection connection) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "delete from idempotency where (tenant, key) in (select tenant, key from idempotency"
-                + " where claimed_at < now() - "
-                + RETENTION
-                + " limit 10000)")) {
-      return statement.executeUpdate();
-    }
+    return Sql.update(
+        connection,
+        "delete from idempotency where (tenant, key) in (select tenant, key from idempotency"
+            + " where claimed_at < now() - "
+            + RETENTION
+            + " limit 10000)");
   }
 
-  private static Reply replyForExisting(
-      Connection connection, String tenant, String key, String hash) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            "select request_hash, status, body from idempotency where tenant = ? and key = ?")) {
-      statement.setString(1, tenant);
-      statement.setString(2, key);
-      try (ResultSet row = statement.executeQuery()) {
-        if (!row.next()) {
-          return inProgress(); // The claim was released just now.
-        }
-        if (!row.getString(1).equals(hash)) {
-          String message = "was used for another request; use a new key for each request";
-          return new Reply.Refused(
-              new Refusal.Invalid(
-                      "The Idempotency-Key " + message + ".",
-                      List.of(new ValidationError("/headers/Idempotency-Key", message)))
-                  .withCode(ErrorCode.IDEMPOTENCY_KEY_INVALID));
-        }
-        int status = row.getInt(2);
-        return row.wasNull() ? inProgress() : new Reply.Replay(status, parseJson(row.getString(3)));
-      }
-    }
+  private static StoredResponse findResponse(Connection connection, String key, Claim claim)
+      throws SQLException {
+    String sql = "select request_hash, status, body from idempotency where tenant = ? and key = ?";
+    // Without a row, the other claim was released just now.
+    return Sql.query(connection, sql, row -> readResponse(row, claim), claim.tenant(), key).stream()
+        .findFirst()
+        .orElseThrow(IdempotencyKeyTable::inProgress);
   }
 
-  private static Reply inProgress() {
-    return new Reply.Refused(
-        new Refusal.Conflict("A request with this Idempotency-Key is in progress. Retry later.")
-            .withCode(ErrorCode.REQUEST_IN_PROGRESS));
+  private static StoredResponse readResponse(ResultSet row, Claim claim) throws SQLException {
+    if (!row.getString("request_hash").equals(claim.requestHash())) {
+      String message = "was used for another request; use a new key for each request";
+      throw new RefusalException(
+          new Refusal.Invalid(
+                  "The Idempotency-Key " + message + ".",
+                  List.of(new ValidationError("/headers/Idempotency-Key", message)))
+              .withCode(ErrorCode.IDEMPOTENCY_KEY_INVALID));
+    }
+    int status = row.getInt("status");
+    if (row.wasNull()) {
+      throw inProgress();
+    }
+    return new StoredResponse(status, Sql.parseJson(row.getString("body"), JsonNode.class));
   }
 
-  private static JsonNode parseJson(String text) throws SQLException {
-    try {
-      return Json.MAPPER.readTree(text);
-    } catch (JsonProcessingException e) {
-      throw new SQLException("A stored response is not valid JSON.", e);
-    }
+  private static RefusalException inProgress() {
+    return RefusalException.conflict(
+            "A request with this Idempotency-Key is in progress. Retry later.")
+        .withCode(ErrorCode.REQUEST_IN_PROGRESS);
   }
 }

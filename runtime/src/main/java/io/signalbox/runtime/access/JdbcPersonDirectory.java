@@ -1,7 +1,7 @@
 package io.signalbox.runtime.access;
 
 import io.signalbox.protocol.RefusalException;
-import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.CredentialStore.Revocation;
 import io.signalbox.protocol.access.KeyRevoked;
 import io.signalbox.protocol.access.Person;
 import io.signalbox.protocol.access.PersonDirectory;
@@ -35,7 +35,9 @@ public final class JdbcPersonDirectory implements PersonDirectory {
     this.audit = AuditTrail.of(system);
     this.revocations =
         system.systemActorOf(
-            Topic.create(KeyRevoked.class, AccessActor.REVOCATIONS), "offboardings", Props.empty());
+            Topic.create(KeyRevoked.class, CredentialCache.REVOCATIONS),
+            "offboardings",
+            Props.empty());
   }
 
   @Override
@@ -50,13 +52,13 @@ public final class JdbcPersonDirectory implements PersonDirectory {
 
   @Override
   public Offboarded offboard(String tenant, String id, String by, String reason) {
-    if (AccessActor.Administrator.is(tenant, id)) {
+    if (AdminCredential.is(tenant, id)) {
       throw RefusalException.conflict(
           id
               + " holds the gateway's admin key and cannot be offboarded. Replace that key in the gateway's settings instead.");
     }
-    AccessCommand.Revocation revocation =
-        new AccessCommand.Revocation(id, ApiKeyTable.truncateToMicros(Instant.now()), by, reason);
+    Revocation revocation =
+        new Revocation(id, ApiKeyTable.truncateToMicros(Instant.now()), by, reason);
     Offboarded result =
         database.callOrRefuse(connection -> disable(connection, tenant, revocation));
     // A failover must not bring the credentials back.
@@ -71,8 +73,7 @@ public final class JdbcPersonDirectory implements PersonDirectory {
     return result;
   }
 
-  private static Offboarded disable(
-      Connection connection, String tenant, AccessCommand.Revocation revocation)
+  private static Offboarded disable(Connection connection, String tenant, Revocation revocation)
       throws SQLException {
     PersonTable.disable(connection, tenant, revocation.id(), revocation.by());
     List<Possession> keys = endCredentials(connection, tenant, revocation);
@@ -82,8 +83,7 @@ public final class JdbcPersonDirectory implements PersonDirectory {
 
   /** Console sessions and streams end with the key or the tokens with which they began. */
   private static List<Possession> endCredentials(
-      Connection connection, String tenant, AccessCommand.Revocation revocation)
-      throws SQLException {
+      Connection connection, String tenant, Revocation revocation) throws SQLException {
     TokenRevocationTable.insert(connection, tenant, revocation, Optional.empty());
     return endKeysAndLinks(connection, tenant, revocation.id(), revocation.revokedAt());
   }

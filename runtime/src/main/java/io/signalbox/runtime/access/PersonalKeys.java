@@ -1,9 +1,9 @@
 package io.signalbox.runtime.access;
 
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
-import io.signalbox.protocol.access.AccessCommand;
-import io.signalbox.protocol.access.AccessCommand.Reply;
+import io.signalbox.protocol.access.ApiKey;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.runtime.definition.DefinitionDigests;
 import io.signalbox.runtime.storage.Sql;
@@ -43,12 +43,8 @@ final class PersonalKeys {
    *
    * @param credential the hash of that credential
    */
-  static Reply create(
-      Connection connection,
-      String tenant,
-      AccessCommand.Key wanted,
-      String secret,
-      String credential)
+  static ApiKey.Issued create(
+      Connection connection, String tenant, ApiKey wanted, String secret, String credential)
       throws SQLException {
     String person = wanted.principal();
     PersonTable.ensure(connection, tenant, person);
@@ -60,7 +56,7 @@ final class PersonalKeys {
         tenant,
         person);
     if (count(connection, tenant, person) >= MAX_KEYS) {
-      return new Reply.Refused(
+      throw new RefusalException(
           new Refusal.Conflict(
               "%s has %d personal keys, which is the limit. Revoke one with DELETE /v1/me/keys/ID."
                   .formatted(person, MAX_KEYS)));
@@ -68,22 +64,22 @@ final class PersonalKeys {
     Optional<Parent> parent = findParent(connection, credential);
     if (parent.isPresent()
         && ApiKeyTable.findForUpdate(connection, tenant, parent.get().id()).isEmpty()) {
-      return new Reply.Refused(
+      throw new RefusalException(
           new Refusal.Conflict("The key of this request is no longer valid. Sign in again."));
     }
     Optional<Instant> latest = parent.flatMap(Parent::expires);
     if (latest.isPresent() && wanted.expires().filter(latest.get()::isBefore).isPresent()) {
       String message =
           "must not be after " + latest.get() + ", when the key of this request expires";
-      return new Reply.Refused(
+      throw new RefusalException(
           new Refusal.Invalid(
               "/expires " + message, List.of(new ValidationError("/expires", message))));
     }
-    boolean isAdminKey = parent.isEmpty() && AccessActor.Administrator.is(tenant, person);
+    boolean isAdminKey = parent.isEmpty() && AdminCredential.is(tenant, person);
     Set<String> roles =
         parent.map(Parent::roles).orElse(isAdminKey ? Set.of(Role.MEMBER) : Set.of());
-    AccessCommand.Key key =
-        new AccessCommand.Key(
+    ApiKey key =
+        new ApiKey(
             wanted.id(),
             person,
             rolesFrom(roles),
@@ -101,7 +97,7 @@ final class PersonalKeys {
         parent.map(Parent::hasMappedRoles).orElse(!isAdminKey),
         tenant,
         key.id());
-    return new Reply.Created(key, secret);
+    return new ApiKey.Issued(key, secret);
   }
 
   private static int count(Connection connection, String tenant, String person)

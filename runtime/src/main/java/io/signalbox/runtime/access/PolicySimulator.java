@@ -1,14 +1,17 @@
 package io.signalbox.runtime.access;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.WorkflowRef;
-import io.signalbox.protocol.access.AccessCommand.Reply;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.access.PolicyAdvisor;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.policy.Policy;
@@ -17,7 +20,11 @@ import io.signalbox.protocol.policy.PolicySimulation;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.runtime.catalog.AccessRules;
 import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.catalog.TenantRulesCache;
+import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
+import io.signalbox.runtime.policy.ApprovalNeedFinder;
+import io.signalbox.runtime.policy.DeniedTools;
 import io.signalbox.runtime.policy.GrantFinder;
 import io.signalbox.runtime.policy.LocalTarget;
 import io.signalbox.runtime.policy.PolicyDecision;
@@ -27,28 +34,73 @@ import io.signalbox.runtime.policy.condition.CompiledPolicy;
 import io.signalbox.runtime.policy.condition.PolicySet;
 import io.signalbox.runtime.policy.condition.RuleEvaluation;
 import io.signalbox.runtime.replay.PolicyReplayer;
-import java.sql.Connection;
-import java.sql.SQLException;
+import io.signalbox.runtime.storage.Database;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
- * Evaluates policies for a hypothetical call and reports every rule that was considered. It has no
- * side effects.
+ * Evaluates policies for hypothetical and past calls.
+ *
+ * @param replays admits one replay at a time, because each reads a large part of the journal
  */
-final class PolicySimulator {
-  private PolicySimulator() {}
+record PolicySimulator(
+    Database database,
+    TenantRulesCache tenantRules,
+    ContentKeyStore keys,
+    AccessLimiter limiter,
+    AccessLimiter replays,
+    InstantSource clock)
+    implements PolicyAdvisor {
+  @Override
+  public CompletionStage<JsonNode> simulate(String tenant, PolicySimulation call) {
+    return evaluate(tenant, rules -> decide(rules, call, clock.instant()));
+  }
 
-  static Reply simulate(TenantRules rules, PolicySimulation call, Instant now) {
-    List<ValidationError> errors = new ArrayList<>();
-    TenantRules candidateRules = withCandidates(rules, call.policies(), errors);
-    if (!errors.isEmpty()) {
-      return new Reply.Refused(new Refusal.Invalid("A policy cannot be compiled.", errors));
-    }
+  @Override
+  public CompletionStage<Set<String>> findDeniedTools(
+      String tenant, Caller caller, List<String> tools) {
+    PolicyRequest.Requester requester = new PolicyRequest.Requester.Workflow();
+    return evaluate(tenant, it -> Set.copyOf(DeniedTools.among(it, caller, requester, tools)));
+  }
+
+  @Override
+  public CompletionStage<JsonNode> findApprovalNeeds(String tenant, List<String> tools) {
+    return evaluate(
+        tenant, rules -> Json.tree(Maps.toMap(tools, it -> ApprovalNeedFinder.find(rules, it))));
+  }
+
+  @Override
+  public CompletionStage<JsonNode> replay(String tenant, PolicyReplayRequest request) {
+    return replays.submit(
+        () -> tenantRules.load(tenant).thenCompose(rules -> replay(tenant, request, rules)));
+  }
+
+  private CompletionStage<JsonNode> replay(
+      String tenant, PolicyReplayRequest request, TenantRules rules) {
+    return database.call(
+        connection -> {
+          TenantRules candidates =
+              withCandidates(rules, request.policies())
+                  .with(rules.taint().with(request.taintRules()));
+          DecryptingRowReader rows = new DecryptingRowReader(keys, connection);
+          return PolicyReplayer.replay(rows, connection, tenant, request, candidates);
+        });
+  }
+
+  private <T> CompletionStage<T> evaluate(String tenant, Function<TenantRules, T> question) {
+    return limiter.withTimeout(
+        tenantRules.load(tenant).thenApplyAsync(question, database.threads()));
+  }
+
+  private static JsonNode decide(TenantRules rules, PolicySimulation call, Instant now) {
+    TenantRules candidateRules = withCandidates(rules, call.policies());
     PolicyRequest question = question(candidateRules, call, Set.of(), now);
     PolicyDecision verdict = PolicyEngine.decide(question);
     ObjectNode result = Json.object();
@@ -77,7 +129,7 @@ final class PolicySimulator {
     result.set(
         "shadow",
         Json.tree(verdict.notes().stream().map(it -> it.rule() + " " + it.text()).toList()));
-    return new Reply.Document(result);
+    return result;
   }
 
   private static Optional<StandingGrant> findGrant(
@@ -89,24 +141,6 @@ final class PolicySimulator {
     return question.local().isPresent()
         ? grants.findLocal(call.principal(), question.local().get().call())
         : grants.find(call.agent().orElse(""), held.tool(), call.arguments());
-  }
-
-  /** Evaluates past calls against candidate policies. */
-  static Reply replay(
-      DecryptingRowReader rows,
-      Connection connection,
-      String tenant,
-      PolicyReplayRequest request,
-      TenantRules rules)
-      throws SQLException {
-    List<ValidationError> errors = new ArrayList<>();
-    TenantRules candidateRules =
-        withCandidates(rules, request.policies(), errors)
-            .with(rules.taint().with(request.taintRules()));
-    return errors.isEmpty()
-        ? new Reply.Document(
-            PolicyReplayer.replay(rows, connection, tenant, request, candidateRules))
-        : new Reply.Refused(new Refusal.Invalid("A policy cannot be compiled.", errors));
   }
 
   private static String decisionName(PolicyDecision verdict) {
@@ -154,8 +188,8 @@ final class PolicySimulator {
   }
 
   /** Returns the rules with the candidate policies added, each in enforce mode. */
-  private static TenantRules withCandidates(
-      TenantRules rules, List<Policy> candidates, List<ValidationError> errors) {
+  private static TenantRules withCandidates(TenantRules rules, List<Policy> candidates) {
+    List<ValidationError> errors = new ArrayList<>();
     PolicySet policies = rules.accessRules().policies();
     for (int i = 0; i < candidates.size(); i++) {
       Policy it = candidates.get(i);
@@ -168,6 +202,9 @@ final class PolicySimulator {
       if (compiled.policy().isPresent()) {
         policies = policies.with(compiled.policy().get());
       }
+    }
+    if (!errors.isEmpty()) {
+      throw new RefusalException(new Refusal.Invalid("A policy cannot be compiled.", errors));
     }
     return rules.with(
         new AccessRules(rules.accessRules().roles(), policies, rules.accessRules().owners()));

@@ -37,7 +37,7 @@ record ScimPrincipals(String tenant, List<OidcIssuer> issuers) {
     return Stream.concat(byClaim, Stream.of(userName))
         .filter(it -> it.matches("[!-~]{1,255}"))
         .map(Owner.PERSON_PREFIX::concat)
-        .filter(it -> !AccessActor.Administrator.is(tenant, it.toLowerCase(Locale.ROOT)))
+        .filter(it -> !AdminCredential.is(tenant, it.toLowerCase(Locale.ROOT)))
         .distinct()
         .toList();
   }

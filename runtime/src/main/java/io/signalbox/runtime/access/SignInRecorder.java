@@ -2,7 +2,9 @@ package io.signalbox.runtime.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Sets;
-import io.signalbox.protocol.access.AccessCommand.Reply;
+import io.signalbox.protocol.access.AuthenticationResult;
+import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
+import io.signalbox.protocol.access.AuthenticationResult.Rejected;
 import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.Person;
 import io.signalbox.protocol.access.Principal;
@@ -28,15 +30,15 @@ final class SignInRecorder {
   private record Stored(Set<String> groups, Set<String> roles, Optional<Instant> claimedAt) {}
 
   /** Returns the holder of a valid token with the groups that it has now. */
-  static Reply record(Connection connection, Principal holder, JsonNode claims)
+  static AuthenticationResult record(Connection connection, Principal holder, JsonNode claims)
       throws SQLException {
     if (!holder.owner().isPerson()) {
-      return new Reply.Authenticated(holder);
+      return new Authenticated(holder);
     }
     Optional<Stored> stored = find(connection, holder);
     if (stored.isEmpty()
         && !ScimTable.isActive(connection, holder.tenant(), holder.id()).orElse(true)) {
-      return new Reply.Rejected(
+      return new Rejected(
           CredentialVerifier.DISABLED_RULE,
           "The identity provider has deactivated " + holder.id() + ".");
     }
@@ -51,7 +53,7 @@ final class SignInRecorder {
     if (last.isEmpty() || !issued.isBefore(differs ? last.get() : last.get().plus(MIN_INTERVAL))) {
       write(connection, holder, roles, claims, issued);
     }
-    return new Reply.Authenticated(holder.with(Membership.claimed(groups, Optional.empty())));
+    return new Authenticated(holder.with(Membership.claimed(groups, Optional.empty())));
   }
 
   private static void write(

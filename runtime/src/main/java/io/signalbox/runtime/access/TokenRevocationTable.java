@@ -1,6 +1,6 @@
 package io.signalbox.runtime.access;
 
-import io.signalbox.protocol.access.AccessCommand.Revocation;
+import io.signalbox.protocol.access.CredentialStore.Revocation;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.runtime.oidc.TokenIdentity;
 import io.signalbox.runtime.storage.Sql;

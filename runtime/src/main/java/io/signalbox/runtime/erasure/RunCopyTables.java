@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.IdempotencyStore;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.runtime.recording.ReplayTable;
@@ -121,6 +121,6 @@ record RunCopyTables(Connection connection, RunId run) {
 
   /** The HTTP module replays a response with this field as an error. */
   private JsonNode gone() {
-    return Json.object().put(AccessCommand.ERASED_RUN_FIELD, run.id());
+    return Json.object().put(IdempotencyStore.ERASED_RUN_FIELD, run.id());
   }
 }

@@ -6,7 +6,10 @@ import com.nimbusds.jwt.JWTParser;
 import com.nimbusds.jwt.SignedJWT;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
-import io.signalbox.protocol.access.AccessCommand.Reply;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.AuthenticationResult;
+import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
+import io.signalbox.protocol.access.AuthenticationResult.Rejected;
 import io.signalbox.protocol.access.IssuerError;
 import java.io.IOException;
 import java.net.URI;
@@ -94,14 +97,14 @@ public final class OidcAuthenticator {
   }
 
   /**
-   * Maps verified claims to their current principal. The result is {@link Reply.Authenticated} or
-   * {@link Reply.Rejected}.
+   * Maps verified claims to their current principal. The result is {@link Authenticated} or {@link
+   * Rejected}.
    */
-  public Reply authenticate(JsonNode claims) {
+  public AuthenticationResult authenticate(JsonNode claims) {
     try {
-      return new Reply.Authenticated(clientFor(claims.path("iss").asText()).principal(claims));
+      return new Authenticated(clientFor(claims.path("iss").asText()).principal(claims));
     } catch (TokenRejectedException e) {
-      return new Reply.Rejected(e.rule(), e.reason());
+      return new Rejected(e.rule(), e.reason());
     }
   }
 
@@ -130,19 +133,19 @@ public final class OidcAuthenticator {
   }
 
   /**
-   * Converts a failed sign-in to a rejection, or to a temporary refusal if the issuer is
+   * Converts a failed sign-in to a rejection, or throws a temporary refusal if the issuer is
    * unavailable.
    */
-  public static Reply signInFailure(Throwable failure) {
+  public static Rejected signInFailure(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof TokenRejectedException rejected) {
-      return new Reply.Rejected(rejected.rule(), rejected.reason());
+      return new Rejected(rejected.rule(), rejected.reason());
     }
     log.warn("Signing in at an issuer failed: {}", String.valueOf(cause));
     if (cause instanceof OidcDiscovery.RefusedException refused) {
       return IssuerError.rejection(String.valueOf(refused.getMessage()));
     }
-    return new Reply.Refused(
+    throw new RefusalException(
         new Refusal.TooBusy(
                 "The issuer is not available for sign-in at the moment. Retry later.", RETRY_AFTER)
             .withCode(ErrorCode.IDENTITY_PROVIDER_UNAVAILABLE));
@@ -153,27 +156,24 @@ public final class OidcAuthenticator {
     return !verifiers.isEmpty() && bearer.indexOf('.') > 0;
   }
 
-  /**
-   * Verifies a token. The result is {@link Reply.Authenticated}, {@link Reply.Rejected} with a
-   * reason, or a temporary {@link Reply.Refused}.
-   */
-  public CompletionStage<Reply> authenticate(String bearer) {
+  /** Verifies a token. The stage fails with a refusal if the issuer's keys are unreachable. */
+  public CompletionStage<AuthenticationResult> authenticate(String bearer) {
     return CompletableFuture.supplyAsync(() -> verify(bearer), threads);
   }
 
-  private Reply verify(String bearer) {
+  private AuthenticationResult verify(String bearer) {
     try {
       SignedJWT token = parseSigned(bearer);
       OidcTokenVerifier verifier = verifiers.get(issuerOf(token));
       if (verifier == null) {
         throw new TokenRejectedException("issuer", "its issuer is not known here");
       }
-      return new Reply.Authenticated(verifier.principal(token));
+      return new Authenticated(verifier.principal(token));
     } catch (TokenRejectedException e) {
-      return new Reply.Rejected(e.rule(), e.reason());
+      return new Rejected(e.rule(), e.reason());
     } catch (KeySourceException e) {
       log.warn("Tokens cannot be verified at the moment: {}", e.getMessage());
-      return new Reply.Refused(
+      throw new RefusalException(
           new Refusal.TooBusy(
                   "The keys of the token's issuer are unreachable. Retry later.", RETRY_AFTER)
               .withCode(ErrorCode.IDENTITY_PROVIDER_UNAVAILABLE));

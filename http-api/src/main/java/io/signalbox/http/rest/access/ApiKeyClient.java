@@ -9,8 +9,8 @@ import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.access.AccessCommand;
-import io.signalbox.protocol.access.AccessCommand.Reply;
+import io.signalbox.protocol.access.ApiKey;
+import io.signalbox.protocol.access.CredentialStore;
 import io.signalbox.protocol.access.KeyFilter;
 import io.signalbox.protocol.access.TeamNames;
 import io.signalbox.protocol.access.Teams;
@@ -22,9 +22,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Sends the requests of the key routes to the access service and renders its replies. Methods
@@ -58,7 +58,7 @@ record ApiKeyClient(ModuleClients modules) {
     }
     int limit =
         (int) QueryParameters.number(call, "limit", KeyFilter.MAX_LIMIT, 1, KeyFilter.MAX_LIMIT);
-    Reply.Keys keys =
+    ApiKey.Page keys =
         list(
             call,
             new KeyFilter(
@@ -73,50 +73,41 @@ record ApiKeyClient(ModuleClients modules) {
     return ListResponses.page(
         call,
         keys.items(),
-        AccessCommand.Key::id,
+        ApiKey::id,
         key -> toJson(key, roles),
         keys.nextCursor(),
         keys.unreadable());
   }
 
   /** Finds the key in the request's path, or fails with 404 if it is missing or not visible. */
-  AccessCommand.Key find(ApiCall call, Visibility visibility) {
+  ApiKey find(ApiCall call, Visibility visibility) {
     String id = ResourceNames.validOrNotFound("key", call.path("id"));
     return list(call, KeyFilter.byId(visibility, id)).items().stream()
         .findFirst()
         .orElseThrow(() -> ProblemException.notFound("There is no key '" + id + "'."));
   }
 
-  private Reply.Keys list(ApiCall call, KeyFilter filter) {
-    return Blocking.await(
-        modules
-            .access()
-            .ask(
-                Reply.Keys.class,
-                replyTo -> new AccessCommand.ListKeys(call.tenant(), filter, replyTo)));
+  private ApiKey.Page list(ApiCall call, KeyFilter filter) {
+    return Blocking.await(modules.access().credentials().listKeys(call.tenant(), filter));
   }
 
   ApiResponse revoke(ApiCall call, String id) {
-    Blocking.await(
-        modules
-            .access()
-            .ask(
-                Reply.Done.class,
-                replyTo -> new AccessCommand.RevokeKey(call.tenant(), id, replyTo)));
+    Blocking.await(modules.access().credentials().revokeKey(call.tenant(), id));
     return ApiResponse.noContent();
   }
 
   /** Answers with a new key. A repeated request gets it without the secret. */
-  ApiResponse issue(ApiCall call, Function<ActorRef<Reply>, AccessCommand> command) {
+  ApiResponse issue(
+      ApiCall call, Function<CredentialStore, CompletionStage<ApiKey.Issued>> request) {
     TenantRoles roles = roles(call);
-    Reply.Created created = Blocking.await(modules.access().ask(Reply.Created.class, command));
+    ApiKey.Issued created = Blocking.await(request.apply(modules.access().credentials()));
     ObjectNode key = toJson(created.key(), roles);
     return ApiResponse.created(
             "/v1/keys/" + created.key().id(), key.deepCopy().put("secret", created.secret()))
         .withReplayBody(key);
   }
 
-  private static ObjectNode toJson(AccessCommand.Key key, TenantRoles tenantRoles) {
+  private static ObjectNode toJson(ApiKey key, TenantRoles tenantRoles) {
     ObjectNode json = (ObjectNode) Json.tree(key);
     json.remove("label");
     key.label().name().ifPresent(it -> json.put("name", it));

@@ -7,7 +7,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.runs.ModuleClients;
-import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.ApiKey;
 import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.PermissionKinds;
@@ -70,8 +70,8 @@ public final class ApiKeyRoutes {
         fields.any("scopes").isPresent()
             ? Optional.of(PermissionParser.parse(fields, "scopes", kinds))
             : Optional.empty();
-    AccessCommand.KeyLabel label =
-        new AccessCommand.KeyLabel(ApiKeyClient.parseName(fields), parseTeam(fields, principal));
+    ApiKey.Label label =
+        new ApiKey.Label(ApiKeyClient.parseName(fields), parseTeam(fields, principal));
     fields.validate();
     if (roles.contains(Role.OPERATOR) && !call.caller().operator()) {
       throw ProblemException.notOperator();
@@ -90,9 +90,10 @@ public final class ApiKeyRoutes {
     Optional<Set<Grant>> limit = byLead ? withinOwnScopes(call, scopes) : scopes;
     return keys.issue(
         call,
-        replyTo ->
-            new AccessCommand.CreateKey(
-                call.tenant(), principal, roles, limit, expires, label, Optional.empty(), replyTo));
+        it ->
+            it.createKey(
+                call.tenant(),
+                new ApiKey.Request(principal, roles, limit, expires, label, Optional.empty())));
   }
 
   private static Optional<String> parseTeam(JsonFieldReader fields, String principal) {
@@ -172,13 +173,10 @@ public final class ApiKeyRoutes {
       requireRotatableByLead(call, keys.find(call, call.visibility()));
     }
     return keys.issue(
-        call,
-        replyTo ->
-            new AccessCommand.RotateKey(
-                call.tenant(), id, overlap, call.caller().operator(), replyTo));
+        call, it -> it.rotateKey(call.tenant(), id, overlap, call.caller().operator()));
   }
 
-  private void requireRotatableByLead(ApiCall call, AccessCommand.Key key) {
+  private void requireRotatableByLead(ApiCall call, ApiKey key) {
     TenantRoles tenantRoles = keys.roles(call);
     requireTeamKey(call, tenantRoles, key.principal(), key.roles());
     Permissions granted = tenantRoles.rights(tenantRoles.rolesOf(key.principal(), key.roles()));

@@ -7,7 +7,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.access.AccessCommand;
+import io.signalbox.protocol.access.ApiKey;
 import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.Permissions;
@@ -57,9 +57,8 @@ public final class PersonalKeyRoutes {
     Principal caller = requirePerson(call);
     JsonFieldReader fields = JsonFieldReader.of(call.json());
     fields.requiredText("name");
-    AccessCommand.KeyLabel label =
-        new AccessCommand.KeyLabel(
-            ApiKeyClient.parseName(fields), payingTeam(fields, caller.membership()));
+    ApiKey.Label label =
+        new ApiKey.Label(ApiKeyClient.parseName(fields), payingTeam(fields, caller.membership()));
     Optional<Instant> expires = fields.time("expires");
     fields.validate();
 
@@ -68,16 +67,16 @@ public final class PersonalKeyRoutes {
     String credential = credentialOf.apply(call.request());
     return keys.issue(
         call,
-        replyTo ->
-            new AccessCommand.CreateKey(
+        it ->
+            it.createKey(
                 call.tenant(),
-                caller.id(),
-                Set.of(),
-                Optional.of(scopes),
-                expires,
-                label,
-                Optional.of(new SecretValue(credential)),
-                replyTo));
+                new ApiKey.Request(
+                    caller.id(),
+                    Set.of(),
+                    Optional.of(scopes),
+                    expires,
+                    label,
+                    Optional.of(new SecretValue(credential)))));
   }
 
   private static Optional<String> payingTeam(JsonFieldReader fields, Membership membership) {

@@ -6,8 +6,7 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.access.AccessCommand;
-import io.signalbox.protocol.access.AccessCommand.Reply;
+import io.signalbox.protocol.access.CredentialStore;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
 import java.util.Optional;
@@ -42,30 +41,22 @@ public final class RevocationRoutes {
     }
     fields.validate();
     String revokedBy = call.caller().id();
-    return modules
-        .access()
-        .ask(
-            Reply.Revocations.class,
-            replyTo ->
-                token.isPresent()
-                    ? new AccessCommand.RevokeToken(
-                        call.tenant(), token.get(), revokedBy, reason, replyTo)
-                    : new AccessCommand.RevokeTokensOf(
-                        call.tenant(), principal.orElseThrow(), revokedBy, reason, replyTo))
-        .thenApply(
-            revoked ->
-                ApiResponse.created("/v1/revocations", Json.tree(revoked.items().getFirst())));
+    CredentialStore store = modules.access().credentials();
+    return token
+        .map(it -> store.revokeToken(call.tenant(), it, revokedBy, reason))
+        .orElseGet(
+            () -> store.revokeTokensOf(call.tenant(), principal.orElseThrow(), revokedBy, reason))
+        .thenApply(it -> ApiResponse.created("/v1/revocations", Json.tree(it)));
   }
 
   private CompletionStage<ApiResponse> list(ApiCall call) {
     return modules
         .access()
-        .ask(
-            Reply.Revocations.class,
-            replyTo -> new AccessCommand.ListRevocations(call.tenant(), replyTo))
+        .credentials()
+        .listRevocations(call.tenant())
         .thenApply(
             revoked ->
                 QueryParameters.pageResponse(
-                    revoked.items().stream().map(Json::tree).toList(), Optional.empty()));
+                    revoked.stream().map(Json::tree).toList(), Optional.empty()));
   }
 }

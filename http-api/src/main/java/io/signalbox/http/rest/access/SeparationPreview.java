@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.AccessSettings;
+import io.signalbox.protocol.access.ApiKey;
 import io.signalbox.protocol.access.KeyFilter;
 import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.ModelPermissions;
@@ -56,8 +56,8 @@ record SeparationPreview(ModuleClients modules, AuditArchive audit, InstantSourc
     ArrayNode keys = result.putArray("keys");
     Optional<String> cursor = Optional.empty();
     do {
-      AccessCommand.Reply.Keys page = listKeys(call, cursor);
-      for (AccessCommand.Key key : page.items()) {
+      ApiKey.Page page = listKeys(call, cursor);
+      for (ApiKey key : page.items()) {
         Principal now = holderOf(call, key, before);
         Principal then = holderOf(call, key, after);
         List<String> losses =
@@ -83,16 +83,12 @@ record SeparationPreview(ModuleClients modules, AuditArchive audit, InstantSourc
                 : " The log has too many different requests, so only some principals were checked."));
   }
 
-  private AccessCommand.Reply.Keys listKeys(ApiCall call, Optional<String> cursor) {
+  private ApiKey.Page listKeys(ApiCall call, Optional<String> cursor) {
     return Blocking.await(
-        modules
-            .access()
-            .ask(
-                AccessCommand.Reply.Keys.class,
-                to -> new AccessCommand.ListKeys(call.tenant(), KeyFilter.all(cursor), to)));
+        modules.access().credentials().listKeys(call.tenant(), KeyFilter.all(cursor)));
   }
 
-  private static Principal holderOf(ApiCall call, AccessCommand.Key key, TenantRoles tenant) {
+  private static Principal holderOf(ApiCall call, ApiKey key, TenantRoles tenant) {
     Set<String> roles = tenant.rolesOf(key.principal(), key.roles());
     return new Principal(
             call.tenant(),

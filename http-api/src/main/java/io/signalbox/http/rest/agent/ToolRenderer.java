@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.ModuleClients;
-import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.catalog.CatalogResource;
 import java.util.List;
 import java.util.Map;
@@ -26,10 +25,9 @@ record ToolRenderer(ModuleClients modules, Map<String, String> missingCredential
     List<String> names = tools.stream().map(CatalogResource::name).toList();
     return modules
         .access()
-        .ask(
-            AccessCommand.Reply.Document.class,
-            to -> new AccessCommand.FindApprovalNeeds(call.tenant(), names, to))
-        .thenApply(needs -> tool -> toJson(tool, needs.document()));
+        .policies()
+        .findApprovalNeeds(call.tenant(), names)
+        .thenApply(needs -> tool -> toJson(tool, needs));
   }
 
   private ObjectNode toJson(CatalogResource tool, JsonNode needs) {

@@ -15,7 +15,6 @@ import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -315,16 +314,15 @@ public final class ToolRoutes {
     }
     return modules
         .access()
-        .ask(
-            AccessCommand.Reply.Authenticated.class,
-            replyTo -> new AccessCommand.ActFor(call.caller(), onBehalfOf.get(), replyTo))
+        .authenticator()
+        .actFor(call.caller(), onBehalfOf.get())
         .thenApply(
-            known -> {
+            principal -> {
               String permission = "tool:" + tool + ":call";
-              if (!known.principal().rights().allowsInAnyNamespace(permission)) {
+              if (!principal.rights().allowsInAnyNamespace(permission)) {
                 throw ProblemException.notPermitted(permission);
               }
-              return call.withPrincipal(known.principal());
+              return call.withPrincipal(principal);
             });
   }
 

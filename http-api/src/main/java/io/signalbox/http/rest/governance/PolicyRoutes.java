@@ -10,7 +10,6 @@ import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunReadings;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.policy.PolicyReplayRequest;
@@ -33,7 +32,6 @@ import java.util.concurrent.CompletionStage;
  */
 public final class PolicyRoutes {
   private static final Duration DEFAULT_REPLAY_PERIOD = Duration.ofDays(7);
-  private static final Duration REPLAY_TIMEOUT = Duration.ofSeconds(60);
 
   private final ModuleClients modules;
   private final InstantSource clock;
@@ -61,10 +59,9 @@ public final class PolicyRoutes {
     PolicySimulation simulation = parseSimulation(JsonFieldReader.of(call.json()));
     return modules
         .access()
-        .ask(
-            AccessCommand.Reply.Document.class,
-            to -> new AccessCommand.Simulate(call.tenant(), simulation, to))
-        .thenApply(result -> ApiResponse.ok(result.document()));
+        .policies()
+        .simulate(call.tenant(), simulation)
+        .thenApply(ApiResponse::ok);
   }
 
   private CompletionStage<ApiResponse> replay(ApiCall call) {
@@ -89,11 +86,8 @@ public final class PolicyRoutes {
     fields.validate();
     return modules
         .access()
-        .ask(
-            AccessCommand.Reply.Document.class,
-            REPLAY_TIMEOUT,
-            replyTo -> new AccessCommand.ReplayPolicies(call.tenant(), replay, replyTo))
-        .thenApply(AccessCommand.Reply.Document::document)
+        .policies()
+        .replay(call.tenant(), replay)
         .thenCompose(
             result ->
                 new RunReadings(modules, call)

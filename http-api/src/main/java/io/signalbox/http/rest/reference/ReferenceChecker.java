@@ -6,8 +6,8 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
-import io.signalbox.protocol.access.AccessCommand;
 import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.ApiKey;
 import io.signalbox.protocol.access.KeyFilter;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.catalog.CatalogCommand;
@@ -205,22 +205,17 @@ public record ReferenceChecker(
   }
 
   private ReferenceGraph withKeys(ApiCall call, ReferenceGraph graph) {
-    List<AccessCommand.Key> keys = new ArrayList<>();
+    List<ApiKey> keys = new ArrayList<>();
     Optional<String> cursor = Optional.empty();
     do {
       KeyFilter filter = KeyFilter.all(cursor);
-      AccessCommand.Reply.Keys page =
-          Blocking.await(
-              modules
-                  .access()
-                  .ask(
-                      AccessCommand.Reply.Keys.class,
-                      replyTo -> new AccessCommand.ListKeys(call.tenant(), filter, replyTo)));
+      ApiKey.Page page =
+          Blocking.await(modules.access().credentials().listKeys(call.tenant(), filter));
       keys.addAll(page.items());
       cursor = page.nextCursor();
     } while (cursor.isPresent());
     Map<ResourceId, List<ResourceReference>> references = new HashMap<>();
-    for (AccessCommand.Key key : keys) {
+    for (ApiKey key : keys) {
       if (key.expires().map(clock.instant()::isBefore).orElse(true)) {
         references.put(
             new ResourceId(ResourceId.KEY, key.id()),

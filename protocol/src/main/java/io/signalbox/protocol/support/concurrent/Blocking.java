@@ -4,6 +4,7 @@ import io.signalbox.protocol.RefusalException;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -33,6 +34,18 @@ public final class Blocking {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new CancellationException("The wait was interrupted.");
+    }
+  }
+
+  /**
+   * Waits for a stage that has a timeout of its own. Rethrows an unchecked failure, and leaves any
+   * other as the cause of a {@link CompletionException}.
+   */
+  public static <T> T join(CompletionStage<T> stage) {
+    try {
+      return stage.toCompletableFuture().join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException unchecked ? unchecked : e;
     }
   }
 

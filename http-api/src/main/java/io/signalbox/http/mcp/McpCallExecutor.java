@@ -1,0 +1,192 @@
+package io.signalbox.http.mcp;
+
+import static io.signalbox.protocol.support.concurrent.Blocking.join;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.http.runs.RunEntityClient;
+import io.signalbox.http.runs.RunStarter;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.mcp.McpSessionCommand;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Takes an MCP request from its run, through any human decisions, to the response. Methods block.
+ */
+record McpCallExecutor(
+    McpHttpSettings settings,
+    Duration callTimeout,
+    RunEntityClient runs,
+    RunStarter starter,
+    McpServerSessions sessions,
+    McpCatalog catalog,
+    McpApprovalElicitor approvals,
+    McpTasks tasks,
+    McpPendingResults pendingResults) {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+  JsonNode execute(McpCall request) {
+    if (request.awaitsTask()) {
+      RunView task = findTask(request, request.params().path("taskId").asText());
+      return McpRunProgress.withRelatedTask(follow(request, task), task);
+    }
+    if (request.isStateless() && request.params().has("requestState")) {
+      return follow(request, submitInput(request));
+    }
+    return findEarlierRun(request).map(run -> follow(request, run)).orElseGet(() -> start(request));
+  }
+
+  private JsonNode start(McpCall request) {
+    ApiCall call = request.call();
+    RunId id = request.runId(request.begun().run());
+    McpRunPlanner.RunPlan plan =
+        new McpRunPlanner(catalog, call, id.id()).plan(request.method(), request.params());
+    if (request.isTaskRequest()) {
+      RunView run = join(starter.start(call, plan.startRequest()));
+      return McpJsonRpc.result(
+          request.id(), Json.object().set("task", McpTasks.toTask(run, false)));
+    }
+    join(starter.startUnlessFrozen(call, plan.startRequest()));
+    if (!request.mayBecomeTask()) {
+      return respond(request, awaitProgress(request, id), plan.result());
+    }
+    RunView run = join(runs.awaitSettled(id, settings.taskAfter()));
+    return run.status().ended()
+        ? loadResult(id, run).toResponse(request, plan.result())
+        : McpJsonRpc.result(request.id(), McpStatelessTasks.created(run));
+  }
+
+  /** Finds the run of the same call, if its caller was asked to come back for the result. */
+  private Optional<RunView> findEarlierRun(McpCall request) {
+    if (!request.isToolCall() || request.isTaskRequest()) {
+      return Optional.empty();
+    }
+    Optional<String> pending = join(pendingResults.find(request.call(), request.params()));
+    if (pending.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      RunView run = findTask(request, pending.get());
+      if (run.status() != RunStatus.CANCELLED) {
+        return Optional.of(run);
+      }
+    } catch (McpRequestException _) {
+      // The run no longer exists for this caller, so the call starts again.
+    }
+    join(pendingResults.markDelivered(request.call(), pending.get()));
+    return Optional.empty();
+  }
+
+  /**
+   * Submits the decision that a repeated request carries, and returns the run that waited for it.
+   */
+  private RunView submitInput(McpCall request) {
+    RunView task = findTask(request, request.params().path("requestState").asText());
+    RunView run = join(runs.loadBlobs(request.runId(task.id()), task));
+    if (!McpResults.matchesCall(run, request.params())) {
+      throw new McpRequestException(
+          McpJsonRpc.INVALID_PARAMS, "This requestState belongs to another request.");
+    }
+    JsonNode responses = request.params().path("inputResponses");
+    findApproval(request, run)
+        .ifPresent(
+            it -> join(approvals.submitDecision(request.call(), it, responses.path(it.id()))));
+    return run;
+  }
+
+  /** Answers from a run that an earlier request started. */
+  private JsonNode follow(McpCall request, RunView run) {
+    McpRunProgress progress = awaitProgress(request, request.runId(run.id()));
+    return respond(request, progress, McpResults.converterFor(progress.run()));
+  }
+
+  /** Builds the response, and records whether the call's result still has to be delivered. */
+  private JsonNode respond(
+      McpCall request, McpRunProgress progress, Function<RunView, JsonNode> result) {
+    JsonNode response = progress.toResponse(request, result);
+    String run = progress.run().id();
+    boolean ended = progress.run().status().ended();
+    if (!ended && request.isToolCall()) {
+      join(pendingResults.markPending(request.call(), request.params(), run));
+    } else if (ended && request.expectsToolResult() && !run.equals(request.begun().run())) {
+      join(pendingResults.markDelivered(request.call(), run));
+    }
+    return response;
+  }
+
+  /**
+   * Waits until the run ends or needs a person. The client's user is asked once for each approval
+   * that they may decide.
+   */
+  private McpRunProgress awaitProgress(McpCall request, RunId id) {
+    Set<String> elicited = new HashSet<>();
+    while (true) {
+      RunView run = join(runs.awaitSettled(id, callTimeout));
+      if (run.status().ended()) {
+        return loadResult(id, run);
+      }
+      if (System.nanoTime() > request.deadline()) {
+        throw new McpRequestException(
+            McpJsonRpc.INTERNAL_ERROR,
+            "The request timed out. Run " + id.id() + " continues in the background.");
+      }
+      Optional<ApprovalView> approval =
+          findApproval(request, run).filter(it -> !elicited.contains(it.id()));
+      McpRunProgress progress = new McpRunProgress(run, approval);
+      if (approval.isPresent() && !request.isStateless()) {
+        elicited.add(approval.get().id());
+        elicit(request, approval.get());
+      } else if (progress.needsPerson() && !request.awaitsTask()) {
+        return progress;
+      } else {
+        Blocking.pause(POLL_INTERVAL);
+      }
+    }
+  }
+
+  /** Asks for the decision on the request's own stream. A rejected one counts as no decision. */
+  private void elicit(McpCall request, ApprovalView approval) {
+    Duration timeout = settings.approvalTimeout();
+    Optional<String> stream = Optional.of(request.begun().run());
+    JsonNode form = McpApprovalElicitor.elicitationParams(approval);
+    var session = sessions.entity(request.call().tenant(), request.session());
+    CompletionStage<McpSessionCommand.ClientReply> reply =
+        session.ask(
+            to -> new McpSessionCommand.Ask(stream, "elicitation/create", form, timeout, to),
+            timeout.plusSeconds(5));
+    JsonNode decision = join(reply).result().orElseGet(Json::object);
+    try {
+      join(approvals.submitDecision(request.call(), approval, decision));
+    } catch (ProblemException | RefusalException e) {
+      if (ProblemMapper.toProblem(e).status() >= 500) {
+        throw e;
+      }
+    }
+  }
+
+  private McpRunProgress loadResult(RunId id, RunView run) {
+    return new McpRunProgress(join(runs.loadBlobs(id, run)), Optional.empty());
+  }
+
+  private RunView findTask(McpCall request, String id) {
+    return join(tasks.find(request.call(), id));
+  }
+
+  private Optional<ApprovalView> findApproval(McpCall request, RunView run) {
+    return join(
+        approvals.findDecidableApproval(request.call(), request.begun().capabilities(), run));
+  }
+}

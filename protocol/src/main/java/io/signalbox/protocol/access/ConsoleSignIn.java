@@ -1,0 +1,39 @@
+package io.signalbox.protocol.access;
+
+import io.signalbox.protocol.access.AuthenticationResult.Rejected;
+import io.signalbox.protocol.connection.SecretValue;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Starts and ends console sessions. */
+public interface ConsoleSignIn {
+  /** The result of one step of signing in. */
+  sealed interface Step {}
+
+  /** The browser must go to an issuer, and keep the state until it returns. */
+  record Redirect(String location, SecretValue browserState) implements Step {}
+
+  /** A session has started. This is the only time that its secret is returned. */
+  record Started(SecretValue session) implements Step {}
+
+  /** The credential was not accepted. */
+  record Denied(AuthenticationResult reason) implements Step {}
+
+  /** Maps the issuers that offer sign-in to their button labels. */
+  Map<String, String> issuers();
+
+  CompletionStage<Step> signIn(String key);
+
+  /** Starts a sign-in. The browser carries all of its state, so any node can complete it. */
+  CompletionStage<Step> beginOidcSignIn(String issuer, String redirectUri);
+
+  CompletionStage<Step> completeOidcSignIn(
+      String redirectUri, String state, String code, String browserState);
+
+  /** Ends a session on every node, if it exists. */
+  CompletionStage<?> signOut(String session);
+
+  /** Ends the sessions that an issuer's logout token names, or returns the token's rejection. */
+  CompletionStage<Optional<Rejected>> signOutAtIssuer(String logoutToken);
+}

@@ -1,0 +1,109 @@
+package io.signalbox.runtime.access;
+
+import io.signalbox.protocol.access.AccessServices;
+import io.signalbox.protocol.access.KeyRevoked;
+import io.signalbox.runtime.catalog.TenantRulesCache;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Database;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.pubsub.Topic;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts the access services of a node. Each has its own limits, so that a flood of sign-ins cannot
+ * keep a key from being revoked.
+ *
+ * @param node this node's id in the database's node registry; empty if it is not registered
+ * @param timeout the longest wait for the database
+ */
+public record AccessAssembly(
+    CredentialVerifier verifier,
+    TenantRulesCache tenantRules,
+    ContentKeyStore keys,
+    String node,
+    Duration timeout,
+    InstantSource clock) {
+  private static final Logger LOG = LoggerFactory.getLogger(AccessAssembly.class);
+  private static final Duration CLEANUP_INTERVAL = Duration.ofHours(1);
+  private static final Duration REPLAY_TIMEOUT = Duration.ofSeconds(60);
+
+  /** Covers three requests to an issuer, each of which has its own timeout. */
+  private static final Duration ISSUER_TIMEOUT = Duration.ofSeconds(15);
+
+  /** Starts the services, whose actors get names that begin with the given one. */
+  public AccessServices start(ActorSystem<?> system, String name) {
+    var _ =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(
+                CLEANUP_INTERVAL, CLEANUP_INTERVAL, this::deleteExpired, system.executionContext());
+    Database database = verifier.database();
+    CredentialCache cache = startCache(system, name);
+    SecureRandom random = new SecureRandom();
+    AccessLimiter lookups =
+        new AccessLimiter(
+            database,
+            timeout,
+            AccessLimiter.MAX_IN_FLIGHT,
+            "Too many keys are being looked up. Retry later.");
+    AccessLimiter replays =
+        new AccessLimiter(
+            database, REPLAY_TIMEOUT, 1, "Another policy replay is in progress. Retry later.");
+    AccessLimiter issuers = new AccessLimiter(database, ISSUER_TIMEOUT);
+    return new AccessServices(
+        new CachingAuthenticator(verifier, cache, tenantRules, lookups, clock),
+        new ConsoleSignInService(database, verifier, cache, newLimiter(), issuers, random),
+        new JdbcCredentialStore(database, verifier.tokens(), cache, newLimiter(), random, clock),
+        new JdbcIdempotencyStore(newLimiter(), keys, node),
+        new JdbcPendingResultStore(newLimiter()),
+        new PolicySimulator(database, tenantRules, keys, newLimiter(), replays, clock));
+  }
+
+  private AccessLimiter newLimiter() {
+    return new AccessLimiter(verifier.database(), timeout);
+  }
+
+  private static CredentialCache startCache(ActorSystem<?> system, String name) {
+    ActorRef<Topic.Command<KeyRevoked>> topic =
+        system.systemActorOf(
+            Topic.create(KeyRevoked.class, CredentialCache.REVOCATIONS),
+            name + "-revocations",
+            Props.empty());
+    CredentialCache cache =
+        new CredentialCache(() -> topic.tell(Topic.publish(new KeyRevoked("*"))));
+    Behavior<KeyRevoked> listener =
+        Behaviors.receiveMessage(
+            _ -> {
+              cache.clear();
+              return Behaviors.same();
+            });
+    topic.tell(Topic.subscribe(system.systemActorOf(listener, name, Props.empty())));
+    return cache;
+  }
+
+  private void deleteExpired() {
+    var _ =
+        verifier
+            .database()
+            .call(
+                connection ->
+                    IdempotencyKeyTable.deleteExpired(connection)
+                        + TokenRevocationTable.deleteExpired(connection)
+                        + JdbcPendingResultStore.deleteExpired(connection)
+                        + ConsoleSessionTable.deleteExpired(connection))
+            .exceptionally(
+                failure -> {
+                  LOG.warn(
+                      "Could not delete expired responses and sessions: {}", failure.toString());
+                  return 0;
+                });
+  }
+}

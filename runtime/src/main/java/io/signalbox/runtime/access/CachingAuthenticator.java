@@ -1,0 +1,108 @@
+package io.signalbox.runtime.access;
+
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.AuthenticationResult;
+import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
+import io.signalbox.protocol.access.CallerAuthenticator;
+import io.signalbox.protocol.access.Person;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.access.TenantRoles;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.catalog.TenantRulesCache;
+import io.signalbox.runtime.definition.DefinitionDigests;
+import io.signalbox.runtime.storage.Database;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Authenticates callers from the cache where it can. Permissions are resolved for each request, so
+ * they are never older than the tenant's rules.
+ */
+record CachingAuthenticator(
+    CredentialVerifier verifier,
+    CredentialCache cache,
+    TenantRulesCache tenantRules,
+    AccessLimiter limiter,
+    InstantSource clock)
+    implements CallerAuthenticator {
+  @Override
+  public CompletionStage<AuthenticationResult> authenticate(String bearer) {
+    return identify(bearer, true);
+  }
+
+  @Override
+  public CompletionStage<AuthenticationResult> recheck(String bearer) {
+    // A cached result would keep the session's real requests from renewing it.
+    return identify(bearer, !CredentialVerifier.isSession(bearer));
+  }
+
+  private CompletionStage<AuthenticationResult> identify(String bearer, boolean usesCache) {
+    return limiter.withTimeout(findHolder(bearer, usesCache).thenCompose(this::withPermissions));
+  }
+
+  private CompletionStage<AuthenticationResult> findHolder(String bearer, boolean usesCache) {
+    String hash = DefinitionDigests.sha256(bearer);
+    Optional<Principal> admin = verifier.administrator(hash);
+    if (admin.isPresent()) {
+      return CompletableFuture.completedStage(new Authenticated(admin.get()));
+    }
+    return usesCache
+        ? cache.get(
+            hash, clock.instant(), () -> limiter.admit(() -> verifier.authenticate(bearer, hash)))
+        : verifier.recheckSession(hash);
+  }
+
+  private CompletionStage<AuthenticationResult> withPermissions(AuthenticationResult result) {
+    if (!(result instanceof Authenticated(Principal principal))) {
+      return CompletableFuture.completedStage(result);
+    }
+    TenantRules current = tenantRules.current(principal.tenant());
+    CompletionStage<TenantRules> rules =
+        current.version() >= 0
+            ? CompletableFuture.completedStage(current)
+            : tenantRules.load(principal.tenant());
+    return rules.thenApply(it -> new Authenticated(PrincipalResolver.resolve(principal, it)));
+  }
+
+  @Override
+  public CompletionStage<Principal> actFor(Principal caller, String represented) {
+    Database database = verifier.database();
+    return limiter.withTimeout(
+        tenantRules
+            .load(caller.tenant())
+            .thenCompose(rules -> database.call(it -> represent(it, caller, represented, rules))));
+  }
+
+  /** Revoking the last key of a restricted principal must not turn that principal into a member. */
+  private static Principal represent(
+      Connection connection, Principal caller, String represented, TenantRules rules)
+      throws SQLException {
+    String tenant = caller.tenant();
+    Optional<Person> person = PersonTable.find(connection, tenant, represented);
+    if (person.isPresent() && !person.get().isActive()) {
+      throw new RefusalException(
+          new Refusal.NotAllowed(
+              represented + " is disabled, so no call can be made on their behalf.",
+              CredentialVerifier.DISABLED_RULE));
+    }
+    Set<String> roles =
+        rules
+                .accessRules()
+                .roles()
+                .restricts(ApiKeyTable.formerRolesOf(connection, tenant, represented))
+            ? Set.of(Role.RESTRICTED)
+            : ApiKeyTable.rolesOf(connection, tenant, represented);
+    TenantRoles tenantRoles = rules.accessRules().roles();
+    Set<String> teams =
+        tenantRoles.teams().of(represented, person.map(Person::groups).orElse(Set.of()));
+    return PrincipalResolver.onBehalfOf(
+        caller, represented, tenantRoles.rolesOf(represented, roles, teams), rules);
+  }
+}

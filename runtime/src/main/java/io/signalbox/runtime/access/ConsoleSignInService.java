@@ -1,0 +1,151 @@
+package io.signalbox.runtime.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.access.AuthenticationResult;
+import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
+import io.signalbox.protocol.access.AuthenticationResult.Rejected;
+import io.signalbox.protocol.access.ConsoleSignIn;
+import io.signalbox.protocol.connection.SecretValue;
+import io.signalbox.runtime.access.ConsoleSessionTable.Origin;
+import io.signalbox.runtime.definition.DefinitionDigests;
+import io.signalbox.runtime.oidc.OidcAuthenticator;
+import io.signalbox.runtime.storage.Database;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Keeps console sessions in the database, so that every node knows them.
+ *
+ * @param issuerLimiter limits the steps that wait for an issuer
+ */
+record ConsoleSignInService(
+    Database database,
+    CredentialVerifier verifier,
+    CredentialCache cache,
+    AccessLimiter limiter,
+    AccessLimiter issuerLimiter,
+    SecureRandom random)
+    implements ConsoleSignIn {
+  @Override
+  public Map<String, String> issuers() {
+    return verifier.tokens().signInOptions();
+  }
+
+  @Override
+  public CompletionStage<Step> signIn(String key) {
+    String hash = DefinitionDigests.sha256(key);
+    return limiter.call(
+        it -> start(it, verifier.authenticateCurrentKey(it, hash), new Origin.Key(hash)));
+  }
+
+  @Override
+  public CompletionStage<Step> beginOidcSignIn(String issuer, String redirectUri) {
+    String state = newSecret();
+    String nonce = newSecret();
+    String codeVerifier = newSecret();
+    String encodedIssuer =
+        Base64.getUrlEncoder()
+            .withoutPadding()
+            .encodeToString(issuer.getBytes(StandardCharsets.UTF_8));
+    SecretValue kept = new SecretValue(String.join(".", state, nonce, codeVerifier, encodedIssuer));
+    return askIssuer(
+        tokens ->
+            tokens
+                .authorizationUri(issuer, redirectUri, state, nonce, codeVerifier)
+                .thenApply(location -> new Redirect(location.toString(), kept)),
+        Denied::new);
+  }
+
+  @Override
+  public CompletionStage<Step> completeOidcSignIn(
+      String redirectUri, String state, String code, String browserState) {
+    String[] kept = browserState.split("\\.", -1);
+    Optional<String> issuer = kept.length == 4 ? decode(kept[3]) : Optional.empty();
+    if (issuer.isEmpty() || !CredentialVerifier.constantTimeEquals(kept[0], state)) {
+      String reason = "This browser did not begin to sign in here. Start the sign-in again.";
+      return CompletableFuture.completedStage(new Denied(new Rejected("session:state", reason)));
+    }
+    return askIssuer(
+        tokens ->
+            tokens
+                .exchangeCode(issuer.get(), redirectUri, code, kept[1], kept[2])
+                .thenCompose(claims -> database.call(it -> start(it, claims))),
+        Denied::new);
+  }
+
+  private Step start(Connection connection, JsonNode claims) throws SQLException {
+    Instant now = Instant.now();
+    AuthenticationResult holder = verifier.authenticateClaims(connection, claims, now);
+    return start(connection, holder, new Origin.Claims(claims, now));
+  }
+
+  private Step start(Connection connection, AuthenticationResult holder, Origin origin)
+      throws SQLException {
+    if (!(holder instanceof Authenticated)) {
+      return new Denied(holder);
+    }
+    String session = CredentialVerifier.SESSION_PREFIX + newSecret();
+    ConsoleSessionTable.insert(
+        connection, DefinitionDigests.sha256(session), origin, verifier.sessions());
+    return new Started(new SecretValue(session));
+  }
+
+  @Override
+  public CompletionStage<?> signOut(String session) {
+    Database.Work<Boolean> delete =
+        connection -> {
+          ConsoleSessionTable.delete(connection, DefinitionDigests.sha256(session));
+          return true;
+        };
+    return limiter.submit(() -> cache.clearAfter(database.call(delete)));
+  }
+
+  /** Anybody can send this, so it does not clear the caches. They expire within a second. */
+  @Override
+  public CompletionStage<Optional<Rejected>> signOutAtIssuer(String logoutToken) {
+    return askIssuer(
+        tokens ->
+            tokens
+                .verifyLogout(logoutToken)
+                .thenCompose(
+                    claims ->
+                        database.call(
+                            connection -> {
+                              ConsoleSessionTable.deleteLoggedOut(connection, claims);
+                              return Optional.empty();
+                            })),
+        Optional::of);
+  }
+
+  private <T> CompletionStage<T> askIssuer(
+      Function<OidcAuthenticator, CompletionStage<T>> request, Function<Rejected, T> onRejection) {
+    return issuerLimiter.submit(
+        () ->
+            request
+                .apply(verifier.tokens())
+                .exceptionally(onRejection.compose(OidcAuthenticator::signInFailure)));
+  }
+
+  private static Optional<String> decode(String text) {
+    try {
+      return Optional.of(new String(Base64.getUrlDecoder().decode(text), StandardCharsets.UTF_8));
+    } catch (IllegalArgumentException malformed) {
+      return Optional.empty();
+    }
+  }
+
+  private String newSecret() {
+    byte[] secret = new byte[32];
+    random.nextBytes(secret);
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+  }
+}

@@ -1,0 +1,196 @@
+package io.signalbox.runtime.access;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.ApiKey;
+import io.signalbox.protocol.access.AuthenticationResult;
+import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
+import io.signalbox.protocol.access.AuthenticationResult.Unknown;
+import io.signalbox.protocol.access.CredentialStore;
+import io.signalbox.protocol.access.KeyFilter;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Role;
+import io.signalbox.runtime.definition.DefinitionDigests;
+import io.signalbox.runtime.oidc.OidcAuthenticator;
+import io.signalbox.runtime.oidc.TokenIdentity;
+import io.signalbox.runtime.storage.Database;
+import java.security.SecureRandom;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Keeps API keys and revocations in the database. A revocation is repeated after a failover, which
+ * may have lost it.
+ */
+record JdbcCredentialStore(
+    Database database,
+    OidcAuthenticator tokens,
+    CredentialCache cache,
+    AccessLimiter limiter,
+    SecureRandom random,
+    InstantSource clock)
+    implements CredentialStore {
+  @Override
+  public CompletionStage<ApiKey.Issued> createKey(String tenant, ApiKey.Request request) {
+    return limiter.call(connection -> create(connection, tenant, request));
+  }
+
+  private ApiKey.Issued create(Connection connection, String tenant, ApiKey.Request request)
+      throws SQLException {
+    validate(request);
+    if (PersonTable.isDisabled(connection, tenant, request.principal())) {
+      throw RefusalException.conflict(
+          "%1$s is disabled. Enable the person with POST /v1/people/%1$s/enable first."
+              .formatted(request.principal()));
+    }
+    GeneratedApiKey generated = GeneratedApiKey.generate(random);
+    ApiKey key =
+        new ApiKey(
+            generated.id(),
+            request.principal(),
+            request.roles(),
+            now(),
+            request.expires().map(ApiKeyTable::truncateToMicros),
+            request.scopes(),
+            request.label(),
+            false,
+            Optional.empty());
+    if (request.createdWith().isPresent()) {
+      String credential = DefinitionDigests.sha256(request.createdWith().get().text());
+      return PersonalKeys.create(connection, tenant, key, generated.secret(), credential);
+    }
+    ApiKeyTable.insert(connection, tenant, key, DefinitionDigests.sha256(generated.secret()));
+    return new ApiKey.Issued(key, generated.secret());
+  }
+
+  private void validate(ApiKey.Request request) {
+    // The holder of a personal key is authenticated, and its issuer may use any characters.
+    if (request.createdWith().isEmpty()
+        && !request.principal().matches("(user|service|agent|hook):[^\\s|]{1,128}")) {
+      throw RefusalException.invalidField(
+          "/principal", "must be user:NAME, service:NAME, agent:NAME or hook:NAME");
+    }
+    if (request.roles().stream()
+        .anyMatch(role -> !role.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}"))) {
+      throw RefusalException.invalidField(
+          "/roles", "a role has 1 to 63 letters, digits, '.', '_' and '-'");
+    }
+    if (request.expires().filter(at -> !at.isAfter(clock.instant())).isPresent()) {
+      throw RefusalException.invalidField("/expires", "must be in the future");
+    }
+  }
+
+  @Override
+  public CompletionStage<ApiKey.Issued> rotateKey(
+      String tenant, String id, Duration overlap, boolean byOperator) {
+    return revoke(
+        connection -> {
+          ApiKey old =
+              ApiKeyTable.findForUpdate(connection, tenant, id).orElseThrow(() -> keyNotFound(id));
+          if (old.roles().contains(Role.OPERATOR) && !byOperator) {
+            throw new RefusalException(
+                new Refusal.NotAllowed(
+                        "Only a gateway operator can rotate an operator's key.", Role.OPERATOR)
+                    .withCode(ErrorCode.PERMISSION_DENIED));
+          }
+          GeneratedApiKey generated = GeneratedApiKey.generate(random);
+          ApiKey key =
+              new ApiKey(
+                  generated.id(),
+                  old.principal(),
+                  old.roles(),
+                  now(),
+                  old.expires(),
+                  old.scopes(),
+                  old.label(),
+                  old.personal(),
+                  Optional.empty());
+          ApiKeyTable.insert(connection, tenant, key, DefinitionDigests.sha256(generated.secret()));
+          ApiKeyTable.replace(connection, tenant, id, key.id(), key.createdAt().plus(overlap));
+          return new ApiKey.Issued(key, generated.secret());
+        });
+  }
+
+  @Override
+  public CompletionStage<ApiKey.Page> listKeys(String tenant, KeyFilter filter) {
+    return limiter.call(connection -> ApiKeyTable.list(connection, tenant, filter));
+  }
+
+  @Override
+  public CompletionStage<?> revokeKey(String tenant, String id) {
+    return revoke(
+        connection -> {
+          if (!ApiKeyTable.revoke(connection, tenant, id)) {
+            throw keyNotFound(id);
+          }
+          database.serverChanges().repeatAfterChange(it -> ApiKeyTable.revoke(it, tenant, id));
+          return id;
+        });
+  }
+
+  @Override
+  public CompletionStage<Revocation> revokeToken(
+      String tenant, String token, String by, String reason) {
+    CompletionStage<AuthenticationResult> verified =
+        tokens.looksLikeToken(token)
+            ? limiter.withTimeout(tokens.authenticate(token))
+            : CompletableFuture.completedStage(new Unknown());
+    return verified.thenCompose(
+        result -> {
+          if (!(result instanceof Authenticated(Principal holder)
+              && holder.tenant().equals(tenant))) {
+            throw RefusalException.invalidField(
+                "/token", "is not a token that this gateway accepts");
+          }
+          TokenIdentity identity = TokenIdentity.of(token);
+          return store(
+              tenant, new Revocation(identity.subject(), now(), by, reason), identity.expires());
+        });
+  }
+
+  @Override
+  public CompletionStage<Revocation> revokeTokensOf(
+      String tenant, String principal, String by, String reason) {
+    return store(tenant, new Revocation(principal, now(), by, reason), Optional.empty());
+  }
+
+  private CompletionStage<Revocation> store(
+      String tenant, Revocation revocation, Optional<Instant> expires) {
+    Database.Work<Revocation> insert =
+        connection -> {
+          TokenRevocationTable.insert(connection, tenant, revocation, expires);
+          return revocation;
+        };
+    return revoke(
+        connection -> {
+          insert.execute(connection);
+          database.serverChanges().repeatAfterChange(insert);
+          return revocation;
+        });
+  }
+
+  @Override
+  public CompletionStage<List<Revocation>> listRevocations(String tenant) {
+    return limiter.call(connection -> TokenRevocationTable.list(connection, tenant));
+  }
+
+  private <T> CompletionStage<T> revoke(Database.Work<T> work) {
+    return limiter.submit(() -> cache.clearAfter(database.call(work)));
+  }
+
+  private Instant now() {
+    return ApiKeyTable.truncateToMicros(clock.instant());
+  }
+
+  private static RefusalException keyNotFound(String id) {
+    return RefusalException.notFound("There is no key '" + id + "'.");
+  }
+}
