@@ -28,7 +28,7 @@ def client(base_url, gateway):
 
 
 @pytest.mark.parametrize("model", ["gpt-4o", "agent:porter"])
-def test_words_come_whole_and_streamed(client, model):
+def test_text_arrives_whole_and_streamed(client, model):
     chunks = list(client.chat.completions.create(model=model, messages=HELLO, stream=True, stream_options={"include_usage": True}))
     assert "".join(it.choices[0].delta.content or "" for it in chunks[:-1]) == "Line is clear."
     assert chunks[-1].usage.total_tokens == 100
@@ -48,7 +48,7 @@ def test_calls_are_streamed(client):
     assert [(it.function.name, it.function.parsed_arguments) for it in calls] == [("note", {"order": "7"}), ("collect", {"order": "7"})]
 
 
-def test_a_response_goes_on_from_the_one_before(client):
+def test_a_response_continues_the_previous_one(client):
     tools = [{"type": "function", **it} for it in FUNCTIONS]
     with client.responses.stream(model="m", input="order 8", tools=tools) as stream:
         first = stream.get_final_response()
@@ -75,7 +75,7 @@ def test_errors_are_the_clients_own(client, gateway):
         client.with_options(api_key="wrong").models.list()
 
 
-def test_langchain_sees_and_calls_what_the_key_may(base_url, gateway):
+def test_langchain_lists_and_calls_permitted_tools(base_url, gateway):
     server = {"transport": "streamable_http", "url": base_url + "/mcp", "headers": {"Authorization": "Bearer " + gateway.key}}
     tools = {it.name: it for it in asyncio.run(MultiServerMCPClient({"shop": server}).get_tools())}
     assert set(tools) == {"shop_note", "shop_collect", "shop_refund"}

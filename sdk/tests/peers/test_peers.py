@@ -202,7 +202,7 @@ def test_a_workflow_answers_a_question_and_cannot_answer_it_twice(admin, remote)
     assert send("EUR", **ids)["error"]["code"] == "remote_task_closed"
 
 
-def test_a_restarted_agent_ends_the_call_and_the_session_goes_on(gateway, admin, remote, tool, say):
+def test_a_restarted_agent_ends_the_call_and_the_session_resumes(gateway, admin, remote, tool, say):
     question = say("convert")
     run = start(admin, {"call": "tool", "with": {"tool": tool, "arguments": {"message": "hang"}}})
     remote.restart_when_working()

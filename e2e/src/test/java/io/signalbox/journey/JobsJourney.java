@@ -424,7 +424,7 @@ class JobsJourney {
   }
 
   @Test
-  void theAuditLogNamesWhoeverCalledAToolInAJob() throws Exception {
+  void theAuditLogNamesTheCallerOfAToolInAJob() throws Exception {
     life("pay").step();
     JsonNode entries =
         Eventually.get(

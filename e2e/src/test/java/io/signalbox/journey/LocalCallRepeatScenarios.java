@@ -128,7 +128,7 @@ record LocalCallRepeatScenarios(Client client, RecordingService provider) {
     }
   }
 
-  void askNobodyAboutArgumentsThatCannotBeShown() throws Exception {
+  void requestNoApprovalForArgumentsThatCannotBeShown() throws Exception {
     String call = "{tool_calls: [{function: {name: send_note, arguments: '{\"to\": \"secret'}}]}";
     addProvider("cutter", StubOpenAiModel.message(call));
     String rule = "{external: true, localTools: [send_note], onSteered: ask}";

@@ -153,7 +153,7 @@ class NativeModelApisJourney {
     repeats.sendOnlyTheJudgedValueOfARepeatedKey();
     repeats.translateAnAllowedCallOfAStream();
     repeats.judgeLargeArgumentsAndNameThemInAReplay();
-    repeats.askNobodyAboutArgumentsThatCannotBeShown();
+    repeats.requestNoApprovalForArgumentsThatCannotBeShown();
     repeats.recallAReplyWhoseGatewayToolIsFrozen();
   }
 

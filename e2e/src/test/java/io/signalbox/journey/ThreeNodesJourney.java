@@ -54,7 +54,7 @@ class ThreeNodesJourney {
           () -> survivor.get("/v1/cluster").expect(200).json(),
           cluster -> cluster.path("members").size() == 3);
       prepare(survivor, outside);
-      whatIsWaitedForBeginsWhereItWasAsked(nodes);
+      anAwaitedRunStartsOnTheReceivingNode(nodes);
       List<String> runs = new ArrayList<>();
       for (Client node : nodes) {
         Eventually.get(
@@ -90,7 +90,7 @@ class ThreeNodesJourney {
     TestDataFolders.delete(data);
   }
 
-  private static void whatIsWaitedForBeginsWhereItWasAsked(List<Client> nodes) throws Exception {
+  private static void anAwaitedRunStartsOnTheReceivingNode(List<Client> nodes) throws Exception {
     Client asked = nodes.getFirst();
     asked.deploy("brief", "do: [{finish: {set: {state: done}}}]");
     // most shards are placed by these, and the node has more than half its share

@@ -123,7 +123,7 @@ class AccessTest {
   }
 
   @Test
-  void aKeyThatHasExpiredIsUnknownAndOneCannotBeMadeSo() throws SQLException {
+  void anExpiredKeyIsUnknownAndCannotBeCreated() throws SQLException {
     ApiKey.Issued created =
         create("brief", "user:bob", Optional.of(Instant.now().plusSeconds(3600)));
     assertThat(authenticate(access, created.secret())).isInstanceOf(Authenticated.class);
@@ -135,7 +135,7 @@ class AccessTest {
   }
 
   @Test
-  void aRequestIsCarriedOutOnceAndItsAnswerKept() {
+  void aRequestIsExecutedOnceAndItsResponseIsStored() {
     assertThat(claim("k1", "hash")).isInstanceOf(Claimed.class);
     assertThat(refusal(() -> claim("k1", "hash"))).isInstanceOf(Refusal.Conflict.class);
     assertThat(refusal(() -> claim("k1", "other"))).isInstanceOf(Refusal.Invalid.class);
@@ -165,7 +165,7 @@ class AccessTest {
   }
 
   @Test
-  void aClaimGivenUpOrStaleMayBeMadeAgain() throws SQLException {
+  void aReleasedOrStaleClaimCanBeTakenAgain() throws SQLException {
     assertThat(claim("k2", "hash")).isInstanceOf(Claimed.class);
     await(access.idempotency().release("acme", "k2"));
     assertThat(claim("k2", "other")).isInstanceOf(Claimed.class);
@@ -179,7 +179,7 @@ class AccessTest {
   }
 
   @Test
-  void aClaimLapsesWithTheNodeThatMadeItAndIsThenNotItsOwn() throws SQLException {
+  void aClaimExpiresWithItsNodeWhichThenNoLongerOwnsIt() throws SQLException {
     AccessServices lost = start(DATABASE.database(), "a:1#1");
     AccessServices other = start(DATABASE.database(), "a:2#1");
     Claim claim = new Claim("acme", "user:ada", "k4", "run", "hash", MINUTE);
@@ -202,7 +202,7 @@ class AccessTest {
   }
 
   @Test
-  void ofManyClaimsAtOnceOneIsFresh() {
+  void onlyOneConcurrentClaimSucceeds() {
     Claim claim = new Claim("acme", "user:ada", "k3", "run", "hash", MINUTE);
     List<CompletionStage<Boolean>> claims =
         Stream.generate(

@@ -49,7 +49,7 @@ class ConsoleSessionTest {
   }
 
   @Test
-  void aSessionIsItsKeyOnEveryNode() {
+  void aSessionAuthenticatesAsItsKeyOnEveryNode() {
     ApiKey.Issued key = key();
     String session = signIn(key.secret());
     assertThat(session).startsWith("sbs_").isNotEqualTo(signIn(key.secret()));
@@ -62,7 +62,7 @@ class ConsoleSessionTest {
   }
 
   @Test
-  void itEndsWhereItIsEndedAndWithItsKey() {
+  void aSessionEndsOnSignOutAndWithItsKey() {
     ApiKey.Issued key = key();
     String one = signIn(key.secret());
     String other = signIn(key.secret());
@@ -76,7 +76,7 @@ class ConsoleSessionTest {
   }
 
   @Test
-  void itEndsAsSoonAsItsKeyIsReplacedThoughProgramsMayGoOnForAWhile() {
+  void aSessionEndsAtKeyRotationDespiteTheKeysGracePeriod() {
     ApiKey.Issued key = key();
     String session = signIn(key.secret());
     Duration overlap = Duration.ofHours(1);
@@ -88,7 +88,7 @@ class ConsoleSessionTest {
   }
 
   @Test
-  void whoDoesSomethingStaysSignedInAndNotForEver() throws SQLException {
+  void activityExtendsASessionUpToItsMaximumAge() throws SQLException {
     String session = signIn(key().secret());
     sql("update console_session set idle_at = now() + interval '10 seconds'", session);
     assertThat(authenticate(here, session)).isInstanceOf(Authenticated.class);

@@ -65,7 +65,7 @@ class GoldenJournalTest {
 
   @TestFactory
   List<DynamicTest> everyTurnOfAConversationIsReadAndWrittenIdentically() throws IOException {
-    everyFactHasAGoldenFile(ConversationEventBatch.Event.class, "conversation-turn");
+    everyEventHasAGoldenFile(ConversationEventBatch.Event.class, "conversation-turn");
     return files("conversation-turn").stream()
         .map(file -> same(file, ConversationEventBatch.class))
         .toList();
@@ -103,25 +103,25 @@ class GoldenJournalTest {
 
   @Test
   void everyEventOfARunHasAGoldenFile() throws IOException {
-    everyFactHasAGoldenFile(RunEvent.class, "turn");
+    everyEventHasAGoldenFile(RunEvent.class, "turn");
   }
 
   @Test
   void everyEventOfASessionHasAGoldenFile() throws IOException {
-    everyFactHasAGoldenFile(SessionEvent.class, "session-turn");
+    everyEventHasAGoldenFile(SessionEvent.class, "session-turn");
   }
 
   @Test
   void everyEventOfQuotasHasAGoldenFile() throws IOException {
-    everyFactHasAGoldenFile(QuotaEvent.class, "quota-turn");
+    everyEventHasAGoldenFile(QuotaEvent.class, "quota-turn");
   }
 
   @Test
   void everyAuditEventHasAGoldenFile() throws IOException {
-    everyFactHasAGoldenFile(AuditLogEvent.class, "gate-turn");
+    everyEventHasAGoldenFile(AuditLogEvent.class, "gate-turn");
   }
 
-  private static void everyFactHasAGoldenFile(Class<?> facts, String journalName)
+  private static void everyEventHasAGoldenFile(Class<?> facts, String journalName)
       throws IOException {
     Set<String> golden =
         files(journalName).stream()
