@@ -217,7 +217,8 @@ final class Fakes {
                             world.deadLetters.stream().limit(it.limit()).toList(),
                             world.deadLetters.size() > it.limit()
                                 ? Optional.of("next")
-                                : Optional.empty()));
+                                : Optional.empty(),
+                            List.of()));
             case EventCommand.Resend it ->
                 it.replyTo()
                     .tell(
@@ -264,13 +265,16 @@ final class Fakes {
                                     Optional.empty(),
                                     Optional.empty(),
                                     Owner.ADMINISTRATORS)),
-                            Optional.of("c2")));
+                            Optional.of("c2"),
+                            List.of()));
             case ViewQuery.ListApprovals it ->
-                it.replyTo().tell(new ViewQuery.Reply.Approvals(List.of(), Optional.empty()));
+                it.replyTo()
+                    .tell(new ViewQuery.Reply.Approvals(List.of(), Optional.empty(), List.of()));
             case ViewQuery.GetApproval it ->
-                it.replyTo().tell(new ViewQuery.Reply.Approvals(List.of(), Optional.empty()));
+                it.replyTo()
+                    .tell(new ViewQuery.Reply.Approvals(List.of(), Optional.empty(), List.of()));
             case ViewQuery.ListDecidable it ->
-                it.replyTo().tell(new ViewQuery.Reply.Approvals(List.of(), it.cursor()));
+                it.replyTo().tell(new ViewQuery.Reply.Approvals(List.of(), it.cursor(), List.of()));
             case ViewQuery.Summarize it ->
                 it.replyTo()
                     .tell(
@@ -356,7 +360,16 @@ final class Fakes {
     return Behaviors.receiveMessage(
         command -> {
           if (command instanceof SessionCommand.Get get) {
-            get.replyTo().tell(new SessionView(agent, "s", "idle", List.of(), Usage.NONE));
+            get.replyTo()
+                .tell(
+                    new SessionView(
+                        agent,
+                        "s",
+                        "idle",
+                        List.of(),
+                        Usage.NONE,
+                        Optional.empty(),
+                        Optional.empty()));
           }
           return Behaviors.same();
         });

@@ -8,6 +8,7 @@ import static io.signalbox.agents.session.SessionFixtures.done;
 import static io.signalbox.agents.session.SessionFixtures.json;
 import static io.signalbox.agents.session.SessionFixtures.text;
 import static io.signalbox.agents.session.SessionFixtures.wants;
+import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.RunId;
@@ -115,13 +116,7 @@ class SessionDeciderTest {
   }
 
   private static MessageOrigin origin(String namespace, String principal) {
-    return new MessageOrigin(
-        List.of(namespace),
-        principal,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+    return new MessageOrigin(List.of(namespace), principal, empty(), empty(), empty(), empty());
   }
 
   @Test

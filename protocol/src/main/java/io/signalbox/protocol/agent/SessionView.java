@@ -29,12 +29,6 @@ public record SessionView(
     transcript = List.copyOf(transcript);
   }
 
-  /** Creates the view of a session that is not blocked. */
-  public SessionView(
-      String agent, String session, String status, List<Entry> transcript, Usage usage) {
-    this(agent, session, status, transcript, usage, Optional.empty(), Optional.empty());
-  }
-
   /**
    * One line of the transcript.
    *

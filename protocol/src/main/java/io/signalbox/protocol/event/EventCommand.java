@@ -55,9 +55,6 @@ public sealed interface EventCommand {
     /** One page of dead letters. The last page has no {@code next}. */
     record DeadLetters(List<DeadLetter> items, Optional<String> next, List<String> unreadable)
         implements Reply {
-      public DeadLetters(List<DeadLetter> items, Optional<String> next) {
-        this(items, next, List.of());
-      }
 
       public DeadLetters {
         unreadable = List.copyOf(unreadable);

@@ -160,9 +160,6 @@ public sealed interface ViewQuery {
     /** A page of runs, and the ids of those that could not be read. */
     record Runs(List<RunRow> items, Optional<String> nextCursor, List<String> unreadable)
         implements Reply {
-      public Runs(List<RunRow> items, Optional<String> nextCursor) {
-        this(items, nextCursor, List.of());
-      }
 
       public Runs {
         unreadable = List.copyOf(unreadable);
@@ -173,9 +170,6 @@ public sealed interface ViewQuery {
     /** A page of approvals, and the ids of those that could not be read. */
     record Approvals(List<ApprovalView> items, Optional<String> nextCursor, List<String> unreadable)
         implements Reply {
-      public Approvals(List<ApprovalView> items, Optional<String> nextCursor) {
-        this(items, nextCursor, List.of());
-      }
 
       public Approvals {
         unreadable = List.copyOf(unreadable);

@@ -158,7 +158,9 @@ class SentTest {
             Optional.empty()));
     var entry =
         new SessionView.Entry(NOW, "user", "hi", Optional.empty(), Json.object().put("key", "k"));
-    arrives(new SessionView("a", "s", "idle", List.of(entry), Usage.NONE));
+    arrives(
+        new SessionView(
+            "a", "s", "idle", List.of(entry), Usage.NONE, Optional.empty(), Optional.empty()));
   }
 
   @Test
