@@ -10,4 +10,5 @@ final class CompiledCodeTest
         InterpreterLayerChecks,
         ModuleDependencyChecks,
         PurityChecks,
+        SqlAccessChecks,
         WalkthroughChecks {}
