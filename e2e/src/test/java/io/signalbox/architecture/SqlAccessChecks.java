@@ -8,7 +8,6 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
-import java.sql.Statement;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.http.core.HexDigests;
 import io.signalbox.http.runs.RunIds;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.runtime.storage.Sql;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -125,9 +125,8 @@ record FailClosedScenarios(LiveGateway gateway) {
     deployWaitingWorkflow();
     Client ada = admin().keyFor("user:ada", "");
     Client bob = admin().keyFor("user:bob", "");
-    String hash =
-        HexDigests.sha256("POST", "/v1/runs", HexDigests.sha256(Client.yaml(START).toString()));
-    String earlier = RunIds.derive(HexDigests.sha256("once", hash));
+    String hash = Sha256.hexOfLines("POST", "/v1/runs", Sha256.hex(Client.yaml(START).toString()));
+    String earlier = RunIds.derive(Sha256.hexOfLines("once", hash));
     ada.post("/v1/runs", "{id: " + earlier + ", workflow: {namespace: closed, name: wait}}")
         .expect(201);
 

@@ -1,6 +1,6 @@
 package io.signalbox.http;
 
-import io.signalbox.http.core.HexDigests;
+import io.signalbox.protocol.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -97,7 +97,7 @@ final class ConsoleAssets {
               contentType(name),
               ByteString.fromArrayUnsafe(plain),
               gzip,
-              HexDigests.sha256(plain).substring(0, 20)));
+              Sha256.hex(plain).substring(0, 20)));
     }
     return new ConsoleAssets(files);
   }

@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
-import io.signalbox.http.core.HexDigests;
 import io.signalbox.http.core.HttpEndpoint.Handler;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.runs.RunIds;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.IdempotencyStore;
 import io.signalbox.protocol.access.IdempotencyStore.Claim;
 import io.signalbox.protocol.access.IdempotencyStore.Claimed;
@@ -61,8 +61,8 @@ final class IdempotencyFilter {
     String target =
         call.request().getUri().path()
             + call.request().getUri().rawQueryString().map(q -> "?" + q).orElse("");
-    String hash = HexDigests.sha256("POST", target, HexDigests.sha256(call.body().toArrayUnsafe()));
-    String sharedSeed = HexDigests.sha256(key.get(), hash);
+    String hash = Sha256.hexOfLines("POST", target, Sha256.hex(call.body().toArrayUnsafe()));
+    String sharedSeed = Sha256.hexOfLines(key.get(), hash);
     String caller = OwnedNames.key(call.caller().owner());
     Claim claim =
         new Claim(
@@ -74,7 +74,7 @@ final class IdempotencyFilter {
                 switch (result) {
                   case Claimed it -> {
                     String seed =
-                        it.begunEarlier() ? sharedSeed : HexDigests.sha256(caller, sharedSeed);
+                        it.begunEarlier() ? sharedSeed : Sha256.hexOfLines(caller, sharedSeed);
                     yield execute(call.withIdempotencySeed(seed), it.key(), handler);
                   }
                   case StoredResponse it -> CompletableFuture.completedStage(replay(call, it));

@@ -3,8 +3,8 @@ package io.signalbox.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.http.TestHttpServer.Told;
-import io.signalbox.http.core.HexDigests;
 import io.signalbox.http.runs.RunIds;
+import io.signalbox.protocol.Sha256;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
@@ -39,14 +39,12 @@ class IdempotencyFilterTest {
     assertThat(id)
         .isEqualTo(
             RunIds.derive(
-                HexDigests.sha256(
+                Sha256.hexOfLines(
                     TestHttpServer.get("/v1/me").body().path("principal").asText(),
-                    HexDigests.sha256(
+                    Sha256.hexOfLines(
                         "i-3",
-                        HexDigests.sha256(
-                            "POST",
-                            target,
-                            HexDigests.sha256(HELLO.getBytes(StandardCharsets.UTF_8)))))));
+                        Sha256.hexOfLines(
+                            "POST", target, Sha256.hex(HELLO.getBytes(StandardCharsets.UTF_8)))))));
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Suppliers;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.catalog.TestCatalogs;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.AccessServices;
 import io.signalbox.protocol.access.ApiKey;
 import io.signalbox.protocol.access.AuthenticationResult;
@@ -14,7 +15,6 @@ import io.signalbox.protocol.access.AuthenticationResult.Unknown;
 import io.signalbox.protocol.access.ConsoleSignIn;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.runtime.catalog.TenantRulesCache;
-import io.signalbox.runtime.definition.DefinitionDigests;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -134,7 +134,7 @@ class ConsoleSessionTest {
             c -> {
               try (Statement statement = c.createStatement()) {
                 return statement.executeUpdate(
-                    update + " where secret_hash = '" + DefinitionDigests.sha256(session) + "'");
+                    update + " where secret_hash = '" + Sha256.hex(session) + "'");
               }
             });
   }

@@ -1,6 +1,7 @@
 package io.signalbox.boot.access;
 
 import com.typesafe.config.ConfigFactory;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.AccessServices;
 import io.signalbox.protocol.access.ApiKey;
 import io.signalbox.runtime.RuntimeSettings;
@@ -8,7 +9,6 @@ import io.signalbox.runtime.access.AccessAssembly;
 import io.signalbox.runtime.access.AdminCredential;
 import io.signalbox.runtime.access.CredentialVerifier;
 import io.signalbox.runtime.catalog.TenantRulesCache;
-import io.signalbox.runtime.definition.DefinitionDigests;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.oidc.OidcAuthenticator;
 import io.signalbox.runtime.storage.Database;
@@ -36,7 +36,7 @@ final class TestAccess {
     CredentialVerifier verifier =
         new CredentialVerifier(
             database,
-            Optional.of(new AdminCredential(DefinitionDigests.sha256(adminKey), true)),
+            Optional.of(new AdminCredential(Sha256.hex(adminKey), true)),
             new OidcAuthenticator(settings.tokens(), clock),
             _ -> false,
             settings.sessions());

@@ -7,13 +7,13 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -53,7 +53,7 @@ public final class ProblemException extends RuntimeException {
 
   /** Returns whether an asynchronous failure is a problem with this status. */
   public static boolean hasStatus(int status, Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = StageFailures.unwrap(failure);
     return cause instanceof ProblemException problem && problem.status == status;
   }
 

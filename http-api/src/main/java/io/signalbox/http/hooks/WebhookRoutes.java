@@ -5,12 +5,12 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
-import io.signalbox.http.core.HexDigests;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ModuleClient;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.EventCommand;
 import java.time.Instant;
@@ -141,7 +141,7 @@ public final class WebhookRoutes {
     if (decided.isPresent()) {
       return decided.get();
     }
-    String hash = HexDigests.sha256(call.body().toArrayUnsafe());
+    String hash = Sha256.hex(call.body().toArrayUnsafe());
     return publish(hook, WebhookEventMapper.fromSlack(call, payload, hash, now));
   }
 

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
-import io.signalbox.http.core.HexDigests;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.runs.RunStarter;
@@ -13,6 +12,7 @@ import io.signalbox.http.runs.SessionLocator;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.recording.RecordedStep;
@@ -111,7 +111,7 @@ public final class JobToolService {
             arguments,
             target.child(),
             Optional.ofNullable(params.path("_meta").path("io.signalbox/key").textValue())
-                .map(HexDigests::sha256),
+                .map(Sha256::hex),
             Optional.of(client),
             Optional.empty());
     return new PendingJobToolCall(jobs, call, request, target.raw(), deadline, interrupts);
@@ -122,7 +122,7 @@ public final class JobToolService {
         .map(it -> params.path("_meta").path(it).asText(""))
         .filter(it -> !it.isEmpty())
         .findFirst()
-        .map(it -> it.length() > MAX_CALL_ID_LENGTH ? HexDigests.sha256(it) : it);
+        .map(it -> it.length() > MAX_CALL_ID_LENGTH ? Sha256.hex(it) : it);
   }
 
   private Target find(ApiCall call, JsonNode params, JsonNode arguments) {

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.protocol.ErrorCode;
-import java.util.concurrent.CompletionException;
+import io.signalbox.protocol.support.concurrent.StageFailures;
 
 /** A failure that is returned to an MCP client as a JSON-RPC error. */
 final class McpRequestException extends RuntimeException {
@@ -43,14 +43,8 @@ final class McpRequestException extends RuntimeException {
     return message;
   }
 
-  private static Throwable unwrap(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
-  }
-
   static McpRequestException of(Throwable failure) {
-    Throwable cause = unwrap(failure);
+    Throwable cause = StageFailures.unwrap(failure);
     if (cause instanceof McpRequestException requestError) {
       return requestError;
     }

@@ -1,10 +1,10 @@
 package io.signalbox.http.runs;
 
 import io.signalbox.http.core.ApiCall;
-import io.signalbox.http.core.HexDigests;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.quota.EvaluationRuns;
 import io.signalbox.protocol.run.RunView;
@@ -67,7 +67,7 @@ public final class JobIds {
     String stem = PLAIN_NAME.matcher(name).matches() ? name : RunIds.derive(name);
     return new RunId(
         call.tenant(),
-        stem + "." + HexDigests.sha256(principal).substring(0, HASH_LENGTH) + DERIVED_SUFFIX);
+        stem + "." + Sha256.hex(principal).substring(0, HASH_LENGTH) + DERIVED_SUFFIX);
   }
 
   /** Returns the run of a principal's job, which need not exist. */

@@ -1,9 +1,9 @@
 package io.signalbox.http.runs;
 
 import io.signalbox.http.core.ApiCall;
-import io.signalbox.http.core.HexDigests;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.support.crypto.TimeOrderedIds;
 import java.util.UUID;
 
@@ -29,7 +29,7 @@ public final class RunIds {
 
   /** Derives a version 8 UUID from the seed's hash, so the same seed always gives the same ID. */
   public static String derive(String seed) {
-    String hex = HexDigests.sha256(seed);
+    String hex = Sha256.hex(seed);
     long high = Long.parseUnsignedLong(hex.substring(0, 16), 16);
     long low = Long.parseUnsignedLong(hex.substring(16, 32), 16);
     return uuid((high & ~0xf000L) | 0x8000L, low);

@@ -2,6 +2,7 @@ package io.signalbox.runtime.access;
 
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.AuthenticationResult;
 import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
 import io.signalbox.protocol.access.CallerAuthenticator;
@@ -11,7 +12,6 @@ import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.catalog.TenantRulesCache;
-import io.signalbox.runtime.definition.DefinitionDigests;
 import io.signalbox.runtime.storage.Database;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -48,7 +48,7 @@ record CachingAuthenticator(
   }
 
   private CompletionStage<AuthenticationResult> findHolder(String bearer, boolean usesCache) {
-    String hash = DefinitionDigests.sha256(bearer);
+    String hash = Sha256.hex(bearer);
     Optional<Principal> admin = verifier.administrator(hash);
     if (admin.isPresent()) {
       return CompletableFuture.completedStage(new Authenticated(admin.get()));

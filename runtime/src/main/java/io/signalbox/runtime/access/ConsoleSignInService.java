@@ -1,13 +1,13 @@
 package io.signalbox.runtime.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.AuthenticationResult;
 import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
 import io.signalbox.protocol.access.AuthenticationResult.Rejected;
 import io.signalbox.protocol.access.ConsoleSignIn;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.runtime.access.ConsoleSessionTable.Origin;
-import io.signalbox.runtime.definition.DefinitionDigests;
 import io.signalbox.runtime.oidc.OidcAuthenticator;
 import io.signalbox.runtime.storage.Database;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +42,7 @@ record ConsoleSignInService(
 
   @Override
   public CompletionStage<Step> signIn(String key) {
-    String hash = DefinitionDigests.sha256(key);
+    String hash = Sha256.hex(key);
     return limiter.call(
         it -> start(it, verifier.authenticateCurrentKey(it, hash), new Origin.Key(hash)));
   }
@@ -94,8 +94,7 @@ record ConsoleSignInService(
       return new Denied(holder);
     }
     String session = CredentialVerifier.SESSION_PREFIX + newSecret();
-    ConsoleSessionTable.insert(
-        connection, DefinitionDigests.sha256(session), origin, verifier.sessions());
+    ConsoleSessionTable.insert(connection, Sha256.hex(session), origin, verifier.sessions());
     return new Started(new SecretValue(session));
   }
 
@@ -103,7 +102,7 @@ record ConsoleSignInService(
   public CompletionStage<?> signOut(String session) {
     Database.Work<Boolean> delete =
         connection -> {
-          ConsoleSessionTable.delete(connection, DefinitionDigests.sha256(session));
+          ConsoleSessionTable.delete(connection, Sha256.hex(session));
           return true;
         };
     return limiter.submit(() -> cache.clearAfter(database.call(delete)));

@@ -10,7 +10,6 @@ import io.signalbox.protocol.access.IdempotencyStore.Claim;
 import io.signalbox.protocol.access.IdempotencyStore.ClaimResult;
 import io.signalbox.protocol.access.IdempotencyStore.StoredResponse;
 import io.signalbox.runtime.storage.Sql;
-import java.sql.Array;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -86,7 +85,7 @@ final class IdempotencyKeyTable {
         "update idempotency set (status, body, runs) = (?, ?::json, ?) where tenant = ? and key = ?"
             + " and status is null and owner = ?";
     List<JsonNode> ids = body.path(IdempotencyStore.RUNS_FIELD).valueStream().toList();
-    Array runs = Sql.textArray(connection, ids, JsonNode::asText);
+    var runs = Sql.column(ids, JsonNode::asText);
     return Sql.update(connection, sql, status, body.toString(), runs, tenant, key, node);
   }
 
@@ -111,8 +110,7 @@ final class IdempotencyKeyTable {
       throws SQLException {
     String sql = "select request_hash, status, body from idempotency where tenant = ? and key = ?";
     // Without a row, the other claim was released just now.
-    return Sql.query(connection, sql, row -> readResponse(row, claim), claim.tenant(), key).stream()
-        .findFirst()
+    return Sql.first(connection, sql, row -> readResponse(row, claim), claim.tenant(), key)
         .orElseThrow(IdempotencyKeyTable::inProgress);
   }
 

@@ -3,6 +3,7 @@ package io.signalbox.runtime.access;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.ApiKey;
 import io.signalbox.protocol.access.AuthenticationResult;
 import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
@@ -11,7 +12,6 @@ import io.signalbox.protocol.access.CredentialStore;
 import io.signalbox.protocol.access.KeyFilter;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
-import io.signalbox.runtime.definition.DefinitionDigests;
 import io.signalbox.runtime.oidc.OidcAuthenticator;
 import io.signalbox.runtime.oidc.TokenIdentity;
 import io.signalbox.runtime.storage.Database;
@@ -64,10 +64,10 @@ record JdbcCredentialStore(
             false,
             Optional.empty());
     if (request.createdWith().isPresent()) {
-      String credential = DefinitionDigests.sha256(request.createdWith().get().text());
+      String credential = Sha256.hex(request.createdWith().get().text());
       return PersonalKeys.create(connection, tenant, key, generated.secret(), credential);
     }
-    ApiKeyTable.insert(connection, tenant, key, DefinitionDigests.sha256(generated.secret()));
+    ApiKeyTable.insert(connection, tenant, key, Sha256.hex(generated.secret()));
     return new ApiKey.Issued(key, generated.secret());
   }
 
@@ -113,7 +113,7 @@ record JdbcCredentialStore(
                   old.label(),
                   old.personal(),
                   Optional.empty());
-          ApiKeyTable.insert(connection, tenant, key, DefinitionDigests.sha256(generated.secret()));
+          ApiKeyTable.insert(connection, tenant, key, Sha256.hex(generated.secret()));
           ApiKeyTable.replace(connection, tenant, id, key.id(), key.createdAt().plus(overlap));
           return new ApiKey.Issued(key, generated.secret());
         });

@@ -2,10 +2,10 @@ package io.signalbox.runtime.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.IdempotencyStore;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
-import io.signalbox.runtime.definition.DefinitionDigests;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
 import io.signalbox.runtime.storage.Sql;
@@ -61,11 +61,10 @@ record JdbcIdempotencyStore(AccessLimiter limiter, ContentKeyStore keys, String 
 
   private ClaimResult claim(Connection connection, Claim claim) throws SQLException {
     // A key cannot contain a space, so no caller can name the row of another.
-    String ownKey = claim.key() + " " + DefinitionDigests.sha256(claim.caller());
-    Sql.query(
+    String ownKey = claim.key() + " " + Sha256.hex(claim.caller());
+    Sql.execute(
         connection,
         "select 1 from pg_advisory_xact_lock(hashtextextended(?, 51))",
-        _ -> true,
         claim.tenant() + "|" + claim.key());
     Map<String, String> callers =
         IdempotencyKeyTable.findCallers(connection, claim.tenant(), claim.key(), ownKey);

@@ -14,8 +14,8 @@ import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.util.Base64URL;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.TerminalLoginStore;
-import io.signalbox.runtime.definition.DefinitionDigests;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.text.ParseException;
@@ -50,7 +50,7 @@ public record JdbcTerminalLoginStore(Database database) implements TerminalLogin
                   on conflict do nothing
                   """,
                   login.code(),
-                  DefinitionDigests.sha256(secret),
+                  Sha256.hex(secret),
                   key.toPublicJWK().toJSONString(),
                   login.name(),
                   login.team().orElse(""),
@@ -96,7 +96,7 @@ public record JdbcTerminalLoginStore(Database database) implements TerminalLogin
 
   @Override
   public Outcome redeem(String secret) {
-    String hash = DefinitionDigests.sha256(secret);
+    String hash = Sha256.hex(secret);
     return first(
             """
             with taken as (

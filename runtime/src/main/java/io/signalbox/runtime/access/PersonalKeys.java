@@ -2,10 +2,10 @@ package io.signalbox.runtime.access;
 
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.ApiKey;
 import io.signalbox.protocol.access.Role;
-import io.signalbox.runtime.definition.DefinitionDigests;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -49,10 +49,9 @@ final class PersonalKeys {
     String person = wanted.principal();
     PersonTable.ensure(connection, tenant, person);
     // The lock orders this request with others of the same person, and with offboarding.
-    Sql.query(
+    Sql.execute(
         connection,
         "select 1 from person where tenant = ? and principal = ? for update",
-        _ -> true,
         tenant,
         person);
     if (count(connection, tenant, person) >= MAX_KEYS) {
@@ -89,7 +88,7 @@ final class PersonalKeys {
             wanted.label(),
             true,
             Optional.empty());
-    ApiKeyTable.insert(connection, tenant, key, DefinitionDigests.sha256(secret));
+    ApiKeyTable.insert(connection, tenant, key, Sha256.hex(secret));
     Sql.update(
         connection,
         "update api_key set parent = nullif(?, ''), mapped_roles = ? where tenant = ? and id = ?",
@@ -102,34 +101,31 @@ final class PersonalKeys {
 
   private static int count(Connection connection, String tenant, String person)
       throws SQLException {
-    return Sql.query(
-            connection,
-            "select count(*) as keys from api_key where tenant = ? and principal = ? and personal and "
-                + ApiKeyTable.VALID,
-            row -> row.getInt("keys"),
-            tenant,
-            person)
-        .getFirst();
+    return Sql.single(
+        connection,
+        "select count(*) as keys from api_key where tenant = ? and principal = ? and personal and "
+            + ApiKeyTable.VALID,
+        row -> row.getInt("keys"),
+        tenant,
+        person);
   }
 
   /** Finds the key that is the credential, or with which its console session began. */
   private static Optional<Parent> findParent(Connection connection, String credential)
       throws SQLException {
-    return Sql.query(
-            connection,
-            """
+    return Sql.first(
+        connection,
+        """
         select id, roles, mapped_roles, expires_at from api_key
         where secret_hash in (?, (select key_hash from console_session where secret_hash = ?))
         """,
-            row ->
-                new Parent(
-                    row.getString("id"),
-                    PersonTable.texts(row, "roles"),
-                    row.getBoolean("mapped_roles"),
-                    Sql.optionalInstant(row, "expires_at")),
-            credential,
-            credential)
-        .stream()
-        .findFirst();
+        row ->
+            new Parent(
+                row.getString("id"),
+                PersonTable.texts(row, "roles"),
+                row.getBoolean("mapped_roles"),
+                Sql.optionalInstant(row, "expires_at")),
+        credential,
+        credential);
   }
 }

@@ -11,6 +11,7 @@ import io.signalbox.protocol.access.AuthenticationResult;
 import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
 import io.signalbox.protocol.access.AuthenticationResult.Rejected;
 import io.signalbox.protocol.access.IssuerError;
+import io.signalbox.protocol.support.concurrent.StageFailures;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -137,7 +138,7 @@ public final class OidcAuthenticator {
    * unavailable.
    */
   public static Rejected signInFailure(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = StageFailures.unwrap(failure);
     if (cause instanceof TokenRejectedException rejected) {
       return new Rejected(rejected.rule(), rejected.reason());
     }

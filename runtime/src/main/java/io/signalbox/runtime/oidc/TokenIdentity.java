@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.signalbox.protocol.Json;
-import io.signalbox.runtime.definition.DefinitionDigests;
+import io.signalbox.protocol.Sha256;
 import java.text.ParseException;
 import java.time.Instant;
 import java.util.Date;
@@ -18,8 +18,7 @@ import java.util.Optional;
  */
 public record TokenIdentity(String subject, Optional<Instant> issuedAt, Optional<Instant> expires) {
   public static TokenIdentity of(String bearer) {
-    String subject =
-        "token:" + DefinitionDigests.sha256(bearer.substring(0, bearer.lastIndexOf('.') + 1));
+    String subject = "token:" + Sha256.hex(bearer.substring(0, bearer.lastIndexOf('.') + 1));
     try {
       JWTClaimsSet claims = SignedJWT.parse(bearer).getJWTClaimsSet();
       return new TokenIdentity(

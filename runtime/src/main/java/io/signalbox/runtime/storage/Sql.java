@@ -3,7 +3,6 @@ package io.signalbox.runtime.storage;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.journal.UnreadableRows;
-import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -196,18 +195,6 @@ public final class Sql {
     return values;
   }
 
-  /** Returns one column of the rows as an array for {@code unnest}. */
-  public static <T> Array textArray(
-      Connection connection, List<T> rows, Function<T, @Nullable Object> column)
-      throws SQLException {
-    return connection.createArrayOf("text", column(rows, column).toArray());
-  }
-
-  public static <T> Array intArray(Connection connection, List<T> rows, Function<T, Integer> column)
-      throws SQLException {
-    return connection.createArrayOf("integer", rows.stream().map(column).toArray());
-  }
-
   /** Returns the numbers as a {@code bigint[]} parameter. */
   public static long[] longs(Collection<Long> numbers) {
     return numbers.stream().mapToLong(Long::longValue).toArray();
@@ -263,7 +250,7 @@ public final class Sql {
     return statement.execute(sql);
   }
 
-  public static void bind(PreparedStatement statement, @Nullable Object... parameters)
+  private static void bind(PreparedStatement statement, @Nullable Object... parameters)
       throws SQLException {
     for (int i = 0; i < parameters.length; i++) {
       Object value = parameters[i] instanceof Optional<?> it ? it.orElse(null) : parameters[i];

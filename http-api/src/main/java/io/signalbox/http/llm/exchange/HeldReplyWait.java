@@ -1,10 +1,10 @@
 package io.signalbox.http.llm.exchange;
 
 import io.signalbox.http.core.ApiCall;
-import io.signalbox.http.core.HexDigests;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.RunEntityClient;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
@@ -105,10 +105,10 @@ final class HeldReplyWait {
       if (!IGNORED_FIELDS.contains(name)) {
         RawJson.Span value = body.span(name).orElseThrow();
         parts.add(name);
-        parts.add(HexDigests.sha256(Arrays.copyOfRange(body.bytes(), value.start(), value.end())));
+        parts.add(Sha256.hex(Arrays.copyOfRange(body.bytes(), value.start(), value.end())));
       }
     }
-    return HexDigests.sha256(parts.toArray(String[]::new));
+    return Sha256.hexOfLines(parts.toArray(String[]::new));
   }
 
   /** Records, once, that this client waits for the held reply. */

@@ -11,12 +11,12 @@ import io.signalbox.formats.responses.ResponsesProviderCodec;
 import io.signalbox.formats.wire.ProviderTarget;
 import io.signalbox.formats.wire.ResponseIdentity;
 import io.signalbox.http.core.ApiCall;
-import io.signalbox.http.core.HexDigests;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.EarlierExchange;
 import io.signalbox.protocol.llm.wire.RawJson;
@@ -48,7 +48,7 @@ public record InlineExchangeFinder(ModuleClients modules) {
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
   static String exchangeId(RunId run, long call) {
-    return call == 0 ? run.id() : HexDigests.sha256(run.text()).substring(0, 16) + "-" + call;
+    return call == 0 ? run.id() : Sha256.hex(run.text()).substring(0, 16) + "-" + call;
   }
 
   /** Finds one of the caller's own exchanges. That of a job is found only through that job. */

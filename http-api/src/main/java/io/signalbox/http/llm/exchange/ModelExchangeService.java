@@ -7,7 +7,6 @@ import io.signalbox.formats.wire.ResponseIdentity;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ClientConnections;
-import io.signalbox.http.core.HexDigests;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.jobs.JobService;
@@ -17,6 +16,7 @@ import io.signalbox.http.llm.pending.ModelRequestHold;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
@@ -275,7 +275,7 @@ public record ModelExchangeService(
     RunReply.IsCall accepted = submit.apply(fingerprint.digest(), fingerprint.formerDigest());
     // An approval is good for one execution, so its reply is not recalled a second time.
     for (int i = 1; i <= MAX_REPETITIONS && hasSpentApproval(call, accepted); i++) {
-      String digest = HexDigests.sha256(fingerprint.digest(), String.valueOf(i));
+      String digest = Sha256.hexOfLines(fingerprint.digest(), String.valueOf(i));
       accepted = submit.apply(digest, Optional.empty());
     }
     exchange.addHeader("Signalbox-Recalled", String.valueOf(accepted.recalled()));
