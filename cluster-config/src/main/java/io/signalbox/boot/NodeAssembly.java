@@ -26,6 +26,7 @@ import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.protocol.memory.MemoryServices;
+import io.signalbox.protocol.openapi.ToolSources;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer;
@@ -214,12 +215,16 @@ final class NodeAssembly implements AutoCloseable {
       RuntimeModule.Services runtime,
       BlobStore blobs,
       SharedAgentServices sharedServices) {
+    ToolSources toolSources = ToolSourceAssembly.create(settings.agents().tools());
     ResourceKindRegistry resourceKinds =
         extensions.addKindsTo(
             ResourceKindRegistry.builtIn(
                 agents.detectors(),
                 settings.agents().models().providerNames(),
-                agents.connections()));
+                agents.connections(),
+                agents.models(),
+                toolSources,
+                agents.tools()));
     return new HttpDependencies(
         runtime.catalog(),
         runtime.events(),
@@ -236,8 +241,7 @@ final class NodeAssembly implements AutoCloseable {
         sharedServices,
         routes -> extensions.suiteCases(node, routes),
         SharedServicesModule.signOn(database, sharedServices.people(), settings.runtime().tokens()),
-        agents.tools(),
-        ToolSourceAssembly.create(settings.agents().tools()),
+        toolSources,
         resourceKinds,
         routes -> extensions.routes(node, routes),
         agents.models(),

@@ -106,6 +106,18 @@ class ConfigurationInGitJourney {
 
   @Test
   @Order(2)
+  void everyKindAcceptsWhatItsGetReturnedAndChangesNothing() throws Exception {
+    new ResourceRoundTripScenarios(admin, GATEWAY.database().database()).everyKind();
+  }
+
+  @Test
+  @Order(3)
+  void aResponseThatIsSentBackNeitherReplacesNorRedirectsASecret() throws Exception {
+    new ResourceRoundTripScenarios(admin, GATEWAY.database().database()).secrets();
+  }
+
+  @Test
+  @Order(4)
   void allErrorsAreReportedWithTheirLinesAndNothingIsWritten() throws Exception {
     Path file =
         Files.writeString(
@@ -143,7 +155,7 @@ class ConfigurationInGitJourney {
   }
 
   @Test
-  @Order(3)
+  @Order(5)
   void aCheckNeedsThePermissionsOfTheRealWrite() throws Exception {
     CliSession reader = CliSession.of(admin.keyFor("user:sam", "support"), root.resolve("sam"));
     Path file = exported.resolve("agents/writer.yaml");
@@ -156,7 +168,7 @@ class ConfigurationInGitJourney {
   }
 
   @Test
-  @Order(4)
+  @Order(6)
   void pruningDeletesOnlyUnusedResourcesThatFilesCanRestore() throws Exception {
     assertThat(cli.run("apply", exported.resolve("agents"), "--prune").expect(1))
         .contains("only a part of the configuration");
@@ -180,7 +192,7 @@ class ConfigurationInGitJourney {
   }
 
   @Test
-  @Order(5)
+  @Order(7)
   void resourcesAreListedPrintedDeletedAndDeployedAgain() throws Exception {
     assertThat(cli.run("list").expect(0)).contains("runbook", "freeze");
     assertThat(cli.run("list", "keys").expect(0)).contains("user:sam");

@@ -14,8 +14,6 @@ import io.signalbox.http.mcp.McpOriginPolicy;
 import io.signalbox.http.rest.RestEndpoints;
 import io.signalbox.http.rest.access.PersonalKeyRoutes;
 import io.signalbox.http.rest.access.TerminalLoginRoutes;
-import io.signalbox.http.rest.governance.BudgetRoutes;
-import io.signalbox.http.rest.support.QuotaQueryClient;
 import io.signalbox.http.rest.support.RequestTimeouts;
 import io.signalbox.http.runs.ApprovalDecisionService;
 import io.signalbox.http.runs.ModuleClients;
@@ -99,9 +97,7 @@ final class ApiEndpoints {
             dependencies.blobs(),
             dependencies.sharedServices(),
             dependencies.audit(),
-            dependencies.toolHealth(),
             dependencies.externalResources(),
-            dependencies.toolSources(),
             dependencies.resourceKinds().withPermissionsOf(extensions),
             extensions);
     ModelRunAuthorizer modelRuns =
@@ -113,12 +109,6 @@ final class ApiEndpoints {
         new PersonalKeyRoutes(modules, RequestAuthenticator::credentialOf);
     return Stream.of(
             rest.endpoints(modules, starter, modelRuns, decisions, streamLimiter),
-            new BudgetRoutes(
-                    modules,
-                    new QuotaQueryClient(system, settings.askTimeout()),
-                    dependencies.models(),
-                    clock)
-                .endpoints(),
             mcp.endpoints(modules, starter, jobs, decisions, streamLimiter),
             new JobRoutes(jobs, dependencies.suiteCases().apply(context)).endpoints(),
             new ModelEndpoints(modules, models).endpoints(),

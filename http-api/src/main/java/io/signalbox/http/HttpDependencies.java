@@ -6,6 +6,7 @@ import io.signalbox.http.jobs.SuiteCaseSource;
 import io.signalbox.http.rest.ResourceKindRegistry;
 import io.signalbox.http.runs.BlobInliner;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.QuotaQueryClient;
 import io.signalbox.http.runs.RunEntityClient;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.access.AccessServices;
@@ -22,7 +23,6 @@ import io.signalbox.protocol.openapi.ToolSources;
 import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.reference.ExternalResources;
 import io.signalbox.protocol.support.concurrent.CpuScheduler;
-import io.signalbox.protocol.tool.ToolHealth;
 import io.signalbox.protocol.view.ViewQuery;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +39,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param mcp sends requests to federated Model Context Protocol servers
  * @param links the actor that manages approval links
  * @param blobs the store for large values
- * @param toolHealth the health of tools on this node
  * @param toolSources imports OpenAPI documents, and knows which built-in tools lack credentials
  * @param resourceKinds the kinds of tenant resources to serve
  * @param extensionRoutes creates the routes of all extensions
@@ -61,7 +60,6 @@ public record HttpDependencies(
     SharedAgentServices sharedServices,
     Function<RouteContext, SuiteCaseSource> suiteCases,
     SignOnServices signOn,
-    ToolHealth.Source toolHealth,
     ToolSources toolSources,
     ResourceKindRegistry resourceKinds,
     Function<RouteContext, List<HttpEndpoint>> extensionRoutes,
@@ -100,6 +98,7 @@ public record HttpDependencies(
         access,
         client(links(), _ -> Optional.empty(), system, settings),
         new RunEntityClient(system, blobs(), settings.askTimeout()),
+        new QuotaQueryClient(system, settings.askTimeout()),
         new BlobInliner(
             blobs(), settings.maxInlineBytes(), CpuScheduler.of(system.classicSystem())));
   }

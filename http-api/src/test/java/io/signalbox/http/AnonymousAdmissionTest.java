@@ -51,7 +51,6 @@ class AnonymousAdmissionTest {
             dependencies.sharedServices(),
             dependencies.suiteCases(),
             dependencies.signOn(),
-            dependencies.toolHealth(),
             dependencies.toolSources(),
             dependencies.resourceKinds(),
             dependencies.extensionRoutes(),

@@ -5,12 +5,10 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.http.jobs.SuiteCaseSource;
-import io.signalbox.http.rest.ResourceKindRegistry;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.audit.GateCommand;
-import io.signalbox.protocol.openapi.ToolSources;
 import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.reference.ExternalResources;
 import io.signalbox.protocol.run.RunCommand;
@@ -25,7 +23,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -102,9 +99,8 @@ final class TestHttpServer {
         UnavailableAgentServices.ONE,
         _ -> SuiteCaseSource.NONE,
         UnavailableAgentServices.SIGN_ON,
-        (_, _) -> Optional.empty(),
-        new ToolSources(new UnavailableOpenApiImporter(), Map.of()),
-        ResourceKindRegistry.builtIn(
+        TestResourceKinds.TOOL_SOURCES,
+        TestResourceKinds.builtIn(
             () -> Map.of("ticket", new TicketDetectorSpec()), Set.of("openai")),
         _ -> List.of(),
         ModelDirectory.EMPTY,

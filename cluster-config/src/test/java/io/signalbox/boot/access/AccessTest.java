@@ -60,11 +60,14 @@ class AccessTest {
   }
 
   @Test
-  void theLocalAdministratorsKeyNeedsNoDatabase() {
+  void theLocalAdministratorsKeyNeedsNoStoredRow() {
     assertThat(await(access.authenticator().authenticate(ADMIN)))
+        .usingRecursiveComparison()
+        .ignoringFields("principal.granted")
         .isEqualTo(
             new Authenticated(
                 new Principal("default", "user:admin", Set.of("admin", "gateway-operator"), true)));
+    assertThat(((Authenticated) authenticate(access, ADMIN)).principal().granted()).isPresent();
     assertThat(await(access.authenticator().authenticate(ADMIN + "x"))).isInstanceOf(Unknown.class);
   }
 
@@ -73,6 +76,8 @@ class AccessTest {
     ApiKey.Issued created = create("acme", "user:carol", Optional.empty());
     assertThat(created.secret()).startsWith("sbk_").hasSizeGreaterThan(40);
     assertThat(authenticate(access, created.secret()))
+        .usingRecursiveComparison()
+        .ignoringFields("principal.granted")
         .isEqualTo(
             new Authenticated(
                 new Principal("acme", "user:carol", Set.of("compliance", "dev"), false)));

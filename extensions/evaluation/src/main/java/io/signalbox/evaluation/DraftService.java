@@ -8,8 +8,8 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.crew.CrewRoutes;
-import io.signalbox.http.rest.agent.AgentRoutes;
-import io.signalbox.http.rest.support.NamedResourceHandler;
+import io.signalbox.http.rest.agent.AgentKind;
+import io.signalbox.http.rest.resource.ResourceRoutes;
 import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.access.AccessLevel;
@@ -52,14 +52,14 @@ record DraftService(ModuleClients modules, DraftStore store) {
     CatalogReply.Saved saved = save(modules, call, key, draft.definition());
     store.delete(key, draft.digest());
     return isAgent(key)
-        ? new NamedResourceHandler(modules, key.kind()).storedResponse(saved)
+        ? new ResourceRoutes<>(new AgentKind(), modules).toResponse(saved)
         : new CrewRoutes(modules).storedResponse(call, saved);
   }
 
   private static CatalogReply.Saved save(
       ModuleClients modules, ApiCall call, DefinitionKey key, JsonNode definition) {
     return isAgent(key)
-        ? Blocking.await(AgentRoutes.save(modules, call, key.name(), definition))
+        ? new ResourceRoutes<>(new AgentKind(), modules).save(call, key.name(), definition)
         : CrewRoutes.save(modules, call, key.name(), definition);
   }
 

@@ -3,7 +3,12 @@ package io.signalbox.http.rest;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.rest.access.RoleKind;
 import io.signalbox.http.rest.access.TeamKind;
+import io.signalbox.http.rest.agent.AgentKind;
+import io.signalbox.http.rest.agent.McpServerKind;
+import io.signalbox.http.rest.agent.OpenApiServiceKind;
+import io.signalbox.http.rest.agent.ToolKind;
 import io.signalbox.http.rest.approval.ChannelKind;
+import io.signalbox.http.rest.approval.StandingGrantKind;
 import io.signalbox.http.rest.connection.ProviderKind;
 import io.signalbox.http.rest.connection.SecretKind;
 import io.signalbox.http.rest.connection.SecretUseCheck;
@@ -18,7 +23,10 @@ import io.signalbox.protocol.access.AccessSettings;
 import io.signalbox.protocol.access.PermissionKinds;
 import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.guardrail.DetectorCatalog;
-import io.signalbox.protocol.openapi.OpenApiService;
+import io.signalbox.protocol.openapi.ToolSources;
+import io.signalbox.protocol.quota.ModelDirectory;
+import io.signalbox.protocol.tool.ToolHealth;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,8 +40,7 @@ public final class ResourceKindRegistry {
 
   /** The kinds that share the resource table but have their own routes and checks. */
   private static final Set<String> RESERVED_NAMES =
-      Set.of(
-          "workflow", "agent", "tool", "freeze", "grant", OpenApiService.KIND, AccessSettings.KIND);
+      Set.of("workflow", "freeze", AccessSettings.KIND);
 
   private final List<ResourceKind<?>> kinds;
   private final PermissionKinds routePermissions;
@@ -50,34 +57,31 @@ public final class ResourceKindRegistry {
    * @param connections the secrets and providers in the settings
    */
   public static ResourceKindRegistry builtIn(
-      DetectorCatalog detectors, Set<String> modelProviders, ConnectionDirectory connections) {
+      DetectorCatalog detectors,
+      Set<String> modelProviders,
+      ConnectionDirectory connections,
+      ModelDirectory models,
+      ToolSources toolSources,
+      ToolHealth.Source toolHealth) {
+    SecretUseCheck secrets = new SecretUseCheck(connections);
     return new ResourceKindRegistry(List.of(), PermissionKinds.BUILT_IN)
-        .with(new BudgetKind(new BudgetScopeValidator(modelProviders)))
-        .with(new ChannelKind(new SecretUseCheck(connections)))
+        .with(new AgentKind())
+        .with(
+            new BudgetKind(
+                new BudgetScopeValidator(modelProviders), models, InstantSource.system()))
+        .with(new ChannelKind(secrets))
         .with(new GuardrailKind(detectors))
+        .with(new McpServerKind(secrets))
         .with(new ModelRouteKind())
+        .with(new OpenApiServiceKind(toolSources.openApi(), secrets))
         .with(new PolicyKind())
         .with(new ProviderKind(connections))
         .with(new RoleKind(PermissionKinds.BUILT_IN))
         .with(new SecretKind(connections))
+        .with(new StandingGrantKind(InstantSource.system()))
         .with(new TaintRuleKind())
-        .with(new TeamKind());
-  }
-
-  /** Returns the kinds that Signalbox ships with, for a node without secrets and providers. */
-  public static ResourceKindRegistry builtIn(
-      DetectorCatalog detectors, Set<String> modelProviders) {
-    return builtIn(detectors, modelProviders, ConnectionDirectory.EMPTY);
-  }
-
-  /** Returns the check for definitions that name secrets and have routes of their own. */
-  public SecretUseCheck secretUse() {
-    return new SecretUseCheck(
-        kinds.stream()
-            .filter(SecretKind.class::isInstance)
-            .map(it -> ((SecretKind) it).directory())
-            .findFirst()
-            .orElseThrow());
+        .with(new TeamKind())
+        .with(new ToolKind(toolSources, toolHealth, secrets));
   }
 
   /**

@@ -14,14 +14,11 @@ import io.signalbox.http.rest.access.ReadingRoutes;
 import io.signalbox.http.rest.access.RevocationRoutes;
 import io.signalbox.http.rest.agent.AgentRoutes;
 import io.signalbox.http.rest.agent.AgentSessionRoutes;
-import io.signalbox.http.rest.agent.McpServerRoutes;
-import io.signalbox.http.rest.agent.OpenApiServiceRoutes;
 import io.signalbox.http.rest.agent.ToolRoutes;
 import io.signalbox.http.rest.apply.ResourceFileRoutes;
 import io.signalbox.http.rest.approval.ApprovalLinkRoutes;
 import io.signalbox.http.rest.approval.ApprovalRoutes;
 import io.signalbox.http.rest.approval.SlackDecisionHandler;
-import io.signalbox.http.rest.approval.StandingGrantRoutes;
 import io.signalbox.http.rest.governance.AuditRoutes;
 import io.signalbox.http.rest.governance.FreezeRoutes;
 import io.signalbox.http.rest.governance.IncidentRoutes;
@@ -52,7 +49,6 @@ import io.signalbox.http.rest.run.RunRoutes;
 import io.signalbox.http.rest.run.SavedSearchRoutes;
 import io.signalbox.http.rest.support.FeedFollower;
 import io.signalbox.http.rest.support.NamedResourceHandler;
-import io.signalbox.http.rest.support.QuotaQueryClient;
 import io.signalbox.http.rest.support.RequestTimeouts;
 import io.signalbox.http.rest.usage.ThreadRoutes;
 import io.signalbox.http.rest.usage.UsageRoutes;
@@ -73,9 +69,7 @@ import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.blob.BlobStore;
-import io.signalbox.protocol.openapi.ToolSources;
 import io.signalbox.protocol.reference.ExternalResources;
-import io.signalbox.protocol.tool.ToolHealth;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -92,9 +86,7 @@ public record RestEndpoints(
     BlobStore blobs,
     SharedAgentServices sharedServices,
     AuditArchive audit,
-    ToolHealth.Source toolHealth,
     ExternalResources externalResources,
-    ToolSources toolSources,
     ResourceKindRegistry resourceKinds,
     List<HttpEndpoint> extensions) {
 
@@ -159,13 +151,12 @@ public record RestEndpoints(
     AgentSessionClient sessions = new AgentSessionClient(system, timeouts.askTimeout());
     SlackDecisionHandler slack =
         new SlackDecisionHandler(modules, decisions, sharedServices.people());
-    QuotaQueryClient quotas = new QuotaQueryClient(system, timeouts.askTimeout());
     RunHistoryStream stream = new RunHistoryStream(system, modules, modelContent, timeouts);
     FeedFollower follower = new FeedFollower(system, streamLimiter, timeouts);
     return Stream.of(
             new CurrentCallerRoutes(modules).endpoints(),
             new ReadingRoutes(audit).endpoints(),
-            new SummaryRoutes(modules, quotas, clock).endpoints(),
+            new SummaryRoutes(modules, modules.quotas(), clock).endpoints(),
             new UsageRoutes(sharedServices.callLog(), clock).endpoints(),
             new ThreadRoutes(sharedServices.callLog(), sharedServices.threadActivity()).endpoints(),
             new IncidentRoutes(modules, sharedServices.incidents(), AuditTrail.of(system), clock)
@@ -188,16 +179,9 @@ public record RestEndpoints(
             new DeadLetterRoutes(modules).endpoints(),
             new WebhookRoutes(hooks, modules.events(), clock, slack::handle).endpoints(),
             new ApprovalRoutes(modules, decisions, clock).endpoints(),
-            new StandingGrantRoutes(modules, clock).endpoints(),
             new ApprovalLinkRoutes(modules, decisions, modelContent).endpoints(),
             new ScheduleRoutes(modules).endpoints(),
-            new ToolRoutes(
-                    modules,
-                    taskRunner,
-                    toolHealth,
-                    toolSources.missingCredentials(),
-                    resourceKinds.secretUse())
-                .endpoints(),
+            new ToolRoutes(modules, taskRunner).endpoints(),
             new AgentRoutes(
                     modules, sessions, new SessionLocator(sharedServices.journals()), taskRunner)
                 .endpoints(),
@@ -217,11 +201,8 @@ public record RestEndpoints(
             new PeopleRoutes(modules, sharedServices.people()).endpoints(),
             new AccessSettingsRoutes(modules, audit, clock).endpoints(),
             new RevocationRoutes(modules).endpoints(),
-            new McpServerRoutes(modules, resourceKinds.secretUse()).endpoints(),
-            new OpenApiServiceRoutes(modules, toolSources.openApi(), resourceKinds.secretUse())
-                .endpoints(),
             new PolicyRoutes(modules, clock).endpoints(),
-            resourceEndpoints(modules, quotas),
+            resourceEndpoints(modules),
             new AuditRoutes(
                     modules,
                     audit,
@@ -235,9 +216,9 @@ public record RestEndpoints(
         .toList();
   }
 
-  private List<HttpEndpoint> resourceEndpoints(ModuleClients modules, QuotaQueryClient quotas) {
+  private List<HttpEndpoint> resourceEndpoints(ModuleClients modules) {
     return resourceKinds.kinds().stream()
-        .flatMap(kind -> new ResourceRoutes<>(kind, modules, quotas).endpoints().stream())
+        .flatMap(kind -> new ResourceRoutes<>(kind, modules).endpoints().stream())
         .toList();
   }
 }

@@ -21,10 +21,11 @@ public record ModuleClients(
     AccessServices access,
     ModuleClient<ApprovalLinkCommand, ApprovalLinkCommand.Reply> links,
     RunEntityClient runs,
+    QuotaQueryClient quotas,
     BlobInliner blobInliner) {
   /** Returns the same clients with another one for the catalog. */
   public ModuleClients withCatalog(ModuleClient<CatalogCommand, CatalogReply> other) {
-    return new ModuleClients(other, events, views, access, links, runs, blobInliner);
+    return new ModuleClients(other, events, views, access, links, runs, quotas, blobInliner);
   }
 
   /** Returns the catalog as the caller sees it, without the definitions of other teams. */

@@ -3,6 +3,7 @@ package io.signalbox.http.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.signalbox.http.TestResourceKinds;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.support.json.JsonFieldReader;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ResourceKindRegistryTest {
-  private final ResourceKindRegistry builtIn = ResourceKindRegistry.builtIn(Map::of, Set.of());
+  private final ResourceKindRegistry builtIn = TestResourceKinds.builtIn(Map::of, Set.of());
 
   private record NamedKind(String name, String path) implements ResourceKind<String> {
     @Override
@@ -41,7 +42,7 @@ class ResourceKindRegistryTest {
   @CsvSource({
     "budget, /v1/runbooks, already in use",
     "runbook, /v1/budgets, already in use",
-    "tool, /v1/runbooks, already in use",
+    "workflow, /v1/runbooks, already in use",
     "Run|book, /v1/runbooks, needs a name",
     "runbook, /runbooks, needs a name"
   })

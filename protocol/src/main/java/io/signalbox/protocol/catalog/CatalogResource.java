@@ -6,9 +6,8 @@ import java.time.Instant;
 /**
  * One deployed version of a workflow, agent, tool or other resource.
  *
- * @param kind {@code workflow}, {@code agent}, {@code tool}, {@code freeze}, {@code grant}, or the
- *     name of a kind in {@code ResourceKindRegistry}: {@code budget}, {@code channel}, {@code
- *     guardrail}, {@code model-route}, {@code policy}, {@code role} or {@code taint-rule}
+ * @param kind {@code workflow}, {@code freeze}, or the name of a kind in {@code
+ *     ResourceKindRegistry}
  * @param namespace a folder within the tenant; empty for agents and tools
  * @param digest {@code sha256:} followed by the hexadecimal digest of the body
  * @param source for workflows, the text as it was submitted

@@ -1,5 +1,7 @@
 package io.signalbox.http.rest.access;
 
+import static io.signalbox.protocol.support.concurrent.Blocking.join;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
@@ -7,11 +9,9 @@ import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.Role;
-import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.access.TenantRoles;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /** Refuses the deletion of a role that can give somebody more rights, unless it is confirmed. */
@@ -23,16 +23,13 @@ record RoleDeletionCheck(ModuleClients modules, ApiCall call) {
   private static final Pattern COMPUTED =
       Pattern.compile("roles\\s*[.\\[]|size\\(\\s*principal|\\w\\s+in\\s+principal\\.roles");
 
-  CompletionStage<?> check(String name) {
+  void check(String name) {
     if (QueryParameters.choice(call, "confirm", List.of("true", "false"))
         .equals(Optional.of("true"))) {
-      return CompletableFuture.completedStage(name);
+      return;
     }
-    return MemberDefaultNotice.loadRoles(modules, call)
-        .thenCompose(roles -> check(Optional.ofNullable(roles.roles().get(name))));
-  }
-
-  private CompletionStage<Boolean> check(Optional<Role> role) {
+    TenantRoles roles = join(MemberDefaultNotice.loadRoles(modules, call));
+    Optional<Role> role = Optional.ofNullable(roles.roles().get(name));
     if (role.filter(it -> it.name().equals(Role.MEMBER) && !it.grants().contains(Grant.ORDINARY))
         .isPresent()) {
       throw ProblemException.conflict(
@@ -40,13 +37,10 @@ record RoleDeletionCheck(ModuleClients modules, ApiCall call) {
               + " administration. Change its permissions with PUT /v1/roles/member"
               + CONFIRM);
     }
-    return role.filter(it -> !it.members().isEmpty())
-        .<CompletionStage<Boolean>>map(
-            it -> Blocking.runOnVirtualThread(() -> checkPolicies(it.name())))
-        .orElseGet(() -> CompletableFuture.completedStage(true));
+    role.filter(it -> !it.members().isEmpty()).ifPresent(it -> checkPolicies(it.name()));
   }
 
-  private boolean checkPolicies(String role) {
+  private void checkPolicies(String role) {
     List<String> policies =
         new CatalogSearch(modules, call.tenant()).names("policy", it -> testsRole(it, role));
     if (!policies.isEmpty()) {
@@ -58,7 +52,6 @@ record RoleDeletionCheck(ModuleClients modules, ApiCall call) {
               + ". Change those policies first"
               + CONFIRM);
     }
-    return true;
   }
 
   private static boolean testsRole(JsonNode policy, String role) {

@@ -1,5 +1,7 @@
 package io.signalbox.http.rest.access;
 
+import static io.signalbox.protocol.support.concurrent.Blocking.join;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.rest.resource.ResourceAccess;
@@ -9,12 +11,12 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.PermissionKinds;
 import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Roles, which grant permissions in namespaces and list their members. */
@@ -46,14 +48,16 @@ public record RoleKind(PermissionKinds kinds) implements ResourceKind<Role> {
   }
 
   @Override
-  public CompletionStage<Function<CatalogResource, ObjectNode>> renderer(ResourceContext context) {
-    return MemberDefaultNotice.loadRoles(context.resources().modules(), context.call())
-        .thenApply(roles -> it -> RoleJson.toJson(it, roles));
+  public Function<CatalogResource, ObjectNode> renderer(
+      ResourceContext context, List<CatalogResource> items) {
+    TenantRoles roles = join(MemberDefaultNotice.loadRoles(context.modules(), context.call()));
+    return it -> RoleJson.toJson(it, roles);
   }
 
   @Override
-  public CompletionStage<?> beforeDelete(ResourceContext context, String name) {
-    return new RoleDeletionCheck(context.resources().modules(), context.call()).check(name);
+  public void delete(ResourceContext context, String name) {
+    new RoleDeletionCheck(context.modules(), context.call()).check(name);
+    ResourceKind.super.delete(context, name);
   }
 
   @Override

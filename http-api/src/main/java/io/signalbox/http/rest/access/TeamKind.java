@@ -16,7 +16,6 @@ import io.signalbox.protocol.access.TeamBudget;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.freeze.Freeze;
-import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -25,10 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Teams. Members read their own teams. A lead changes the members and their allowances, within the
@@ -64,21 +60,6 @@ public record TeamKind() implements ResourceKind<Team> {
   @Override
   public Set<String> ownNames(Principal caller) {
     return caller.membership().teams();
-  }
-
-  /** Sorts the allowances, so that an unchanged team keeps its digest on every node. */
-  @Override
-  public CatalogCommand storeCommand(
-      ApiCall call, String name, Team team, ActorRef<CatalogReply> replyTo) {
-    ObjectNode body = (ObjectNode) Json.tree(team);
-    body.set("allowances", Json.tree(new TreeMap<>(team.allowances())));
-    return new CatalogCommand.Put(
-        call.tenant(),
-        Team.KIND,
-        name,
-        body,
-        call.isLimitedToOwn() ? ADMINISTERED : List.of(),
-        replyTo);
   }
 
   @Override
@@ -133,20 +114,21 @@ public record TeamKind() implements ResourceKind<Team> {
   }
 
   @Override
-  public CompletionStage<?> beforeStore(ResourceContext context, String name, Team team) {
+  public CatalogReply.Saved store(ResourceContext context, String name, Team team) {
     ApiCall call = context.call();
-    if (!call.isLimitedToOwn()) {
-      return CompletableFuture.completedStage(name);
+    if (call.isLimitedToOwn()) {
+      if (!call.caller().membership().led().contains(name)) {
+        throw LeadAccess.refuse(call);
+      }
+      checkChangeByLead(
+          call, Json.MAPPER.convertValue(find(context, name).body(), Team.class), team);
     }
-    if (!call.caller().membership().led().contains(name)) {
-      throw LeadAccess.refuse(call);
-    }
-    return context
-        .resources()
-        .find(call, name)
-        .thenAccept(
-            stored ->
-                checkChangeByLead(call, Json.MAPPER.convertValue(stored.body(), Team.class), team));
+    // The allowances are sorted, so that an unchanged team keeps its digest on every node.
+    ObjectNode body = (ObjectNode) Json.tree(team);
+    body.set("allowances", Json.tree(new TreeMap<>(team.allowances())));
+    List<String> fixed = call.isLimitedToOwn() ? ADMINISTERED : List.of();
+    return context.save(
+        to -> new CatalogCommand.Put(call.tenant(), Team.KIND, name, body, fixed, to));
   }
 
   private static void checkChangeByLead(ApiCall call, Team before, Team after) {
@@ -189,51 +171,45 @@ public record TeamKind() implements ResourceKind<Team> {
     }
   }
 
-  /** A member can keep access through other roles, and rules that name the team then miss it. */
   @Override
-  public CompletionStage<?> beforeDelete(ResourceContext context, String name) {
-    ApiCall call = context.call();
-    if (QueryParameters.choice(call, "confirm", List.of("true", "false"))
+  public void delete(ResourceContext context, String name) {
+    if (!QueryParameters.choice(context.call(), "confirm", List.of("true", "false"))
         .equals(Optional.of("true"))) {
-      return CompletableFuture.completedStage(name);
+      requireNoRules(context, name);
     }
+    ResourceKind.super.delete(context, name);
+  }
+
+  /** A member can keep access through other roles, and rules that name the team then miss it. */
+  private void requireNoRules(ResourceContext context, String name) {
     Pattern test =
         Pattern.compile(
             "(?s)(?=.*principal)(?=.*team).*['\"](team:)?" + Pattern.quote(name) + "['\"].*");
-    CatalogSearch search = new CatalogSearch(context.resources().modules(), call.tenant());
-    return Blocking.runOnVirtualThread(
-        () -> {
-          List<String> rules = new ArrayList<>();
-          search
-              .names(
-                  "policy",
-                  it -> it.findValuesAsText("when").stream().anyMatch(test.asMatchPredicate()))
-              .forEach(it -> rules.add("policy " + it));
-          search
-              .names(
-                  "guardrail",
-                  it ->
-                      it.path("teams")
-                          .valueStream()
-                          .anyMatch(team -> GlobPattern.matches(team.asText(), name)))
-              .forEach(it -> rules.add("guardrail " + it));
-          search
-              .names(
-                  "freeze",
-                  it ->
-                      Json.MAPPER
-                          .convertValue(it, Freeze.class)
-                          .scope()
-                          .equals(Freeze.TEAM + ":" + name))
-              .forEach(it -> rules.add("freeze " + it));
-          if (!rules.isEmpty()
-              && Blocking.await(context.resources().findIfExists(call, name)).isPresent()) {
-            throw ProblemException.conflict(
-                "These rules would no longer apply to the members of the team '%s': %s. Change them first, or repeat the request with ?confirm=true."
-                    .formatted(name, String.join(", ", rules)));
-          }
-          return name;
-        });
+    CatalogSearch search = new CatalogSearch(context.modules(), context.tenant());
+    List<String> rules = new ArrayList<>();
+    search
+        .names(
+            "policy", it -> it.findValuesAsText("when").stream().anyMatch(test.asMatchPredicate()))
+        .forEach(it -> rules.add("policy " + it));
+    search
+        .names(
+            "guardrail",
+            it ->
+                it.path("teams")
+                    .valueStream()
+                    .anyMatch(team -> GlobPattern.matches(team.asText(), name)))
+        .forEach(it -> rules.add("guardrail " + it));
+    search
+        .names(
+            "freeze",
+            it ->
+                Json.MAPPER.convertValue(it, Freeze.class).scope().equals(Freeze.TEAM + ":" + name))
+        .forEach(it -> rules.add("freeze " + it));
+    if (!rules.isEmpty() && findIfExists(context, name).isPresent()) {
+      throw ProblemException.conflict(
+          "These rules would no longer apply to the members of the team '%s': %s. Change them first, or repeat the request with ?confirm=true."
+              .formatted(name, String.join(", ", rules)));
+    }
   }
 
   private static BigDecimal dollars(String amount) {

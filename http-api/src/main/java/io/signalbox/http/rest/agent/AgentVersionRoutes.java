@@ -9,6 +9,7 @@ import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.rest.resource.ResourceRoutes;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.ErrorCode;
@@ -21,19 +22,15 @@ import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.regex.Pattern;
-import org.apache.pekko.util.ByteString;
 
 /**
  * The routes for listing, reading, comparing and restoring the versions of an agent. The versions
  * of a deleted agent are kept, so it can be restored too.
  *
- * @param put the handler of a PUT, through whose checks a restored definition passes
+ * @param agents the routes through whose checks a restored definition passes
  */
-record AgentVersionRoutes(
-    ModuleClients modules, Function<ApiCall, CompletionStage<ApiResponse>> put) {
+record AgentVersionRoutes(ModuleClients modules, ResourceRoutes<?> agents) {
   private static final String VERSIONS = "/v1/agents/{name}/versions";
   private static final Pattern VERSION = Pattern.compile("[1-9]\\d{0,17}");
 
@@ -89,17 +86,8 @@ record AgentVersionRoutes(
       fields.addError("version", "must be the number of the version to restore, such as 3");
     }
     fields.validate();
-    ByteString definition = ByteString.fromString(find(call, version).resource().body().toString());
-    ApiResponse saved =
-        Blocking.await(
-            put.apply(
-                new ApiCall(
-                    call.request(),
-                    call.endpoint(),
-                    call.path(),
-                    call.principal(),
-                    definition,
-                    call.seed())));
+    CatalogResource old = find(call, version).resource();
+    ApiResponse saved = agents.toResponse(agents.save(call, old.name(), old.body()));
     saved.objectBody().ifPresent(it -> it.put("restoredVersion", version));
     return saved;
   }

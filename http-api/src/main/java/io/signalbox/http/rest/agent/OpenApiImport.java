@@ -26,7 +26,7 @@ import java.util.Set;
  * One request to preview or store a service. Its methods download and read documents, so they
  * block.
  *
- * @param request the request's body
+ * @param request the request's fields, of which only document and documentDigest are read
  * @param pinned the stored version of the service, if there is one
  */
 record OpenApiImport(

@@ -2,7 +2,6 @@ package io.signalbox.http.rest.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ResourceNames;
-import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.protocol.openapi.OpenApiService;
 import io.signalbox.protocol.openapi.OpenApiToolRule;
 import io.signalbox.protocol.support.json.JsonFieldReader;
@@ -54,8 +53,6 @@ public final class OpenApiServiceParser {
 
   /** Reads the fields and leaves their errors in the reader. */
   static OpenApiService read(String name, JsonFieldReader fields) {
-    NamedResourceHandler.validateCommonFields(fields, name);
-    fields.ignore("warnings");
     fields.ignore("ownership"); // A preview can be given the response to a GET.
     fields.text("documentDigest");
     if (!NAME.matcher(name).matches() || name.equals("preview")) {

@@ -84,6 +84,9 @@ record InternalApi(ApiCall call, List<HttpEndpoint> endpoints, NamespaceScopeGua
 
   /** Returns one page of a list. An unreadable row is an error, because it would look deleted. */
   JsonNode page(Target target, Optional<String> cursor) {
+    if (!serves(target)) {
+      throw new IllegalStateException("No route lists " + target.uri() + ".");
+    }
     Map<String, String> query = new HashMap<>(Map.of("limit", Integer.toString(PAGE_SIZE)));
     cursor.ifPresent(it -> query.put("cursor", it));
     JsonNode page = find(target, query).orElseGet(Json::object);

@@ -10,7 +10,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.openapi.OpenApiService;
+import io.signalbox.protocol.reference.ResourceId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,6 +31,19 @@ record KindAdapters(List<KindAdapter> all) {
 
   private static final List<String> FIRST =
       List.of(SecretKindAdapter.KIND, "provider", "role", "team", "channel", "model-route");
+
+  private static final List<String> LAST =
+      List.of(
+          "knowledge",
+          "mcp-server",
+          "openapi-service",
+          "tool",
+          "agent",
+          "crew",
+          "workflow",
+          "access-settings",
+          "key",
+          "grant");
 
   KindAdapters {
     all = List.copyOf(all);
@@ -62,21 +77,30 @@ record KindAdapters(List<KindAdapter> all) {
 
   private static KindAdapter adapt(ResourceKind<?> kind) {
     KindDescription description = managed(kind.name(), kind.path());
-    return kind.name().equals(SecretKindAdapter.KIND)
-        ? new SecretKindAdapter(
-            named(
-                description.with(
-                    PROTECTED, "A value cannot be read, so a file only names its source."),
-                List.of()))
-        : new NamedKindAdapter(
-            description,
-            it -> kind.toSpec(it.remove(RESPONSE_FIELDS)),
-            KindAdapters::derivedOrigin);
+    UnaryOperator<ObjectNode> toSpec = it -> kind.toSpec(it.remove(RESPONSE_FIELDS));
+    return switch (kind.name()) {
+      case SecretKindAdapter.KIND ->
+          new SecretKindAdapter(
+              named(
+                  description.with(
+                      PROTECTED, "A value cannot be read, so a file only names its source.")));
+      case StandingGrant.KIND ->
+          state(
+              kind.name(), kind.path(), "A standing grant is a person's decision, and it expires.");
+      case ResourceId.TOOL -> new NamedKindAdapter(description, toSpec, KindAdapters::toolOrigin);
+      default -> new NamedKindAdapter(description, toSpec, KindAdapters::derivedOrigin);
+    };
   }
 
   private static int rank(KindAdapter adapter) {
-    int index = FIRST.indexOf(adapter.description().kind());
-    return index < 0 ? FIRST.size() : index;
+    String kind = adapter.description().kind();
+    if (FIRST.contains(kind)) {
+      return FIRST.indexOf(kind) - FIRST.size();
+    }
+    if (LAST.contains(kind)) {
+      return LAST.indexOf(kind) + 1;
+    }
+    return adapter.description().isConfiguration() ? 0 : Integer.MAX_VALUE;
   }
 
   private static Stream<KindAdapter> withOwnRoutes() {
@@ -86,39 +110,28 @@ record KindAdapters(List<KindAdapter> all) {
                 .with(PROTECTED, "Uploaded documents are data, so only the sources are exported."),
             it -> it.withObjectProperty("sources"),
             _ -> Optional.empty()),
-        named(
-            managed("mcp-server", "/v1/mcp-servers"),
-            List.of("health", "trouble", "since", "seenAt", "offered", "changes", "leftOut")),
-        named(managed("openapi-service", "/v1/openapi-services"), List.of()),
-        new NamedKindAdapter(
-            managed("tool", "/v1/tools"), KindAdapters::toolSpec, KindAdapters::toolOrigin),
-        named(managed("agent", "/v1/agents"), List.of()),
-        named(managed("crew", "/v1/crews"), List.of()),
+        named(managed("crew", "/v1/crews")),
         new WorkflowKindAdapter(
             managed(WorkflowKindAdapter.KIND, "/v1/workflows")
                 .with(FULL, "An earlier version is exported only if another workflow runs it.")),
         named(
-            new KindDescription("access-settings", "/v1/access-settings", SINGLE, Optional.empty()),
-            List.of()),
+            new KindDescription(
+                "access-settings", "/v1/access-settings", SINGLE, Optional.empty())),
         state("key", "/v1/keys", "The gateway generates each API key and stores only its hash."),
-        state("grant", "/v1/grants", "A standing grant is a person's decision, and it expires."),
         state("freeze", "/v1/freezes", "A freeze answers an incident; no file may lift it."),
         state("hold", "/v1/audit/holds", "A legal hold protects runs that only this gateway has."),
         state("suite", "/v1/suites", "A suite holds recordings; `signalbox suites` exports it."),
         state("search", "/v1/searches", "A saved search is private to its owner."));
   }
 
-  private static NamedKindAdapter named(KindDescription kind, List<String> responseFields) {
-    return new NamedKindAdapter(kind, without(responseFields), KindAdapters::derivedOrigin);
+  private static NamedKindAdapter named(KindDescription kind) {
+    return new NamedKindAdapter(
+        kind, it -> it.remove(RESPONSE_FIELDS), KindAdapters::derivedOrigin);
   }
 
   private static KindAdapter state(String kind, String path, String reason) {
     return new NamedKindAdapter(
         managed(kind, path).with(NONE, reason), it -> it, _ -> Optional.empty());
-  }
-
-  private static UnaryOperator<ObjectNode> without(List<String> fields) {
-    return response -> response.remove(RESPONSE_FIELDS).remove(fields);
   }
 
   private static Optional<String> derivedOrigin(JsonNode item) {
@@ -127,15 +140,6 @@ record KindAdapters(List<KindAdapter> all) {
       case "team" -> Optional.of("defined by a team");
       default -> Optional.empty();
     };
-  }
-
-  private static ObjectNode toolSpec(ObjectNode response) {
-    if (response.path("taint") instanceof ObjectNode taint) {
-      taint
-          .put("results", taint.path("trusted").asBoolean() ? "trusted" : "untrusted")
-          .remove("trusted");
-    }
-    return without(List.of("health", "approvalNeed")).apply(response);
   }
 
   private static Optional<String> toolOrigin(JsonNode tool) {

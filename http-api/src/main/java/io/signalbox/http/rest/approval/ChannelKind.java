@@ -5,8 +5,8 @@ import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.approval.NotificationChannel;
+import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.support.json.JsonFieldReader;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** Channels, which notify people of approval requests. */
@@ -33,7 +33,7 @@ public record ChannelKind(SecretUseCheck secrets) implements ResourceKind<Notifi
   }
 
   @Override
-  public CompletionStage<?> beforeStore(
+  public CatalogReply.Saved store(
       ResourceContext context, String name, NotificationChannel channel) {
     String field =
         switch (channel.kind()) {
@@ -42,7 +42,8 @@ public record ChannelKind(SecretUseCheck secrets) implements ResourceKind<Notifi
           case EMAIL -> "password";
           case WEBHOOK -> "secret";
         };
-    return secrets.require(
+    secrets.require(
         context.call(), Stream.ofNullable(channel.config().path(field).textValue()).toList());
+    return ResourceKind.super.store(context, name, channel);
   }
 }

@@ -11,9 +11,11 @@ import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.http.rest.support.NamedResourceHandler;
+import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.connection.ProviderDefinition;
@@ -57,21 +59,20 @@ public record ProviderKind(ConnectionDirectory directory)
   }
 
   @Override
-  public CompletionStage<?> beforeStore(
+  public CatalogReply.Saved store(
       ResourceContext context, String name, ProviderDefinition provider) {
     if (directory.configuredProviders().stream().anyMatch(it -> it.name().equals(name))) {
       throw ProblemException.conflict(
           "The provider '%s' has a key or an address in the gateway's settings or environment, which take precedence. Remove them there and restart, or choose another name."
               .formatted(name));
     }
-    return new SecretUseCheck(directory)
-        .require(context.call(), provider.apiKeySecret().stream().toList())
-        .thenCompose(
-            _ ->
-                Blocking.runOnVirtualThread(() -> directory.findEgressRefusal(provider))
-                    .completeOnTimeout(
-                        Optional.empty(), LOOKUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
-        .thenAccept(refusal -> refusal.ifPresent(ProviderKind::refuseAddress));
+    new SecretUseCheck(directory)
+        .require(context.call(), provider.apiKeySecret().stream().toList());
+    Blocking.runOnVirtualThread(() -> directory.findEgressRefusal(provider))
+        .completeOnTimeout(Optional.empty(), LOOKUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .join()
+        .ifPresent(ProviderKind::refuseAddress);
+    return ResourceKind.super.store(context, name, provider);
   }
 
   private static void refuseAddress(String reason) {
@@ -87,15 +88,14 @@ public record ProviderKind(ConnectionDirectory directory)
   }
 
   @Override
-  public CompletionStage<List<ObjectNode>> configured() {
-    return CompletableFuture.completedStage(
-        directory.configuredProviders().stream()
-            .map(it -> ((ObjectNode) Json.tree(it)).put("source", "file"))
-            .toList());
+  public List<ObjectNode> configured() {
+    return directory.configuredProviders().stream()
+        .map(it -> ((ObjectNode) Json.tree(it)).put("source", "file"))
+        .toList();
   }
 
   @Override
-  public List<HttpEndpoint> extraEndpoints() {
+  public List<HttpEndpoint> extraEndpoints(ModuleClients modules) {
     return List.of(
         HttpEndpoint.get("/v1/provider-kinds", this::listKinds).requiresPermission("provider:read"),
         HttpEndpoint.post(path() + "/{name}/test", HttpEndpoint.blocking(this::test)).admin());

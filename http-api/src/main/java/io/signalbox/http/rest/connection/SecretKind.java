@@ -8,6 +8,7 @@ import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
@@ -16,22 +17,21 @@ import io.signalbox.protocol.connection.SecretOrigins;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.run.SecretMarker;
-import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /** Secrets, whose values can be written but never read. No error repeats a value. */
 public record SecretKind(ConnectionDirectory directory) implements ResourceKind<SecretKind.Spec> {
   /**
    * A secret as it is written. Absent origins leave the stored ones, so a rotation keeps the
    * binding.
+   *
+   * @param value is absent if the body is the response to a GET, which has none
    */
-  public record Spec(SecretValue value, Optional<List<String>> origins) {}
+  public record Spec(Optional<SecretValue> value, Optional<List<String>> origins) {}
 
   private static final int MAX_ORIGINS = 32;
   private static final int MIN_LENGTH = 4;
@@ -65,6 +65,13 @@ public record SecretKind(ConnectionDirectory directory) implements ResourceKind<
       fields.addError(
           "name", "must be 1 to 63 letters, digits, '_' and '-', and not 'authorization'");
     }
+    boolean isResponse = fields.any("value").isEmpty() && fields.any("version").isPresent();
+    return new Spec(
+        isResponse ? Optional.empty() : Optional.of(parseValue(fields)),
+        fields.any("origins").map(_ -> parseOrigins(fields)));
+  }
+
+  private static SecretValue parseValue(JsonFieldReader fields) {
     String text =
         fields
             .any("value")
@@ -78,7 +85,7 @@ public record SecretKind(ConnectionDirectory directory) implements ResourceKind<
           "value",
           "must have at least 4 characters, also in each field, so that responses can be masked");
     }
-    return new Spec(new SecretValue(text), fields.any("origins").map(_ -> parseOrigins(fields)));
+    return new SecretValue(text);
   }
 
   private static List<String> parseOrigins(JsonFieldReader fields) {
@@ -112,22 +119,33 @@ public record SecretKind(ConnectionDirectory directory) implements ResourceKind<
   }
 
   @Override
-  public CompletionStage<?> beforeStore(ResourceContext context, String name, Spec value) {
-    return Blocking.runOnVirtualThread(
-        () -> {
-          if (directory.isConfiguredSecret(name)) {
-            throw ProblemException.conflict(
-                "The secret '%s' is defined in the gateway's settings, environment or folder of secrets, which take precedence. Change it there, or choose another name."
-                    .formatted(name));
-          }
-          return name;
-        });
+  public CatalogReply.Saved store(ResourceContext context, String name, Spec secret) {
+    if (directory.isConfiguredSecret(name)) {
+      throw ProblemException.conflict(
+          "The secret '%s' is defined in the gateway's settings, environment or folder of secrets, which take precedence. Change it there, or choose another name."
+              .formatted(name));
+    }
+    if (secret.value().isEmpty()) {
+      return new CatalogReply.Saved(requireUnchanged(context, name, secret), false);
+    }
+    SecretValue value = secret.value().get();
+    return context.save(
+        to -> new CatalogCommand.PutSecret(context.tenant(), name, value, secret.origins(), to));
   }
 
-  @Override
-  public CatalogCommand storeCommand(
-      String tenant, String name, Spec value, ActorRef<CatalogReply> replyTo) {
-    return new CatalogCommand.PutSecret(tenant, name, value.value(), value.origins(), replyTo);
+  /** Only a caller who knows a value may change the origins to which it is sent. */
+  private CatalogResource requireUnchanged(ResourceContext context, String name, Spec secret) {
+    return findIfExists(context, name)
+        .filter(
+            it ->
+                secret
+                    .origins()
+                    .map(JsonFieldReader.of(it.body()).texts("origins")::equals)
+                    .orElse(true))
+        .orElseThrow(
+            () ->
+                ProblemException.invalid(
+                    "/value is required", List.of(new ValidationError("/value", "is required"))));
   }
 
   @Override
@@ -142,11 +160,9 @@ public record SecretKind(ConnectionDirectory directory) implements ResourceKind<
   }
 
   @Override
-  public CompletionStage<List<ObjectNode>> configured() {
-    return Blocking.runOnVirtualThread(
-        () ->
-            directory.configuredSecrets().stream()
-                .map(it -> Json.object().put("name", it).put("source", "file"))
-                .toList());
+  public List<ObjectNode> configured() {
+    return directory.configuredSecrets().stream()
+        .map(it -> Json.object().put("name", it).put("source", "file"))
+        .toList();
   }
 }

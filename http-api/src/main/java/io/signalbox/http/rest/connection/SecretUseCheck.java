@@ -5,11 +5,8 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.run.SecretMarker;
-import io.signalbox.protocol.support.concurrent.Blocking;
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
 /**
  * Checks that the author of a definition may send the secrets that it names. A name that nothing
@@ -17,12 +14,12 @@ import java.util.concurrent.CompletionStage;
  */
 public record SecretUseCheck(ConnectionDirectory directory) {
   /**
-   * Fails with 403 unless the caller may use each secret. Secrets in the gateway's settings need no
-   * permission.
+   * Fails with 403 unless the caller may use each secret. It blocks. Secrets in the gateway's
+   * settings need no permission.
    *
    * @param references each as {@code NAME} or {@code NAME.FIELD}
    */
-  public CompletionStage<?> require(ApiCall call, Collection<String> references) {
+  public void require(ApiCall call, Collection<String> references) {
     List<String> unpermitted =
         references.stream()
             .map(it -> SecretMarker.of(it, "").secret())
@@ -30,21 +27,15 @@ public record SecretUseCheck(ConnectionDirectory directory) {
                 it -> !call.caller().rights().allowsInAllNamespaces(StoredSecret.permission(it)))
             .sorted()
             .toList();
-    if (unpermitted.isEmpty()) {
-      return CompletableFuture.completedStage(references);
+
+    for (String name : unpermitted) {
+      if (!directory.isConfiguredSecret(name)) {
+        String permission = StoredSecret.permission(name);
+        throw ProblemException.notPermitted(
+            permission,
+            "A definition can send the secret '%s' only if its author has the permission %s. Ask an administrator for it."
+                .formatted(name, permission));
+      }
     }
-    return Blocking.runOnVirtualThread(
-        () -> {
-          for (String name : unpermitted) {
-            if (!directory.isConfiguredSecret(name)) {
-              String permission = StoredSecret.permission(name);
-              throw ProblemException.notPermitted(
-                  permission,
-                  "A definition can send the secret '%s' only if its author has the permission %s. Ask an administrator for it."
-                      .formatted(name, permission));
-            }
-          }
-          return references;
-        });
   }
 }

@@ -1,27 +1,34 @@
 package io.signalbox.http.rest.governance;
 
+import static io.signalbox.protocol.support.concurrent.Blocking.join;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.http.rest.support.BudgetJson;
 import io.signalbox.http.rest.support.BudgetScopeValidator;
 import io.signalbox.http.runs.CatalogLister;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.QuotaQueryClient;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.connection.ProviderDefinition;
 import io.signalbox.protocol.quota.Budget;
+import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaReply;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
 /** Budgets and rate limits. {@link BudgetRoutes} reads them. */
-public record BudgetKind(BudgetScopeValidator scopes) implements ResourceKind<Budget> {
+public record BudgetKind(BudgetScopeValidator scopes, ModelDirectory models, InstantSource clock)
+    implements ResourceKind<Budget> {
 
   @Override
   public String name() {
@@ -35,12 +42,17 @@ public record BudgetKind(BudgetScopeValidator scopes) implements ResourceKind<Bu
 
   @Override
   public ObjectNode toSpec(ObjectNode response) {
-    return response.remove(List.of("usage", "unpricedModels"));
+    return response.remove(List.of("usage", "unpricedModels", "nextCursor"));
   }
 
   @Override
   public ResourceAccess access() {
     return ResourceAccess.OWN_READ_ROUTES;
+  }
+
+  @Override
+  public List<HttpEndpoint> extraEndpoints(ModuleClients modules) {
+    return new BudgetRoutes(modules, models, clock).endpoints();
   }
 
   @Override
@@ -50,33 +62,27 @@ public record BudgetKind(BudgetScopeValidator scopes) implements ResourceKind<Bu
   }
 
   @Override
-  public CompletionStage<?> beforeStore(ResourceContext context, String name, Budget budget) {
-    if (scopes.findErrors(budget.scope()).isEmpty()) {
-      return CompletableFuture.completedStage(name);
+  public CatalogReply.Saved store(ResourceContext context, String name, Budget budget) {
+    if (!scopes.findErrors(budget.scope()).isEmpty()) {
+      Set<String> providers = new HashSet<>(scopes.providers());
+      join(new CatalogLister(context.modules(), context.call()).listAll(ProviderDefinition.KIND))
+          .forEach(it -> providers.add(it.name()));
+      JsonFieldReader errors = JsonFieldReader.of(Json.object());
+      new BudgetScopeValidator(providers)
+          .findErrors(budget.scope())
+          .forEach(it -> errors.addError("scope", it));
+      errors.validate();
     }
-    return new CatalogLister(context.resources().modules(), context.call())
-        .listAll(ProviderDefinition.KIND)
-        .thenAccept(
-            stored -> {
-              Set<String> providers = new HashSet<>(scopes.providers());
-              stored.forEach(it -> providers.add(it.name()));
-              JsonFieldReader errors = JsonFieldReader.of(Json.object());
-              new BudgetScopeValidator(providers)
-                  .findErrors(budget.scope())
-                  .forEach(it -> errors.addError("scope", it));
-              errors.validate();
-            });
+    return ResourceKind.super.store(context, name, budget);
   }
 
   /** Drops the recorded usage, so that a later budget with the same name starts at zero. */
   @Override
-  public CompletionStage<?> afterDelete(ResourceContext context, String name) {
-    return context
-        .quotas()
-        .ask(
-            context.call().tenant(),
-            QuotaReply.Done.class,
-            replyTo -> new QuotaCommand.Drop(name, replyTo));
+  public void delete(ResourceContext context, String name) {
+    ResourceKind.super.delete(context, name);
+    QuotaQueryClient quotas = context.modules().quotas();
+    join(
+        quotas.ask(context.tenant(), QuotaReply.Done.class, to -> new QuotaCommand.Drop(name, to)));
   }
 
   public static Budget toBudget(CatalogResource it) {

@@ -11,7 +11,6 @@ import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.support.BudgetJson;
 import io.signalbox.http.rest.support.NamedResourceHandler;
-import io.signalbox.http.rest.support.QuotaQueryClient;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.access.Membership;
@@ -40,12 +39,11 @@ import java.util.stream.Stream;
  * The routes that read stored budgets and those of teams. A caller without the permission sees the
  * budgets that concern it, with what is left of them. Methods block.
  */
-public record BudgetRoutes(
-    ModuleClients modules, QuotaQueryClient quotas, ModelDirectory directory, InstantSource clock) {
+record BudgetRoutes(ModuleClients modules, ModelDirectory directory, InstantSource clock) {
   /** Begins a cursor that is a name. The catalog's own cursors are numbers. */
   private static final String AFTER_NAME = "n.";
 
-  public List<HttpEndpoint> endpoints() {
+  List<HttpEndpoint> endpoints() {
     return Stream.of(
             HttpEndpoint.get("/v1/budgets", HttpEndpoint.blocking(this::list)),
             HttpEndpoint.get("/v1/budgets/{name}", HttpEndpoint.blocking(this::get)))
@@ -211,7 +209,8 @@ public record BudgetRoutes(
       Optional<String> from) {
     Optional<List<String>> hints =
         viewers.reversed().stream().flatMap(it -> it.counterHints(budget).stream()).findFirst();
-    return quotas
+    return modules
+        .quotas()
         .ask(
             tenant,
             QuotaReply.Gauges.class,

@@ -3,6 +3,7 @@ package io.signalbox.http.rest.governance;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.rest.resource.ResourceAccess;
+import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.TeamNames;
@@ -15,7 +16,6 @@ import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /** Guardrails, which define the content to detect and the action to take. */
 public record GuardrailKind(DetectorCatalog detectors) implements ResourceKind<Guardrail> {
@@ -37,9 +37,10 @@ public record GuardrailKind(DetectorCatalog detectors) implements ResourceKind<G
   }
 
   @Override
-  public CatalogCommand storeCommand(
-      String tenant, String name, Guardrail guardrail, ActorRef<CatalogReply> replyTo) {
-    return new CatalogCommand.PutGuardrail(tenant, guardrail, Json.tree(guardrail), replyTo);
+  public CatalogReply.Saved store(ResourceContext context, String name, Guardrail guardrail) {
+    return context.save(
+        to ->
+            new CatalogCommand.PutGuardrail(context.tenant(), guardrail, Json.tree(guardrail), to));
   }
 
   @Override

@@ -1,13 +1,13 @@
 package io.signalbox.http.rest.governance;
 
 import io.signalbox.http.rest.resource.ResourceAccess;
+import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.support.json.JsonFieldReader;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /** Policies, which are rules for tool calls. The catalog compiles their conditions. */
 public record PolicyKind() implements ResourceKind<Policy> {
@@ -34,8 +34,8 @@ public record PolicyKind() implements ResourceKind<Policy> {
   }
 
   @Override
-  public CatalogCommand storeCommand(
-      String tenant, String name, Policy policy, ActorRef<CatalogReply> replyTo) {
-    return new CatalogCommand.PutPolicy(tenant, policy, Json.tree(policy), replyTo);
+  public CatalogReply.Saved store(ResourceContext context, String name, Policy policy) {
+    return context.save(
+        to -> new CatalogCommand.PutPolicy(context.tenant(), policy, Json.tree(policy), to));
   }
 }

@@ -25,7 +25,10 @@ public record ReferenceVisibility(Set<String> sharedKinds) {
   public static ReferenceVisibility of(List<ResourceKind<?>> kinds) {
     return new ReferenceVisibility(
         kinds.stream()
-            .filter(it -> it.access() == ResourceAccess.ADMIN_WRITES)
+            .filter(
+                it ->
+                    it.access() == ResourceAccess.ADMIN_WRITES
+                        || it.access() == ResourceAccess.MEMBER_WRITES)
             .map(ResourceKind::name)
             .collect(Collectors.toSet()));
   }
@@ -34,12 +37,6 @@ public record ReferenceVisibility(Set<String> sharedKinds) {
     return switch (id.kind()) {
       case ResourceId.WORKFLOW, ResourceId.CREW -> "workflow:read";
       case ResourceId.KNOWLEDGE -> "memory:" + MemoryScope.KNOWLEDGE + id.name() + ":read";
-      case ResourceId.AGENT,
-          ResourceId.TOOL,
-          StandingGrant.KIND,
-          ResourceId.MCP_SERVER,
-          ResourceId.OPENAPI_SERVICE ->
-          id.kind() + ":read";
       default -> (sharedKinds.contains(id.kind()) ? "" : "admin:") + id.kind() + ":read";
     };
   }

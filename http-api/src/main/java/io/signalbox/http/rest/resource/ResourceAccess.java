@@ -9,9 +9,11 @@ public enum ResourceAccess {
   ADMIN_ONLY,
   /** Reading requires {@code KIND:read}, and writing requires {@code admin:KIND:write}. */
   ADMIN_WRITES,
+  /** Reading requires {@code KIND:read}, and writing requires {@code KIND:write}. */
+  MEMBER_WRITES,
   /**
    * Like {@link #ADMIN_ONLY}, but a caller without the permission reads the resources that {@link
-   * ResourceKind#ownNames} returns, and may send a PUT, which {@link ResourceKind#beforeStore} must
+   * ResourceKind#ownNames} returns, and may send a PUT, which {@link ResourceKind#store} must
    * check.
    */
   ADMIN_OR_OWN,

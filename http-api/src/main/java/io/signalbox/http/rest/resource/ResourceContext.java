@@ -1,13 +1,31 @@
 package io.signalbox.http.rest.resource;
 
+import static io.signalbox.protocol.support.concurrent.Blocking.join;
+
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.rest.support.NamedResourceHandler;
-import io.signalbox.http.rest.support.QuotaQueryClient;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * The current request and the services that a resource kind may use to answer it.
- *
- * @param resources finds other resources of the same kind
+ * The current request and the services that a resource kind may use to answer it. Methods block.
  */
-public record ResourceContext(
-    ApiCall call, NamedResourceHandler resources, QuotaQueryClient quotas) {}
+public record ResourceContext(ApiCall call, ModuleClients modules) {
+  public String tenant() {
+    return call.tenant();
+  }
+
+  /** Finds a resource that the caller may see, or fails with 404. */
+  public CatalogResource find(String kind, String name) {
+    return join(new NamedResourceHandler(modules, kind).find(call, name));
+  }
+
+  /** Sends a command that stores a resource. The catalog applies the rules of ownership to it. */
+  public CatalogReply.Saved save(Function<ActorRef<CatalogReply>, CatalogCommand> command) {
+    return join(modules.catalogFor(call).ask(CatalogReply.Saved.class, command));
+  }
+}

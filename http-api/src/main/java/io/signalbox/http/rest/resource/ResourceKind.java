@@ -1,9 +1,15 @@
 package io.signalbox.http.rest.resource;
 
+import static io.signalbox.protocol.support.concurrent.Blocking.join;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.rest.support.DefinitionCredentials;
 import io.signalbox.http.rest.support.NamedResourceHandler;
+import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.catalog.CatalogCommand;
@@ -11,15 +17,14 @@ import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * A kind of tenant resource that is stored by name. A registered kind gets PUT, GET, list and
- * DELETE routes with versioned storage, authorization, idempotency and audit. No method may block.
+ * DELETE routes with versioned storage, authorization, idempotency and audit. Its methods run on a
+ * virtual thread and may block. A PUT must accept what a GET returned, and then change nothing.
  *
  * <p>To add a kind:
  *
@@ -60,19 +65,50 @@ public interface ResourceKind<T> {
   default void validate(T resource, JsonFieldReader fields) {}
 
   /**
-   * Makes the checks that need the caller, the network or other resources, after the resource has
-   * been parsed. A failure refuses the request. It stores nothing.
+   * Refuses a body with a credential in plain text, and puts the stored values in place of masked
+   * ones.
    */
-  default CompletionStage<?> beforeStore(ResourceContext context, String name, T resource) {
-    return CompletableFuture.completedStage(name);
+  default JsonNode acceptCredentials(ResourceContext context, String name, JsonNode body) {
+    return DefinitionCredentials.accept(
+        name(), body, () -> findIfExists(context, name).map(CatalogResource::body));
+  }
+
+  /**
+   * Stores a parsed resource. Override it for checks that need the caller, the network, other
+   * resources or the runtime.
+   */
+  default CatalogReply.Saved store(ResourceContext context, String name, T resource) {
+    return context.save(
+        to -> new CatalogCommand.Put(context.tenant(), name(), name, Json.tree(resource), to));
+  }
+
+  /** Returns a stored resource, or fails with 404. */
+  default CatalogResource find(ResourceContext context, String name) {
+    return context.find(name(), ResourceNames.validOrNotFound(name(), name));
+  }
+
+  default Optional<CatalogResource> findIfExists(ResourceContext context, String name) {
+    try {
+      return Optional.of(find(context, name));
+    } catch (ProblemException e) {
+      if (e.status() != 404) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the stored resources that the request's limit and cursor select. */
+  default CatalogReply.Page findPage(ResourceContext context) {
+    return join(new NamedResourceHandler(context.modules(), name()).findPage(context.call()));
   }
 
   /**
    * Returns the resources of this kind that the gateway's settings define, as responses show them.
    * They can be read and listed, but not deleted.
    */
-  default CompletionStage<List<ObjectNode>> configured() {
-    return CompletableFuture.completedStage(List.of());
+  default List<ObjectNode> configured() {
+    return List.of();
   }
 
   /**
@@ -84,7 +120,7 @@ public interface ResourceKind<T> {
   }
 
   /** Returns the kind's routes other than the four that every kind has. */
-  default List<HttpEndpoint> extraEndpoints() {
+  default List<HttpEndpoint> extraEndpoints(ModuleClients modules) {
     return List.of();
   }
 
@@ -96,20 +132,6 @@ public interface ResourceKind<T> {
   /** Returns the word for this kind in the error for a PUT with an invalid name. */
   default String displayName() {
     return name();
-  }
-
-  /** Returns the command that stores a resource. Override it if the runtime must also check it. */
-  default CatalogCommand storeCommand(
-      String tenant, String name, T resource, ActorRef<CatalogReply> replyTo) {
-    return new CatalogCommand.Put(tenant, name(), name, Json.tree(resource), replyTo);
-  }
-
-  /**
-   * Returns the command that stores a resource for this request. Override it if the caller matters.
-   */
-  default CatalogCommand storeCommand(
-      ApiCall call, String name, T resource, ActorRef<CatalogReply> replyTo) {
-    return storeCommand(call.tenant(), name, resource, replyTo);
   }
 
   /** Converts a stored resource to the form that responses have. */
@@ -127,22 +149,24 @@ public interface ResourceKind<T> {
   }
 
   /** Returns the body of a GET response. Override it to add data that is not stored. */
-  default CompletionStage<ObjectNode> describe(ResourceContext context, CatalogResource stored) {
-    return renderer(context).thenApply(render -> render.apply(stored));
+  default ObjectNode describe(ResourceContext context, String name) {
+    CatalogResource stored = find(context, name);
+    return renderer(context, List.of(stored)).apply(stored);
+  }
+
+  /** Returns the body of a PUT response. */
+  default ObjectNode describeSaved(CatalogResource stored) {
+    return toJson(stored);
   }
 
   /** Returns the function that renders each item of a list response. */
-  default CompletionStage<Function<CatalogResource, ObjectNode>> renderer(ResourceContext context) {
-    return CompletableFuture.completedStage(this::toJson);
+  default Function<CatalogResource, ObjectNode> renderer(
+      ResourceContext context, List<CatalogResource> items) {
+    return this::toJson;
   }
 
-  /** Checks that the resource may be deleted. A failure refuses the request. */
-  default CompletionStage<?> beforeDelete(ResourceContext context, String name) {
-    return CompletableFuture.completedStage(name);
-  }
-
-  /** Removes data that belongs to a deleted resource. The response waits for the result. */
-  default CompletionStage<?> afterDelete(ResourceContext context, String name) {
-    return CompletableFuture.completedStage(name);
+  /** Deletes a resource. Override it to refuse that, or to remove dependent data. */
+  default void delete(ResourceContext context, String name) {
+    join(new NamedResourceHandler(context.modules(), name()).delete(context.call(), name));
   }
 }

@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.resource;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -10,15 +11,11 @@ import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.RequestBodyReader;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.support.NamedResourceHandler;
-import io.signalbox.http.rest.support.QuotaQueryClient;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.catalog.CatalogReply;
-import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
@@ -26,60 +23,32 @@ import java.util.stream.Stream;
  *
  * @param <T> the parsed resource
  */
-public final class ResourceRoutes<T> {
-  private final ResourceKind<T> kind;
-  private final ModuleClients modules;
-  private final QuotaQueryClient quotas;
-  private final NamedResourceHandler resources;
-
-  public ResourceRoutes(ResourceKind<T> kind, ModuleClients modules, QuotaQueryClient quotas) {
-    this.kind = kind;
-    this.modules = modules;
-    this.quotas = quotas;
-    this.resources = new NamedResourceHandler(modules, kind.name());
-  }
-
+public record ResourceRoutes<T>(ResourceKind<T> kind, ModuleClients modules) {
   public List<HttpEndpoint> endpoints() {
     String item = kind.path() + "/{name}";
-    Stream<HttpEndpoint> reads =
-        Stream.of(HttpEndpoint.get(kind.path(), this::list), HttpEndpoint.get(item, this::get));
-    return Stream.of(
-            withReadAccess(reads),
-            Stream.of(
-                kind.access() == ResourceAccess.ADMIN_OR_OWN
-                    ? HttpEndpoint.put(item, this::put).adminOrOwn()
-                    : HttpEndpoint.put(item, this::put).admin(),
-                HttpEndpoint.delete(item, this::delete).admin()),
-            kind.extraEndpoints().stream())
-        .flatMap(it -> it)
-        .toList();
+    HttpEndpoint list = HttpEndpoint.get(kind.path(), HttpEndpoint.blocking(this::list));
+    HttpEndpoint get = HttpEndpoint.get(item, HttpEndpoint.blocking(this::get));
+    HttpEndpoint put = HttpEndpoint.put(item, HttpEndpoint.blocking(this::put));
+    HttpEndpoint delete = HttpEndpoint.delete(item, HttpEndpoint.blocking(this::delete));
+    Stream<HttpEndpoint> standard =
+        switch (kind.access()) {
+          case ADMIN_ONLY -> Stream.of(list.admin(), get.admin(), put.admin(), delete.admin());
+          case ADMIN_WRITES -> Stream.of(list, get, put.admin(), delete.admin());
+          case MEMBER_WRITES -> Stream.of(list, get, put, delete);
+          case ADMIN_OR_OWN ->
+              Stream.of(list.adminOrOwn(), get.adminOrOwn(), put.adminOrOwn(), delete.admin());
+          case OWN_READ_ROUTES -> Stream.of(put.admin(), delete.admin());
+        };
+    return Stream.concat(standard, kind.extraEndpoints(modules).stream()).toList();
   }
 
-  private Stream<HttpEndpoint> withReadAccess(Stream<HttpEndpoint> reads) {
-    return switch (kind.access()) {
-      case ADMIN_ONLY -> reads.map(HttpEndpoint::admin);
-      case ADMIN_WRITES -> reads;
-      case OWN_READ_ROUTES -> Stream.empty();
-      case ADMIN_OR_OWN -> reads.map(HttpEndpoint::adminOrOwn);
-    };
-  }
-
-  private CompletionStage<ApiResponse> list(ApiCall call) {
-    return (call.isLimitedToOwn()
-            ? Blocking.runOnVirtualThread(() -> findOwnPage(call))
-            : resources.findPage(call))
-        .thenCompose(
-            page ->
-                kind.renderer(context(call))
-                    .thenCombine(
-                        configured(),
-                        (render, configured) ->
-                            configured.appendTo(
-                                ListResponses.resources(
-                                    call,
-                                    page.items(),
-                                    render.andThen(configured::markIfShadowed),
-                                    page.nextCursor()))));
+  private ApiResponse list(ApiCall call) {
+    CatalogReply.Page page =
+        call.isLimitedToOwn() ? findOwnPage(call) : kind.findPage(context(call));
+    SettingsResources configured = configured();
+    var render = kind.renderer(context(call), page.items()).andThen(configured::markIfShadowed);
+    return configured.appendTo(
+        ListResponses.resources(call, page.items(), render, page.nextCursor()));
   }
 
   private CatalogReply.Page findOwnPage(ApiCall call) {
@@ -93,69 +62,51 @@ public final class ResourceRoutes<T> {
     return new CatalogReply.Page(
         names.stream()
             .limit(limit)
-            .flatMap(it -> Blocking.await(resources.findIfExists(call, it)).stream())
+            .flatMap(it -> kind.findIfExists(context(call), it).stream())
             .toList(),
         names.size() > limit ? Optional.of(names.get(limit - 1)) : Optional.empty());
   }
 
-  private CompletionStage<ApiResponse> get(ApiCall call) {
-    String name = ResourceNames.validOrNotFound(kind.name(), call.path("name"));
+  private ApiResponse get(ApiCall call) {
+    String name = call.path("name");
     if (call.isLimitedToOwn()) {
-      return resources
-          .findIfExists(call, name)
-          .thenCompose(
-              found ->
-                  kind.describe(
-                      context(call),
-                      found
-                          .filter(_ -> kind.ownNames(call.caller()).contains(name))
-                          .orElseThrow(
-                              () ->
-                                  ProblemException.notFound(
-                                      "There is no %s '%s'.".formatted(kind.name(), name)))))
-          .thenApply(ApiResponse::ok);
+      ResourceNames.validOrNotFound(kind.name(), name);
+      if (!kind.ownNames(call.caller()).contains(name)) {
+        throw ProblemException.notFound("There is no %s '%s'.".formatted(kind.name(), name));
+      }
     }
-    return resources
-        .find(call, name)
-        .thenCompose(stored -> kind.describe(context(call), stored))
-        .thenCombine(configured(), (stored, configured) -> configured.markIfShadowed(stored))
-        .exceptionallyCompose(failure -> findConfigured(name, failure))
-        .thenApply(ApiResponse::ok);
+    try {
+      return ApiResponse.ok(configured().markIfShadowed(kind.describe(context(call), name)));
+    } catch (ProblemException e) {
+      return ApiResponse.ok(findConfigured(name, e));
+    }
   }
 
-  private CompletionStage<SettingsResources> configured() {
-    return kind.configured().thenApply(SettingsResources::new);
-  }
-
-  /** Returns the resource in the settings if none was stored, or else fails in the same way. */
-  private CompletionStage<ObjectNode> findConfigured(String name, Throwable failure) {
-    return configured()
-        .thenCompose(
-            it ->
-                it.find(name)
-                    .filter(_ -> ProblemException.hasStatus(404, failure))
-                    .map(CompletableFuture::completedStage)
-                    .orElseGet(() -> CompletableFuture.failedStage(failure)));
-  }
-
-  private CompletionStage<ApiResponse> refuseIfConfigured(String name, Throwable failure) {
-    return findConfigured(name, failure)
-        .thenApply(
-            _ -> {
-              throw ProblemException.conflict(
-                  "The %s '%s' is defined in the gateway's settings or environment. Remove it there."
-                      .formatted(kind.name(), name));
-            });
-  }
-
-  private CompletionStage<ApiResponse> put(ApiCall call) {
+  private ApiResponse put(ApiCall call) {
     String name = ResourceNames.requireValid(kind.displayName(), call.path("name"));
     if (kind.hasConfidentialBody()) {
       requireWellFormed(call);
     }
-    return resources
-        .readDefinition(call, name, call.json())
-        .thenCompose(fields -> store(call, name, fields));
+    return toResponse(save(call, name, call.json()));
+  }
+
+  /** Checks a definition and its author as a PUT does, and stores it. It blocks. */
+  public CatalogReply.Saved save(ApiCall call, String name, JsonNode definition) {
+    ResourceContext context = context(call);
+    JsonFieldReader fields = JsonFieldReader.of(kind.acceptCredentials(context, name, definition));
+    NamedResourceHandler.validateCommonFields(fields, name);
+    T resource = kind.parse(name, fields);
+    kind.validate(resource, fields);
+    fields.validate();
+    return kind.store(context, name, resource);
+  }
+
+  /** Returns the response of a PUT. */
+  public ApiResponse toResponse(CatalogReply.Saved saved) {
+    ObjectNode body = kind.describeSaved(saved.resource());
+    return saved.created()
+        ? ApiResponse.created(kind.path() + "/" + saved.resource().name(), body)
+        : ApiResponse.ok(body);
   }
 
   private static void requireWellFormed(ApiCall call) {
@@ -168,38 +119,29 @@ public final class ResourceRoutes<T> {
     }
   }
 
-  private CompletionStage<ApiResponse> store(ApiCall call, String name, JsonFieldReader fields) {
-    NamedResourceHandler.validateCommonFields(fields, name);
-    T resource = kind.parse(name, fields);
-    kind.validate(resource, fields);
-    fields.validate();
-    return kind.beforeStore(context(call), name, resource)
-        .thenCompose(_ -> save(call, name, resource));
+  private ApiResponse delete(ApiCall call) {
+    String name = call.path("name");
+    try {
+      kind.delete(context(call), name);
+      return ApiResponse.noContent();
+    } catch (ProblemException e) {
+      var _ = findConfigured(name, e);
+      throw ProblemException.conflict(
+          "The %s '%s' is defined in the gateway's settings or environment. Remove it there."
+              .formatted(kind.name(), name));
+    }
   }
 
-  private CompletionStage<ApiResponse> save(ApiCall call, String name, T resource) {
-    return modules
-        .catalog()
-        .ask(CatalogReply.Saved.class, replyTo -> kind.storeCommand(call, name, resource, replyTo))
-        .thenApply(
-            saved -> {
-              ObjectNode body = kind.toJson(saved.resource());
-              return saved.created()
-                  ? ApiResponse.created(kind.path() + "/" + name, body)
-                  : ApiResponse.ok(body);
-            });
+  /** Returns the resource in the settings if none was stored, or else fails in the same way. */
+  private ObjectNode findConfigured(String name, ProblemException failure) {
+    return configured().find(name).filter(_ -> failure.status() == 404).orElseThrow(() -> failure);
   }
 
-  private CompletionStage<ApiResponse> delete(ApiCall call) {
-    return kind.beforeDelete(context(call), call.path("name"))
-        .thenCompose(_ -> resources.delete(call))
-        .exceptionallyCompose(failure -> refuseIfConfigured(call.path("name"), failure))
-        .thenCompose(
-            response ->
-                kind.afterDelete(context(call), call.path("name")).thenApply(_ -> response));
+  private SettingsResources configured() {
+    return new SettingsResources(kind.configured());
   }
 
   private ResourceContext context(ApiCall call) {
-    return new ResourceContext(call, resources, quotas);
+    return new ResourceContext(call, modules);
   }
 }

@@ -35,7 +35,7 @@ public final class BudgetJson {
   private BudgetJson() {}
 
   public static Budget parse(String name, JsonFieldReader fields, BudgetScopeValidator scopes) {
-    fields.ignore("usage", "unpricedModels");
+    fields.ignore("usage", "unpricedModels", "nextCursor");
     Map<String, String> scope = parseScope(fields);
     boolean hasLimits = fields.any("limits").isPresent();
     JsonFieldReader limits =

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.core.ProblemException;
-import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.text.credential.PlainCredentials;
@@ -14,8 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -84,24 +81,16 @@ public final class DefinitionCredentials {
   /**
    * Returns the definition with the stored values in place of masked ones.
    *
-   * @param loadStored loads the stored definition or fails with 404; it is called only if needed
+   * @param findStored is called only if the definition has a masked value
    */
-  public static CompletionStage<JsonNode> accept(
-      String kind, JsonNode sent, Supplier<CompletionStage<ObjectNode>> loadStored) {
+  public static JsonNode accept(
+      String kind, JsonNode sent, Supplier<Optional<JsonNode>> findStored) {
     if (!(sent instanceof ObjectNode definition) || !TEXTS.containsKey(kind)) {
-      return CompletableFuture.completedStage(sent);
+      return sent;
     }
-    CompletionStage<ObjectNode> stored =
-        sent.toString().contains(PlainCredentials.MASK)
-            ? loadStored
-                .get()
-                .exceptionallyCompose(
-                    failure ->
-                        ProblemMapper.toProblem(failure).status() == 404
-                            ? CompletableFuture.completedStage(Json.object())
-                            : CompletableFuture.failedStage(failure))
-            : CompletableFuture.completedStage(Json.object());
-    return stored.thenApply(it -> accept(kind, definition, it));
+    Optional<JsonNode> stored =
+        sent.toString().contains(PlainCredentials.MASK) ? findStored.get() : Optional.empty();
+    return accept(kind, definition, (ObjectNode) stored.orElseGet(Json::object));
   }
 
   /** Returns the definition with the stored values in place of masked ones, or fails with 422. */

@@ -1,6 +1,5 @@
 package io.signalbox.http.rest.support;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -15,7 +14,6 @@ import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -42,10 +40,6 @@ public final class NamedResourceHandler {
     }
   }
 
-  public ModuleClients modules() {
-    return modules;
-  }
-
   public CompletionStage<CatalogResource> find(ApiCall call, String name) {
     return modules
         .catalogFor(call)
@@ -57,30 +51,7 @@ public final class NamedResourceHandler {
 
   /** Finds a resource that need not exist. */
   public CompletionStage<Optional<CatalogResource>> findIfExists(ApiCall call, String name) {
-    return find(call, name)
-        .thenApply(Optional::of)
-        .exceptionallyCompose(
-            failure ->
-                ProblemException.hasStatus(404, failure)
-                    ? CompletableFuture.completedStage(Optional.empty())
-                    : CompletableFuture.failedStage(failure));
-  }
-
-  /** Reads a definition, which must not contain a credential in plain text. */
-  public CompletionStage<JsonFieldReader> readDefinition(
-      ApiCall call, String name, JsonNode definition) {
-    return DefinitionCredentials.accept(
-            kind, definition, () -> find(call, name).thenApply(it -> (ObjectNode) it.body()))
-        .thenApply(JsonFieldReader::of);
-  }
-
-  public CompletionStage<ApiResponse> get(ApiCall call) {
-    return find(call, ResourceNames.validOrNotFound(kind, call.path("name")))
-        .thenApply(resource -> ApiResponse.ok(toJson(resource)));
-  }
-
-  public CompletionStage<ApiResponse> list(ApiCall call) {
-    return findPage(call).thenApply(page -> page(call, page));
+    return ProblemException.emptyIfNotFound(find(call, name));
   }
 
   /** Finds the page of resources that the request's limit and cursor select. */
@@ -114,21 +85,13 @@ public final class NamedResourceHandler {
         call, page.items(), NamedResourceHandler::toJson, page.nextCursor());
   }
 
-  public CompletionStage<ApiResponse> delete(ApiCall call) {
-    String name = ResourceNames.requireValid(kind, call.path("name"));
+  public CompletionStage<?> delete(ApiCall call, String name) {
+    ResourceNames.requireValid(kind, name);
     return modules
         .catalogFor(call)
         .ask(
             CatalogReply.Deleted.class,
-            replyTo -> new CatalogCommand.Delete(call.tenant(), kind, name, replyTo))
-        .thenApply(_ -> ApiResponse.noContent());
-  }
-
-  public ApiResponse storedResponse(CatalogReply.Saved stored) {
-    ObjectNode body = toJson(stored.resource());
-    return stored.created()
-        ? ApiResponse.created("/v1/" + kind + "s/" + stored.resource().name(), body)
-        : ApiResponse.ok(body);
+            replyTo -> new CatalogCommand.Delete(call.tenant(), kind, name, replyTo));
   }
 
   /** Returns the definition, with credentials masked, and its version, digest and creation time. */

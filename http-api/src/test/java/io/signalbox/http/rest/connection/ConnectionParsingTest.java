@@ -72,6 +72,7 @@ class ConnectionParsingTest {
     assertThat(
             parse(new SecretKind(KINDS), "s", "{'value': '\\ufeffone\\ntwo \\r\\n'}")
                 .value()
+                .orElseThrow()
                 .text())
         .isEqualTo("one\ntwo ");
   }

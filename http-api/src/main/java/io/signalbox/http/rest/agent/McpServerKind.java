@@ -1,147 +1,128 @@
 package io.signalbox.http.rest.agent;
 
+import static io.signalbox.protocol.support.concurrent.Blocking.join;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
-import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.connection.SecretUseCheck;
+import io.signalbox.http.rest.resource.ResourceAccess;
+import io.signalbox.http.rest.resource.ResourceContext;
+import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.http.rest.support.DefinitionCredentials;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.mcp.McpServerDefinition;
 import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.mcp.McpToolRule;
 import io.signalbox.protocol.mcp.McpTransportConfig;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * The routes for declaring and inspecting federated MCP servers, and for accepting changes to what
- * they offer.
+ * Federated MCP servers. Declaring one can start a program, so it requires an administrator. A
+ * server has no versions, and its responses include its status.
  */
-public final class McpServerRoutes {
-  private static final String KIND = "mcp-server";
+public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpServerDefinition> {
   private static final List<String> TRANSPORTS = List.of("http", "stdio");
   private static final List<String> RISKS = List.of("read", "write", "destructive");
   private static final List<String> POLICIES = List.of("ask", "idempotent", "fail");
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
+  private static final List<String> STATUS_FIELDS =
+      List.of("health", "trouble", "since", "seenAt", "offered", "changes", "leftOut");
 
-  private final ModuleClients modules;
-  private final SecretUseCheck secrets;
-
-  public McpServerRoutes(ModuleClients modules, SecretUseCheck secrets) {
-    this.secrets = secrets;
-    this.modules = modules;
+  @Override
+  public String name() {
+    return ResourceId.MCP_SERVER;
   }
 
-  public List<HttpEndpoint> endpoints() {
-    return List.of(
-        HttpEndpoint.get("/v1/mcp-servers", this::list),
-        HttpEndpoint.get("/v1/mcp-servers/{name}", this::get),
-        // Declaring a server can start a program, so it requires an administrator.
-        HttpEndpoint.put("/v1/mcp-servers/{name}", this::put).admin(),
-        HttpEndpoint.delete("/v1/mcp-servers/{name}", this::delete).admin(),
-        HttpEndpoint.post("/v1/mcp-servers/{name}/accept", this::accept).admin());
+  @Override
+  public String path() {
+    return "/v1/mcp-servers";
   }
 
-  private CompletionStage<ApiResponse> list(ApiCall call) {
-    return loadStatuses(call, Optional.empty())
-        .thenApply(
-            it ->
-                QueryParameters.pageResponse(
-                    it.stream().map(McpServerRoutes::toJson).toList(), Optional.empty()));
+  @Override
+  public ResourceAccess access() {
+    return ResourceAccess.ADMIN_WRITES;
   }
 
-  private CompletionStage<ApiResponse> get(ApiCall call) {
-    String name = ResourceNames.validOrNotFound("server", call.path("name"));
-    return loadStatuses(call, Optional.of(name))
-        .thenApply(it -> ApiResponse.ok(toJson(it.getFirst())));
+  @Override
+  public String displayName() {
+    return "server";
   }
 
-  private CompletionStage<List<McpServerStatus>> loadStatuses(ApiCall call, Optional<String> name) {
-    return modules
-        .catalog()
-        .ask(
-            CatalogReply.McpStatuses.class,
-            replyTo -> new CatalogCommand.GetMcpStatus(Optional.of(call.tenant()), name, replyTo))
-        .thenApply(CatalogReply.McpStatuses::standings);
+  @Override
+  public CatalogReply.Page findPage(ResourceContext context) {
+    return new CatalogReply.Page(load(context, Optional.empty()), Optional.empty());
   }
 
-  private CompletionStage<ApiResponse> put(ApiCall call) {
-    String name = ResourceNames.requireValid("server", call.path("name"));
-    return DefinitionCredentials.accept(
-            KIND,
-            call.json(),
-            () ->
-                loadStatuses(call, Optional.of(name))
-                    .thenApply(it -> toUnmaskedJson(it.getFirst())))
-        .thenApply(body -> parseServer(name, JsonFieldReader.of(body)))
-        .thenCompose(
-            server ->
-                secrets
-                    .require(call, server.reach().secretReferences())
-                    .thenCompose(_ -> store(call, server)));
+  @Override
+  public CatalogResource find(ResourceContext context, String name) {
+    return load(context, Optional.of(ResourceNames.validOrNotFound("server", name))).getFirst();
   }
 
-  private CompletionStage<ApiResponse> store(ApiCall call, McpServerDefinition server) {
-    return modules
-        .catalog()
-        .ask(
-            CatalogReply.McpStatuses.class,
-            replyTo -> new CatalogCommand.PutMcpServer(call.tenant(), server, replyTo))
-        .thenApply(it -> ApiResponse.ok(toJson(it.standings().getFirst())));
+  @Override
+  public CatalogReply.Saved store(
+      ResourceContext context, String name, McpServerDefinition server) {
+    secrets.require(context.call(), server.reach().secretReferences());
+    var stored = ask(context, to -> new CatalogCommand.PutMcpServer(context.tenant(), server, to));
+    return new CatalogReply.Saved(stored.getFirst(), false);
   }
 
-  private CompletionStage<ApiResponse> delete(ApiCall call) {
-    String name = ResourceNames.requireValid("server", call.path("name"));
-    return modules
-        .catalog()
-        .ask(
+  @Override
+  public void delete(ResourceContext context, String name) {
+    ResourceNames.requireValid("server", name);
+    var catalog = context.modules().catalog();
+    join(
+        catalog.ask(
             CatalogReply.Deleted.class,
-            replyTo -> new CatalogCommand.DeleteMcpServer(call.tenant(), name, replyTo))
-        .thenApply(_ -> ApiResponse.noContent());
+            to -> new CatalogCommand.DeleteMcpServer(context.tenant(), name, to)));
   }
 
-  private CompletionStage<ApiResponse> accept(ApiCall call) {
-    String name = ResourceNames.requireValid("server", call.path("name"));
-    JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
+  @Override
+  public List<HttpEndpoint> extraEndpoints(ModuleClients modules) {
+    var accept = HttpEndpoint.blocking(call -> acceptChanges(new ResourceContext(call, modules)));
+    return List.of(HttpEndpoint.post(path() + "/{name}/accept", accept).admin());
+  }
+
+  private ApiResponse acceptChanges(ResourceContext context) {
+    String name = ResourceNames.requireValid("server", context.call().path("name"));
+    JsonFieldReader fields = JsonFieldReader.of(context.call().jsonOrEmpty());
     List<String> items = fields.texts("items");
     fields.validate();
-    return modules
-        .catalog()
-        .ask(
-            CatalogReply.McpStatuses.class,
-            replyTo -> new CatalogCommand.AcceptMcpChanges(call.tenant(), name, items, replyTo))
-        .thenCompose(_ -> loadStatuses(call, Optional.of(name)))
-        .thenApply(it -> ApiResponse.ok(toJson(it.getFirst())));
+    ask(context, to -> new CatalogCommand.AcceptMcpChanges(context.tenant(), name, items, to));
+    return ApiResponse.ok(describe(context, name));
   }
 
-  private static McpServerDefinition parseServer(String name, JsonFieldReader fields) {
-    fields.ignore(
-        "digest",
-        "health",
-        "trouble",
-        "since",
-        "seenAt",
-        "offered",
-        "changes",
-        "leftOut",
-        "warnings");
-    if (!fields.text("name").orElse(name).equals(name)) {
-      fields.addError("name", "must be the name in the path, " + name);
-    }
+  private List<CatalogResource> load(ResourceContext context, Optional<String> name) {
+    return ask(
+        context, to -> new CatalogCommand.GetMcpStatus(Optional.of(context.tenant()), name, to));
+  }
+
+  private List<CatalogResource> ask(
+      ResourceContext context, Function<ActorRef<CatalogReply>, CatalogCommand> command) {
+    var reply = join(context.modules().catalog().ask(CatalogReply.McpStatuses.class, command));
+    return reply.standings().stream().map(this::toResource).toList();
+  }
+
+  @Override
+  public McpServerDefinition parse(String name, JsonFieldReader fields) {
+    STATUS_FIELDS.forEach(fields::ignore);
     fields.requiredText("transport");
     String transport = fields.choice("transport", TRANSPORTS);
     McpTransportConfig connection =
@@ -164,18 +145,15 @@ public final class McpServerRoutes {
     if (trust.filter(it -> !it.isBoolean()).isPresent()) {
       fields.addError("trustAnnotations", "must be true or false");
     }
-    McpServerDefinition server =
-        new McpServerDefinition(
-            name,
-            fields.text("description").orElse(""),
-            prefix,
-            connection,
-            fields.duration("timeout").orElse(DEFAULT_TIMEOUT),
-            risk,
-            trust.map(JsonNode::asBoolean).orElse(false),
-            parseToolRules(fields));
-    fields.validate();
-    return server;
+    return new McpServerDefinition(
+        name,
+        fields.text("description").orElse(""),
+        prefix,
+        connection,
+        fields.duration("timeout").orElse(DEFAULT_TIMEOUT),
+        risk,
+        trust.map(JsonNode::asBoolean).orElse(false),
+        parseToolRules(fields));
   }
 
   private static Map<String, McpToolRule> parseToolRules(JsonFieldReader fields) {
@@ -230,11 +208,17 @@ public final class McpServerRoutes {
    * Returns the definition, the current status and the changes that await acceptance. It includes
    * the names of secrets but never their values.
    */
-  private static ObjectNode toJson(McpServerStatus it) {
-    return DefinitionCredentials.mask(KIND, toUnmaskedJson(it));
+  @Override
+  public ObjectNode toJson(CatalogResource stored) {
+    return DefinitionCredentials.mask(name(), (ObjectNode) stored.body());
   }
 
-  private static ObjectNode toUnmaskedJson(McpServerStatus it) {
+  @Override
+  public ObjectNode toSpec(ObjectNode response) {
+    return response.remove(STATUS_FIELDS);
+  }
+
+  private CatalogResource toResource(McpServerStatus it) {
     ObjectNode json = Json.object();
     if (Json.tree(it.server()) instanceof ObjectNode definition) {
       JsonNode connection = definition.remove("reach");
@@ -252,6 +236,7 @@ public final class McpServerRoutes {
     it.leftOut()
         .filter(out -> !out.isEmpty())
         .ifPresent(omitted -> json.set("leftOut", Json.tree(omitted)));
-    return json;
+    return new CatalogResource(
+        name(), "", it.server().name(), "", it.digest(), json, "", Instant.EPOCH);
   }
 }

@@ -1,4 +1,4 @@
-package io.signalbox.http.rest.support;
+package io.signalbox.http.runs;
 
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;

@@ -2,53 +2,50 @@ package io.signalbox.http.rest.approval;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.http.core.ApiCall;
-import io.signalbox.http.core.ApiResponse;
-import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.access.ApiKeyRoutes;
-import io.signalbox.http.rest.support.NamedResourceHandler;
-import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.rest.resource.ResourceAccess;
+import io.signalbox.http.rest.resource.ResourceContext;
+import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
-/** The routes for standing grants, which are approvals that administrators give in advance. */
-public final class StandingGrantRoutes {
-  private static final String KIND = StandingGrant.KIND;
-
-  private final ModuleClients modules;
-  private final NamedResourceHandler grants;
-  private final InstantSource clock;
-
-  public StandingGrantRoutes(ModuleClients modules, InstantSource clock) {
-    this.modules = modules;
-    this.grants = new NamedResourceHandler(modules, KIND);
-    this.clock = clock;
+/** Standing grants, which are approvals that administrators give in advance. */
+public record StandingGrantKind(InstantSource clock)
+    implements ResourceKind<StandingGrantKind.Terms> {
+  /** The terms of a request, which become a grant in the name of their author. */
+  public interface Terms {
+    StandingGrant grantedBy(Principal author);
   }
 
-  public List<HttpEndpoint> endpoints() {
-    return List.of(
-        HttpEndpoint.get("/v1/grants", grants::list),
-        HttpEndpoint.get("/v1/grants/{name}", grants::get),
-        HttpEndpoint.put("/v1/grants/{name}", this::put).admin(),
-        HttpEndpoint.delete("/v1/grants/{name}", grants::delete).admin());
+  @Override
+  public String name() {
+    return StandingGrant.KIND;
   }
 
-  private CompletionStage<ApiResponse> put(ApiCall call) {
-    String id = ResourceNames.requireValid(KIND, call.path("name"));
-    JsonFieldReader fields = JsonFieldReader.of(call.json());
-    NamedResourceHandler.validateCommonFields(fields, id);
+  @Override
+  public String path() {
+    return "/v1/grants";
+  }
+
+  @Override
+  public ResourceAccess access() {
+    return ResourceAccess.ADMIN_WRITES;
+  }
+
+  @Override
+  public Terms parse(String id, JsonFieldReader fields) {
     fields.ignore("id", "grantedBy", "ownToo", "notice");
     String tool = parseTool(fields);
     Optional<String> agent =
@@ -76,8 +73,7 @@ public final class StandingGrantRoutes {
                 schemas.properties().forEach(it -> arguments.put(it.getKey(), it.getValue())));
     Optional<String> reason = fields.text("reason");
     Optional<String> toolDigest = fields.text("toolDigest");
-    fields.validate();
-    StandingGrant grant =
+    return author ->
         new StandingGrant(
             id,
             tool,
@@ -85,20 +81,21 @@ public final class StandingGrantRoutes {
             arguments,
             until,
             reason,
-            call.caller().id(),
-            call.caller().localAdmin(),
+            author.id(),
+            author.localAdmin(),
             toolDigest,
             principal);
+  }
+
+  @Override
+  public CatalogReply.Saved store(ResourceContext context, String name, Terms terms) {
+    StandingGrant grant = terms.grantedBy(context.call().caller());
+    String tool = grant.tool();
     ObjectNode body = (ObjectNode) Json.tree(grant);
     if (tool.startsWith(StandingGrant.LOCAL_PREFIX)) {
       body.put("localTool", tool.substring(StandingGrant.LOCAL_PREFIX.length()));
     }
-    return modules
-        .catalog()
-        .ask(
-            CatalogReply.Saved.class,
-            replyTo -> new CatalogCommand.Put(call.tenant(), KIND, id, body, replyTo))
-        .thenApply(this::storedResponse);
+    return context.save(to -> new CatalogCommand.Put(context.tenant(), name(), name, body, to));
   }
 
   /** A grant that was read back has both fields, so it can be put again. */
@@ -111,16 +108,15 @@ public final class StandingGrantRoutes {
     return local.orElseGet(() -> fields.requiredText("tool"));
   }
 
-  private ApiResponse storedResponse(CatalogReply.Saved saved) {
-    ObjectNode body = NamedResourceHandler.toJson(saved.resource());
+  @Override
+  public ObjectNode describeSaved(CatalogResource stored) {
+    ObjectNode body = toJson(stored);
     if (!body.has("toolDigest") && !body.has("localTool")) {
       body.put(
           "notice",
           "No tool named %s is declared, so the grant covers any tool that gets this name, and until then a local tool of this name. Put the grant again after you declare the tool."
               .formatted(body.path("tool").asText()));
     }
-    return saved.created()
-        ? ApiResponse.created("/v1/grants/" + saved.resource().name(), body)
-        : ApiResponse.ok(body);
+    return body;
   }
 }

@@ -1,0 +1,256 @@
+package io.signalbox.http.rest.agent;
+
+import static io.signalbox.protocol.support.concurrent.Blocking.join;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.rest.connection.SecretUseCheck;
+import io.signalbox.http.rest.resource.ResourceAccess;
+import io.signalbox.http.rest.resource.ResourceContext;
+import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.approval.ApprovalPolicy;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.openapi.ToolSources;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.tool.CredentialPlacement;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolCircuitBreakerConfig;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolHealth;
+import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.protocol.tool.ToolTaint;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Tools. A response also tells whether a tool needs approval and which credentials it lacks. */
+public record ToolKind(ToolSources sources, ToolHealth.Source health, SecretUseCheck secrets)
+    implements ResourceKind<ToolDefinition> {
+  private static final List<String> KINDS = List.of("http", "sql", "a2a");
+  private static final List<String> RISKS = List.of("read", "write", "destructive");
+  private static final List<String> POLICIES = List.of("ask", "idempotent", "probe", "fail");
+
+  /** The kinds of tool that are not stored through this route, and how to change them. */
+  private static final Map<String, String> KIND_OWNERS =
+      Map.of(
+          "mcp", "is mcp; change the tool under 'tools' with PUT /v1/mcp-servers/NAME",
+          "openapi",
+              "is openapi; change the tool under 'tools' with PUT /v1/openapi-services/NAME");
+
+  /** The fields in which workflows and MCP servers take credentials, and tools do not. */
+  private static final List<String> IGNORED_CONFIG = List.of("authentication", "secrets");
+
+  private static final String CREDENTIAL_REMEDY =
+      "set config.credential to {secret: NAME}, or"
+          + " configure the credential under signalbox.agents.tools.credentials and name it in"
+          + " config.credential";
+  private static final Pattern FIXED_ORIGIN = Pattern.compile("https?://[^/?#{}]+([/?#].*)?");
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
+
+  @Override
+  public String name() {
+    return ResourceId.TOOL;
+  }
+
+  @Override
+  public String path() {
+    return "/v1/tools";
+  }
+
+  @Override
+  public ResourceAccess access() {
+    return ResourceAccess.MEMBER_WRITES;
+  }
+
+  @Override
+  public Function<CatalogResource, ObjectNode> renderer(
+      ResourceContext context, List<CatalogResource> tools) {
+    List<String> names = tools.stream().map(CatalogResource::name).toList();
+    JsonNode needs =
+        join(context.modules().access().policies().findApprovalNeeds(context.tenant(), names));
+    return tool -> {
+      ObjectNode json = toJson(tool);
+      Optional.ofNullable(sources.missingCredentials().get(tool.name()))
+          .ifPresent(it -> json.put("missingCredentials", it));
+      needs.optional(tool.name()).ifPresent(it -> json.set("approvalNeed", it));
+      return json;
+    };
+  }
+
+  /** Adds the tool's health on the responding node. */
+  @Override
+  public ObjectNode describe(ResourceContext context, String name) {
+    ObjectNode json = ResourceKind.super.describe(context, name);
+    if (json.path("config").has("authentication")) {
+      json.put("notice", "Calls do not use config.authentication; " + CREDENTIAL_REMEDY + ".");
+    }
+    health.of(context.tenant(), name).ifPresent(it -> json.set("health", Json.tree(it)));
+    return json;
+  }
+
+  @Override
+  public ObjectNode toSpec(ObjectNode response) {
+    if (response.path("taint") instanceof ObjectNode taint) {
+      taint
+          .put("results", taint.path("trusted").asBoolean() ? "trusted" : "untrusted")
+          .remove("trusted");
+    }
+    return response.remove(List.of("health", "approvalNeed"));
+  }
+
+  @Override
+  public CatalogReply.Saved store(ResourceContext context, String name, ToolDefinition tool) {
+    String secret = tool.config().at("/credential/secret").textValue();
+    secrets.require(context.call(), Stream.ofNullable(secret).toList());
+    Permissions rights = context.call().caller().rights();
+    return context.save(
+        to -> new CatalogCommand.PutTool(context.tenant(), tool, Json.tree(tool), rights, to));
+  }
+
+  @Override
+  public ToolDefinition parse(String name, JsonFieldReader fields) {
+    fields.ignore("health", "notice", "approvalNeed");
+    fields.requiredText("kind");
+    fields.text("kind").map(KIND_OWNERS::get).ifPresent(it -> fields.addError("kind", it));
+    String kind = fields.choice("kind", KINDS);
+    String description = fields.requiredText("description");
+    JsonNode parameters = fields.object("parameters").orElseGet(() -> defaultParameters(kind));
+    Optional<JsonNode> result = fields.object("result");
+    fields.requiredText("risk");
+    ToolRisk risk = ToolRisk.parse(fields.choice("risk", RISKS));
+    OnUnknownOutcome onUnknownOutcome = onUnknownOutcome(fields, risk);
+    Duration timeout = fields.duration("timeout").orElse(DEFAULT_TIMEOUT);
+    if (!timeout.isPositive() || timeout.compareTo(MAX_TIMEOUT) > 0) {
+      fields.addError("timeout", "must be a positive duration of at most " + MAX_TIMEOUT);
+    }
+    List<String> approvers = fields.texts("approvers");
+    Optional<ApprovalPolicy> approval = ApprovalPolicyParser.parse(fields, approvers);
+    Optional<JsonNode> config = fields.object("config");
+    JsonFieldReader configFields = fields.openObject("config");
+    for (String field : IGNORED_CONFIG) {
+      if (configFields.any(field).isPresent()) {
+        configFields.addError(field, "is not supported by tools; " + CREDENTIAL_REMEDY);
+      }
+    }
+    validateCredential(configFields, kind);
+    if (kind.equals("sql")) {
+      configFields.requiredText("datasource");
+      configFields.requiredText("query");
+    } else {
+      configFields.requiredText("url");
+    }
+    if (onUnknownOutcome == OnUnknownOutcome.PROBE) {
+      validateProbe(fields, configFields, kind);
+    }
+    Optional<ToolTaint> taint = ToolTaintParser.parse(fields);
+    Optional<ToolCircuitBreakerConfig> circuitBreaker = CircuitBreakerParser.parse(fields);
+    Optional<String> connector =
+        fields.matching("connector", ResourceNames.PATTERN, ResourceNames.RULE);
+    fields.validate();
+    return new ToolDefinition(
+        name,
+        kind,
+        description,
+        parameters,
+        result,
+        risk,
+        onUnknownOutcome,
+        timeout,
+        approvers,
+        config.orElseGet(Json::object),
+        approval,
+        taint,
+        circuitBreaker,
+        connector);
+  }
+
+  /** A credential is the name of one in the settings, or an object that names a secret. */
+  private static void validateCredential(JsonFieldReader config, String kind) {
+    JsonNode credential = config.any("credential").orElseGet(NullNode::getInstance);
+    if (credential.isNull() || credential.isTextual()) {
+      return;
+    }
+    if (!credential.isObject() || !kind.equals("http")) {
+      config.addError(
+          "credential",
+          "must be the name of a configured credential; an http tool also takes {secret: NAME}");
+      return;
+    }
+    JsonFieldReader fields = config.openObject("credential");
+    fields.requiredText("secret");
+    var _ = CredentialPlacement.parse(fields);
+    credential
+        .propertyStream()
+        .map(Map.Entry::getKey)
+        .filter(it -> !List.of("secret", "scheme", "keyName").contains(it))
+        .forEach(it -> fields.addError(it, "is not a known field; use secret, scheme and keyName"));
+    JsonNode probe = config.any("probe").orElseGet(Json::object);
+    for (String url :
+        List.of(config.any("url").map(JsonNode::asText).orElse(""), probe.path("url").asText())) {
+      if (!url.isEmpty() && !FIXED_ORIGIN.matcher(url).matches()) {
+        config.addError("credential", "cannot be sent to an address whose host is a placeholder");
+      }
+    }
+  }
+
+  private static JsonNode defaultParameters(String kind) {
+    ObjectNode schema = Json.object().put("type", "object");
+    if (kind.equals("a2a")) {
+      // Taint tracking treats a description that reads like an order as untrusted content.
+      schema.putArray("required").add("message");
+      ObjectNode properties = schema.putObject("properties");
+      properties.putObject("message").put("type", "string");
+      properties.putObject("data").put("type", "object");
+      properties
+          .putObject("taskId")
+          .put("type", "string")
+          .put(
+              "description",
+              "The taskId of an earlier result whose state is input-required or auth-required. With an empty message, the result is the current state of that task.");
+      properties
+          .putObject("contextId")
+          .put("type", "string")
+          .put(
+              "description",
+              "The contextId of an earlier result, which keeps a follow-up in the same conversation.");
+    }
+    return schema;
+  }
+
+  /** By default a read is sent again, and a person resolves the outcome of any other call. */
+  private static OnUnknownOutcome onUnknownOutcome(JsonFieldReader fields, ToolRisk risk) {
+    Optional<String> configured = fields.text("onUnknownOutcome");
+    fields.choice("onUnknownOutcome", POLICIES);
+    return configured
+        .filter(POLICIES::contains)
+        .map(OnUnknownOutcome::parse)
+        .orElse(risk == ToolRisk.READ ? OnUnknownOutcome.IDEMPOTENT : OnUnknownOutcome.ASK);
+  }
+
+  private static void validateProbe(JsonFieldReader fields, JsonFieldReader config, String kind) {
+    if (!kind.equals("http")) {
+      fields.addError(
+          "onUnknownOutcome",
+          "cannot be probe, because tools of kind " + kind + " do not support probing");
+    } else if (config
+        .object("probe")
+        .filter(it -> it.path("url").asText().contains("{idempotencyKey}"))
+        .isEmpty()) {
+      config.addError(
+          "probe",
+          "must have a url that contains {idempotencyKey}, so that the call can be looked up");
+    }
+  }
+}
