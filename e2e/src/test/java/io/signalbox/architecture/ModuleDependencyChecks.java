@@ -21,13 +21,14 @@ import org.junit.jupiter.api.Test;
 /** Checks that modules have only the dependencies that docs/contributing/architecture.md shows. */
 interface ModuleDependencyChecks {
   List<String> LIBRARIES = SourceFiles.rootPackages("libraries/*");
-  List<String> EXTENSIONS = SourceFiles.rootPackages("{extensions/*,examples/extension}");
+  List<String> EXTENSIONS = SourceFiles.rootPackages("extensions/*");
   List<String> SHARED = union(List.of("protocol"), LIBRARIES);
 
   /** The packages that an extension may use. The last one holds the interface of extensions. */
   List<String> CORE = union(SHARED, List.of("runtime", "agents", "http", "extension"));
 
-  List<String> MODULES = union(union(CORE, EXTENSIONS), List.of("boot", "cli", "sandbox"));
+  List<String> MODULES =
+      union(union(CORE, EXTENSIONS), List.of("boot", "cli", "sandbox", "example"));
 
   @Test
   default void protocolDependsOnNoOtherModule() {
