@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("long")
 class UpgradeJourney {
-  private static final String LATEST_RELEASE = "d3201c79";
+  private static final String LATEST_RELEASE = "d07087d9";
 
   static List<String> releases() {
     return List.of(System.getProperty("signalbox.upgrade.from", LATEST_RELEASE).split(",", -1));
