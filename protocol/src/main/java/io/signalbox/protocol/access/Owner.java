@@ -1,5 +1,6 @@
 package io.signalbox.protocol.access;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.Optional;
 
 /**
@@ -27,6 +28,7 @@ public record Owner(String principal, Optional<String> team, Optional<String> en
   }
 
   /** Returns whether the owner is a person, whose content is private even within its team. */
+  @JsonIgnore
   public boolean isPerson() {
     return principal.startsWith(PERSON_PREFIX);
   }

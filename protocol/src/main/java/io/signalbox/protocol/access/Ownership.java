@@ -1,5 +1,6 @@
 package io.signalbox.protocol.access;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.Optional;
 
 /**
@@ -24,6 +25,7 @@ public record Ownership(Owner owner, boolean shared) {
   }
 
   /** Returns whether the definition belongs to the administrators. */
+  @JsonIgnore
   public boolean isOfAdministrators() {
     return owner.equals(Owner.ADMINISTRATORS);
   }

@@ -2,6 +2,7 @@ package io.signalbox.protocol.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.protocol.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,13 @@ class VisibilityTest {
     assertThat(visibility.seesSpendingOf(PERSON)).isEqualTo(seesPersonsSpending);
     assertThat(visibility.seesSpendingOf(SERVICE)).isEqualTo(seesServicesSpending);
     assertThat(visibility.auditsReadingOf(PERSON)).isEqualTo(!caller.equals("user:dev"));
+  }
+
+  @Test
+  void anOwnerIsStoredAndShownWithoutDerivedFields() {
+    assertThat(Json.tree(Owner.of("user:ann")).fieldNames())
+        .toIterable()
+        .containsExactly("principal");
   }
 
   @Test
