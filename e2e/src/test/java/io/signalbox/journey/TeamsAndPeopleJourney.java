@@ -111,6 +111,8 @@ class TeamsAndPeopleJourney {
     String strong = id(admin.post("/v1/keys", "{principal: 'service:shop/ops', roles: [admin]}"));
     String foreign = id(admin.post("/v1/keys", "{principal: 'service:shopping'}"));
     String ofMember = id(person("moe").post("/v1/me/keys", "name: laptop"));
+    assertThat(admin.post("/v1/keys", "principal: 'service:shpo/ci'").response().body())
+        .contains("The team 'shpo' is not defined.");
     Client lead = person("lisa");
 
     Client.Reply created = lead.post("/v1/keys", "{principal: 'service:shop/ci', name: Nightly}");
@@ -157,6 +159,8 @@ class TeamsAndPeopleJourney {
         it -> it.at("/items/0/lastUsedAt").isTextual());
     admin.put("/v1/teams/maps", "{}").expect(201);
     own.get("/v1/runs").expect(403);
+    assertThat(person("pia").post("/v1/chat/completions", "{}").expect(403).response().body())
+        .contains("may have left its team");
 
     Client.Reply parent =
         admin.post(
@@ -206,7 +210,13 @@ class TeamsAndPeopleJourney {
     token.get("/v1/me").expect(401);
     key.get("/v1/me").expect(401);
 
-    admin.send("DELETE", "/v1/people/user:stranger", "").expect(200);
+    Client eve = holder(person("Eve").post("/v1/me/keys", "name: laptop"));
+    assertThat(admin.send("DELETE", "/v1/people/user:eve", "").response().body())
+        .contains("also offboarded user:Eve");
+    eve.get("/v1/me").expect(401);
+
+    assertThat(admin.send("DELETE", "/v1/people/user:stranger", "").expect(200).response().body())
+        .contains("was not known");
     person("stranger").get("/v1/me").expect(401);
     Client other = admin.as(ISSUER.token("ada", "ops"));
     other.send("DELETE", "/v1/people/user:ada", "").expect(409);

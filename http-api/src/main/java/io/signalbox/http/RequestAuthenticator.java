@@ -70,7 +70,7 @@ final class RequestAuthenticator {
     return rolesGrantNothing && Grant.ENDPOINT_ACCESS.covers(permission)
         ? ProblemException.notPermitted(
             permission,
-            ("%s has no role that grants a permission, so it lacks %s. Ask an administrator for the role member,"
+            ("%s has no role that grants a permission, so it lacks %s. It may have left its team. Ask an administrator for a place in a team,"
                     + " or for a role that permits the call, such as one with model:NAME:call or tool:NAME:call.")
                 .formatted(principal.id(), permission))
         : ProblemException.notPermitted(permission);

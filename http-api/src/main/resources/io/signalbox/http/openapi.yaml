@@ -5973,6 +5973,7 @@ components:
         email: {type: string}
         teams: {type: array, items: {type: string}}
         leads: {type: array, items: {type: string}, description: The teams that the person leads.}
+        notice: {type: string, description: "After offboarding, names the other spellings that were offboarded, or says that the person was not known."}
         groups: {type: array, items: {type: string}, description: The groups at the identity provider. A lead gets an empty list.}
         roles: {type: array, items: {type: string}, description: The roles to which the last token was mapped. A lead gets an empty list.}
         lastSignInAt: {type: string, format: date-time}

@@ -62,6 +62,9 @@ public final class PeopleCommand extends AdminCommand {
       return 0;
     }
     command.printItems(List.of(person), "", COLUMNS);
+    if (person.has("notice")) {
+      command.output().println(person.path("notice").asText());
+    }
     JsonNode owned = person.path("owned");
     if (owned.valueStream().allMatch(JsonNode::isEmpty)) {
       return 0;

@@ -1,5 +1,8 @@
 package io.signalbox.protocol.access;
 
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.google.common.collect.ImmutableSet;
+import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 
@@ -7,7 +10,8 @@ import java.util.Set;
  * The teams of an authenticated principal, and the one for whom its request is made.
  *
  * @param groups its groups at the identity provider
- * @param teams the teams to which it belongs, including those that it leads
+ * @param teams the teams to which it belongs, including those that it leads, in the order of {@link
+ *     Teams#of}
  * @param led the teams that it leads
  * @param namedTeam the team that its key or its request names as the payer
  * @param endUser the end user for whom the request is made
@@ -15,7 +19,7 @@ import java.util.Set;
  */
 public record Membership(
     Set<String> groups,
-    Set<String> teams,
+    @JsonDeserialize(as = LinkedHashSet.class) Set<String> teams,
     Set<String> led,
     Optional<String> namedTeam,
     Optional<String> endUser,
@@ -25,7 +29,7 @@ public record Membership(
 
   public Membership {
     groups = Set.copyOf(groups);
-    teams = Set.copyOf(teams);
+    teams = ImmutableSet.copyOf(teams);
     led = Set.copyOf(led);
   }
 
@@ -34,9 +38,9 @@ public record Membership(
     return new Membership(groups, Set.of(), Set.of(), namedTeam, Optional.empty(), false);
   }
 
-  /** Returns the team that pays: the named one, or else the first in alphabetical order. */
+  /** Returns the team that pays: the named one, or else the first. */
   public Optional<String> payingTeam() {
-    return namedTeam.or(() -> teams.stream().sorted().findFirst());
+    return namedTeam.or(() -> teams.stream().findFirst());
   }
 
   /** Returns a copy that names the paying team. */

@@ -12,6 +12,9 @@ public interface PersonDirectory {
   /** Returns the stored record of a person. */
   Optional<Person> find(String tenant, String id);
 
+  /** Lists the IDs with a record or a key that equal this one if letter case is ignored. */
+  List<String> spellings(String tenant, String id);
+
   /** Lists, by ID, the people who have a record, hold a key or are listed by a team. */
   List<Person> list(String tenant, Teams teams, Filter filter);
 

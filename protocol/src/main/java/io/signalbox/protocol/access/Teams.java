@@ -1,6 +1,9 @@
 package io.signalbox.protocol.access;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import java.util.Collections;
 import java.util.HashMap;
@@ -39,6 +42,7 @@ public final class Teams {
   /** Derives the teams from every version that was ever stored, oldest first. */
   public Teams(List<Version> history, boolean separated) {
     Map<String, Team> current = new HashMap<>();
+    SetMultimap<String, String> listed = LinkedHashMultimap.create();
     for (Version version : history) {
       Team team = version.team();
       if (!team.models().isEmpty() || !team.tools().isEmpty()) {
@@ -50,12 +54,16 @@ public final class Teams {
       }
       if (!version.deleted()) {
         current.put(team.name(), team);
+        Set<String> names = team.listed().collect(Collectors.toSet());
+        // Those who stay keep their place, so the entries are in the order of joining.
+        listed.get(team.name()).retainAll(names);
+        listed.putAll(team.name(), names);
       }
     }
     ImmutableSetMultimap.Builder<String, String> members = ImmutableSetMultimap.builder();
+    listed.entries().forEach(it -> members.put(it.getValue(), it.getKey()));
     ImmutableSetMultimap.Builder<String, String> groups = ImmutableSetMultimap.builder();
     for (Team team : current.values()) {
-      team.listed().forEach(it -> members.put(it, team.name()));
       team.groups().forEach(it -> groups.put(it, team.name()));
     }
     this.byName = Map.copyOf(current);
@@ -107,14 +115,18 @@ public final class Teams {
     return separated;
   }
 
-  /** Returns the teams of a principal. A service's own team need not be defined. */
+  /**
+   * Returns the teams of a principal: those of its groups by name, then those that list it in the
+   * order of joining. A lead who adds a person therefore cannot displace their first team. A
+   * service's own team need not be defined.
+   */
   public Set<String> of(String principal, Set<String> groups) {
     return Stream.of(
             TeamNames.of(principal).stream(),
-            byMember.get(principal).stream(),
-            groups.stream().flatMap(it -> byGroup.get(it).stream()))
+            groups.stream().flatMap(it -> byGroup.get(it).stream()).sorted(),
+            byMember.get(principal).stream())
         .flatMap(it -> it)
-        .collect(Collectors.toUnmodifiableSet());
+        .collect(ImmutableSet.toImmutableSet());
   }
 
   /** Completes what a credential says with the principal's current teams. */

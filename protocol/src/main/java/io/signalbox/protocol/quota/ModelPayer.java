@@ -31,6 +31,6 @@ public final class ModelPayer {
                 .isPresent();
     return !owner.isPerson() || owner.team().filter(listsModel).isPresent()
         ? Optional.empty()
-        : memberOf.stream().sorted().filter(listsModel).findFirst();
+        : memberOf.stream().filter(listsModel).findFirst();
   }
 }

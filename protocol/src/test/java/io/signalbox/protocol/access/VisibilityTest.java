@@ -100,6 +100,15 @@ class VisibilityTest {
     assertThat(rights.allowsAnyOf(List.of("model:x/small:call", "agent:write"))).isFalse();
   }
 
+  @Test
+  void theTeamThatHasListedAPersonLongestPays() throws Exception {
+    Team first = team("z", List.of("user:dev"), List.of());
+    TenantRoles roles = roles(true, team("a", List.of(), List.of()), first, TEAM, first);
+    Membership membership = roles.teams().resolve("user:dev", Membership.NONE);
+    assertThat(Json.MAPPER.treeToValue(Json.tree(membership), Membership.class).payingTeam())
+        .contains("z");
+  }
+
   private static Owner endUser(String team, String name) {
     return new Owner("service:" + team, Optional.of(team), Optional.of(name));
   }

@@ -51,6 +51,13 @@ public final class JdbcPersonDirectory implements PersonDirectory {
   }
 
   @Override
+  public List<String> spellings(String tenant, String id) {
+    return database.callOrRefuse(it -> ScimTable.known(it, tenant, List.of(id))).stream()
+        .filter(it -> !AdminCredential.is(tenant, it))
+        .toList();
+  }
+
+  @Override
   public Offboarded offboard(String tenant, String id, String by, String reason) {
     if (AdminCredential.is(tenant, id)) {
       throw RefusalException.conflict(

@@ -37,6 +37,11 @@ final class OidcClaimMapper {
               + issuer.principalClaim()
               + " must have 1 to 255 characters of ASCII, without spaces");
     }
+    if (Set.of("email", "/email").contains(issuer.principalClaim())
+        && claims.path("email_verified").asText().equalsIgnoreCase("false")) {
+      throw new TokenRejectedException(
+          "principal", "its issuer has not verified its email address");
+    }
     if (isLogout(claims)) {
       throw new TokenRejectedException("type", "it is a logout token");
     }

@@ -23,6 +23,15 @@ class OidcClaimMapperTest {
   }
 
   @Test
+  void anUnverifiedAddressCannotNameThePrincipal() throws Exception {
+    String claims = "'email': 'a@b.example', 'email_verified': ";
+    assertThatThrownBy(() -> map("principal.claim = email", claims + false))
+        .hasMessageContaining("not verified");
+    assertThat(map("principal.claim = email", claims + true).id()).endsWith(":a@b.example");
+    assertThat(map("", claims + false).id()).endsWith(":ada");
+  }
+
+  @Test
   void groupsAreReadWithoutAnyRoleMapping() throws Exception {
     assertThat(map("", "'groups': ['search', 'Site Reliability']").membership().groups())
         .containsExactlyInAnyOrder("search", "Site Reliability");

@@ -138,8 +138,7 @@ public record MemoryCallGuard(
             it ->
                 new Owner(
                     it.principal(),
-                    it.team()
-                        .or(() -> teams.of(it.principal(), Set.of()).stream().sorted().findFirst()),
+                    it.team().or(() -> teams.of(it.principal(), Set.of()).stream().findFirst()),
                     it.endUser()));
   }
 

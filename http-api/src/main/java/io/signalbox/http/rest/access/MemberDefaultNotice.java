@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.access.TeamNames;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -37,6 +38,10 @@ final class MemberDefaultNotice {
         .filter(it -> !tenantRoles.isDefined(it))
         .sorted()
         .forEach(it -> sentences.add(describeUndefined(it)));
+    TeamNames.of(principal)
+        .filter(it -> principal.contains("/") && !tenantRoles.teams().defined().isEmpty())
+        .filter(it -> !tenantRoles.teams().defined().containsKey(it))
+        .ifPresent(it -> sentences.add("The team '" + it + "' is not defined."));
     if (applies) {
       sentences.add(
           "The default role member applies, which allows everything except administration within"

@@ -102,15 +102,28 @@ public final class PeopleRoutes {
   /** The caller stays, so a tenant cannot lose its last administrator through this route. */
   private ApiResponse offboard(ApiCall call) {
     String id = personId(call);
-    if (id.equals(call.caller().id())) {
+    if (id.equalsIgnoreCase(call.caller().id())) {
       throw ProblemException.conflict(
           "You cannot offboard yourself. Ask another administrator to offboard " + id + ".");
     }
     Teams teams = teams(call);
+    String reason = call.query("reason").orElse("offboarded");
+    List<String> known = people.spellings(call.tenant(), id);
+    List<String> others = known.stream().filter(it -> !it.equals(id)).toList();
     PersonDirectory.Offboarded result =
-        people.offboard(
-            call.tenant(), id, call.caller().id(), call.query("reason").orElse("offboarded"));
-    return ApiResponse.ok(withOwned(call, toJson(call, result.person(), teams), result.keys()));
+        people.offboard(call.tenant(), id, call.caller().id(), reason);
+    List<Possession> keys = new ArrayList<>(result.keys());
+    for (String other : others) {
+      keys.addAll(people.offboard(call.tenant(), other, call.caller().id(), reason).keys());
+    }
+    ObjectNode json = toJson(call, result.person(), teams);
+    if (!others.isEmpty()) {
+      json.put(
+          "notice", "This also offboarded " + String.join(", ", others) + ". Check what they own.");
+    } else if (known.isEmpty() && teams.of(id, Set.of()).isEmpty()) {
+      json.put("notice", id + " was not known, and is now blocked. Check the spelling.");
+    }
+    return ApiResponse.ok(withOwned(call, json, keys));
   }
 
   private ApiResponse enable(ApiCall call) {

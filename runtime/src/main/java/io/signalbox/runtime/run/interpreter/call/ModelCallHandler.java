@@ -26,7 +26,7 @@ import io.signalbox.runtime.run.job.JobTaintFacts;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -110,13 +110,19 @@ public record ModelCallHandler(DecisionContext context, CallRefuser refuser, Cal
     if (!owner.isPerson() || teams.defined().isEmpty()) {
       return owner;
     }
-    Set<String> memberOf = new HashSet<>(teams.of(owner.principal(), Set.of()));
+    Set<String> listing = teams.of(owner.principal(), Set.of());
+    Set<String> memberOf = new LinkedHashSet<>();
     startInfo
         .caller()
         .filter(it -> it.id().equals(owner.principal()))
         .flatMap(Caller::roles)
         .orElse(Set.of())
+        .stream()
+        .sorted()
         .forEach(role -> teams.findByRole(role).ifPresent(it -> memberOf.add(it.name())));
+    // The teams that only a group gives come first.
+    memberOf.removeAll(listing);
+    memberOf.addAll(listing);
     List<String> meanings =
         ModelCallPermissionCheck.meanings(
             rules.modelRoutes().keySet(), call.target(), call.arguments().path("request"));
