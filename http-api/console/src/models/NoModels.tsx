@@ -8,5 +8,5 @@ export function NoModels() {
   const { principal, teams } = useViewer()
   if (usePermissions()('admin:provider:write')) return <p>No model with a price is connected yet. Connect one under <Link to="/providers">Providers</Link>.</p>
   if (teams.length === 0) return <p>You are not in a team yet. Ask your team’s lead or an administrator to add <code>{principal}</code> to the team. Its models then appear here.</p>
-  return <p>No model is listed for {joinWords(teams.map(({ name }) => name))}. Ask an administrator to add models to the team, or to give its models a price.</p>
+  return <p>No model is listed for {joinWords(teams.map(({ name }) => name))}. Ask an administrator to add models to the team, or to give each of its models a price by name.</p>
 }

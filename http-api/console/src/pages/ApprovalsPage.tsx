@@ -182,7 +182,7 @@ function ApprovalDetails({ id }: { id: string }) {
       <footer>
         <p className="quiet">{open ? until(approval) : 'The decision and its arguments are recorded in the run history.'}</p>
         {approval.local && may('model-call:read') && <ConversationLink approval={approval} />}
-        <ButtonLink look="quiet" href={`/runs/${approval.run}`}>View run</ButtonLink>
+        {run && <ButtonLink look="quiet" href={`/runs/${approval.run}`}>View run</ButtonLink>}
         {open && !voted && <>
           {approval.terms?.delegable !== false && <Delegate approval={approval} />}
           {isGrantable(approval) && may('admin:grant:write') && <StandingGrant approval={approval} />}
