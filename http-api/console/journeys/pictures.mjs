@@ -38,7 +38,10 @@ async function takeRuns(env) {
   await shop.runAgent('refund-4711', 4711)
   const replay = await shop.runAgent('refund-4711-replay', 4711, { replay: 'refund-4711' }, 'You handle refunds for a shop. Round up.')
   await take(env, env.admin, `/approvals/${payment}`, 'approval', (page) => page.locator('[data-doubt]').first().waitFor())
-  await take(env, env.admin, `/runs/${run}`, 'run')
+  await take(env, env.admin, `/runs/${run}`, 'run', async (page) => {
+    await page.getByRole('heading', { name: 'Decide' }).waitFor()
+    await page.getByText('The run has not reached this step.').waitFor({ state: 'hidden' })
+  })
   await take(env, env.admin, `/runs/${bad.id}/compare`, 'compare')
   await take(env, env.admin, REVIEW, 'workflow', (page) => page.locator('[data-step]').nth(1).click())
   await take(env, env.admin, `${REVIEW}?side=try`, 'try', async (page) => {

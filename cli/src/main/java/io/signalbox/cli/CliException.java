@@ -143,6 +143,9 @@ public final class CliException extends Exception {
           + " `signalbox eval SUITE --agent NAME` or `--crew NAME`. For the draft of a member, add"
           + " `--member KIND/NAME`.";
     }
+    if (code.equals("policy_denied")) {
+      return "Change the call, or ask an administrator about the policy that denies it.";
+    }
     if (code.equals("arguments_invalid")) {
       return "Correct the arguments. GET /v1/tools/NAME returns their schema as `parameters`.";
     }

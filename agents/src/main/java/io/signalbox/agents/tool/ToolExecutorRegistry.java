@@ -174,7 +174,7 @@ public final class ToolExecutorRegistry implements AutoCloseable {
       return outcome;
     } catch (CallException e) {
       return e.outcome();
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError e) { // An extension may lack one of its libraries.
       LOG.error("Call {} in run {} failed unexpectedly.", call.key(), call.run(), e);
       return OutcomeClassifier.of(hasEffect(call), call)
           .classify(
@@ -192,7 +192,7 @@ public final class ToolExecutorRegistry implements AutoCloseable {
       return findExecutor(call).probe(call);
     } catch (CallException e) {
       return new Outcome.Unknown("The outcome could not be verified: " + e.getMessage());
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError e) {
       LOG.error("The probe of call {} in run {} failed unexpectedly.", call.key(), call.run(), e);
       return new Outcome.Unknown(
           "The outcome could not be verified because the tool executor failed unexpectedly: " + e);

@@ -9,6 +9,7 @@ import io.signalbox.http.rest.ResourceKindRegistry;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.memory.MemoryServices;
 import io.signalbox.runtime.erasure.ErasureHook;
+import java.io.File;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,6 +35,8 @@ public record ExtensionRegistry(List<Extension> all) {
 
   /** Loads the extensions on the class path. */
   public static ExtensionRegistry installed() {
+    ExtensionJarValidator.validate(
+        List.of(System.getProperty("java.class.path", "").split(File.pathSeparator, -1)));
     return new ExtensionRegistry(
         ServiceLoader.load(Extension.class, Extension.class.getClassLoader()).stream()
             .map(ServiceLoader.Provider::get)
