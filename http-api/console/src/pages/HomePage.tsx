@@ -5,6 +5,7 @@ import { read } from '../api/gateway'
 import { allows } from '../api/grants'
 import { myApprovals, summary, type Summary } from '../api/reads'
 import { useViewer } from '../api/viewer'
+import { mayOpenConversation } from '../calls/access'
 import { SetupPrompt } from '../setup/SetupPrompt'
 import { isSkipped, SETUP_PERMISSIONS } from '../setup/useInventory'
 import { StatusBadge } from '../ui/StatusBadge'
@@ -82,7 +83,9 @@ export default function HomePage() {
             <h2>Did “{heading(line.waitingFor.find((hold) => hold.startsWith('outcome'))?.split('/').at(-1) ?? '')}” take effect?</h2>
             <p>The response was lost. The call belongs to “{heading(line.workflow.name)}”, which started {span(now - Date.parse(line.startedAt))} ago. It is not retried until you resolve it.</p>
           </div>
-          <ButtonLink href={`/runs/${line.id}`}>Resolve</ButtonLink>
+          {line.owner && viewer.separation === 'teams' && !mayOpenConversation(viewer, { caller: line.owner.principal })
+            ? <p>Ask {line.owner.principal} to resolve it.</p>
+            : <ButtonLink href={`/runs/${line.id}`}>Resolve</ButtonLink>}
         </section>
       ))}
       {offersModels && <GetStarted />}

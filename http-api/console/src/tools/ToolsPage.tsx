@@ -15,7 +15,7 @@ import { findTools, matchesSearch, ORDERS, sourceOf, type Order, type Source } f
 import { ToolTable } from './ToolTable'
 
 const POLL_MS = 2_000
-const SOURCES = { '': 'All sources', openapi: 'OpenAPI services', mcp: 'MCP servers', own: 'Your own tools', builtin: 'Built-in tools' }
+const SOURCES = { '': 'All sources', openapi: 'OpenAPI services', mcp: 'MCP servers', own: 'Custom tools', builtin: 'Built-in tools' }
 
 export default function ToolsPage() {
   const may = usePermissions()

@@ -198,6 +198,8 @@ class TeamSpendingJourney {
     assertThat(MODEL.received("/v1/chat/completions").getLast().body())
         .doesNotContain("onBehalfOf");
     ask(shop, "dear", "b", END_USER, "first").expect(429);
+    String unnamed = body.replace("onBehalfOf: first, ", "");
+    shop.post("/v1/chat/completions?onBehalfOf=first", unnamed).expect(429);
     String second =
         ask(shop, "dear", "a", THREAD, "chat", END_USER, "second").expect(200).header(THREAD);
 

@@ -61,8 +61,12 @@ abstract class AdminCommand extends ServerCommand {
   /** Prints the warnings in the response to a save, on standard error. */
   static void printWarnings(JsonNode saved) {
     for (JsonNode warning : saved.path("warnings")) {
+      String pointer = warning.path("pointer").asText();
       TerminalWriter.standardError()
-          .println(AnsiStyle.YELLOW.apply("warning"), " ", warning.path("message").asText());
+          .println(
+              AnsiStyle.YELLOW.apply("warning"),
+              pointer.isEmpty() ? " " : " " + pointer + ": ",
+              warning.path("message").asText());
     }
   }
 }

@@ -113,7 +113,8 @@ public final class ModelRequestService {
   }
 
   private ModelExchangeService.Admission admit(ApiCall received, ModelEndpointRequest sent) {
-    ApiCall forEndUser = sent.endUser().map(received::forEndUser).orElse(received);
+    ApiCall named = received.query("onBehalfOf").map(received::forEndUser).orElse(received);
+    ApiCall forEndUser = sent.endUser().map(named::forEndUser).orElse(named);
     ModelEndpointRequest parsed = sent.withoutEndUser();
     ModelCallRules rules = authorizer.rules(forEndUser);
     String qualified = authorizer.authorize(forEndUser, rules, parsed.request());
