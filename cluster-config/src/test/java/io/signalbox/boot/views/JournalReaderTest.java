@@ -81,6 +81,9 @@ class JournalReaderTest {
     try (Connection slow = open();
         Connection quick = open()) {
       long early = TestJournalWriter.ordering(slow);
+      slow
+          .commit(); // A sequence sometimes takes a transaction ID, for which the reader would
+                     // wait.
       TestJournalWriter.write(quick, "t|quick", 1, begin());
       quick.commit();
       views.caughtUp();

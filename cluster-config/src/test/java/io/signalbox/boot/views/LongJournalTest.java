@@ -53,8 +53,10 @@ class LongJournalTest {
 
   private static final String MANY_RUNS =
       """
-      insert into run_view select 't', 'old' || i, 'n', 'w', '1', 'd', 'completed', '{}', now(),
-        now(), '[]', false, '', '{}' from generate_series(1, %d) i
+      insert into run_view (tenant, id, namespace, workflow, version, digest, status, labels,
+        started_at, ended_at, waiting_for, hidden, search, open, owner)
+      select 't', 'old' || i, 'n', 'w', '1', 'd', 'completed', '{}', now(),
+        now(), '[]', false, '', '{}', 'user:ada' from generate_series(1, %d) i
       """
           .formatted(PAST);
 
@@ -95,7 +97,10 @@ class LongJournalTest {
     try (HikariDataSource pool = pool();
         ViewsHarness views = new ViewsHarness(database(pool))) {
       pool.setMaximumPoolSize(1); // plans are kept by connection
-      var _ = views.reader();
+      // The periodic jobs, such as the search for rows without an owner, run often.
+      var _ =
+          views.reader(
+              database(pool), ViewsHarness.settings("min-backoff = 50 ms, max-backoff = 50 ms"));
       for (int i = 0; i < 16; i++) {
         if (i == 13) {
           ask(MANY_RUNS);

@@ -38,11 +38,13 @@ final class OwnerBackfill {
 
   /** Fills some rows, and returns whether more are probably left. */
   static boolean fillNext(Connection connection) throws SQLException {
+    // With "exists" and outdated statistics, PostgreSQL would scan the tables instead of their
+    // indexes.
     boolean hasWork =
         Sql.single(
             connection,
-            "select exists (select from run_view where owner is null)"
-                + " or exists (select from session_view where owner is null) as found",
+            "select coalesce((select min(tenant) from run_view where owner is null),"
+                + " (select min(tenant) from session_view where owner is null)) is not null as found",
             row -> row.getBoolean("found"));
     if (!hasWork) {
       return false;
