@@ -45,7 +45,7 @@ final class TextParserFuzzTest {
   void numbersBeyondTheirTypeAreHandled() throws Throwable {
     assertThrows(
         RefusalException.class, () -> RawJson.scanRequest(bytes("{\"a\": 1e21474836483}")).tree());
-    call("agents.tool.codescan.UnifiedDiffParser", "parse", "@@ -1 +99999999999,99999999999 @@");
+    call("vendor.codescan.UnifiedDiffParser", "parse", "@@ -1 +99999999999,99999999999 @@");
   }
 
   @Test
@@ -127,7 +127,7 @@ final class TextParserFuzzTest {
         .text(it -> call("agents.tool.openapi.YamlToJsonConverter", "toJson", it, 1 << 20), yaml);
     new Fuzzer(ROUNDS)
         .text(
-            it -> call("agents.tool.codescan.UnifiedDiffParser", "parse", it),
+            it -> call("vendor.codescan.UnifiedDiffParser", "parse", it),
             "diff --git a/x b/x\n--- a/x\n+++ b/x\n@@ -1,2 +1,2 @@\n a\n-b\n+c\n");
     new Fuzzer(ROUNDS)
         .text(
