@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -48,6 +50,7 @@ class AccessWalkJourney {
   }
 
   @Test
+  @Timeout(value = 12, unit = TimeUnit.MINUTES) // It sends thousands of requests, one at a time.
   void callersSeeAndChangeOnlyWhatTheTableAllows() throws Exception {
     try (RecordingService stub = RecordingService.open()) {
       stub.on("/model/chat", it -> StubOpenAiModel.says("I heard " + markersIn(it.body())))
