@@ -227,7 +227,12 @@ class AuditJourney {
 
   @Test
   void aRotatedKeyIsSignedByItsPredecessor() throws Exception {
-    String before = client.get("/v1/audit/checkpoint").expect(200).json().path("keyId").asText();
+    work("unrotated", 1);
+    String before =
+        Eventually.get(
+            "a checkpoint is signed",
+            () -> client.get("/v1/audit/checkpoint").expect(200).json().path("keyId").asText(),
+            id -> !id.isEmpty());
     JsonNode fresh = client.post("/v1/audit/keys", "{}").expect(201).json();
     assertThat(fresh.path("endorsedBy").asText()).isEqualTo(before);
     work("rotated", 1);
