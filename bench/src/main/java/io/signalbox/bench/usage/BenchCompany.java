@@ -47,7 +47,7 @@ final class BenchCompany {
 
   private static ObjectNode team(int number) {
     ObjectNode team = Json.object().put("budget", "2000/month").put("memberBudget", "100/month");
-    team.putArray("models").add("openai/*").add("scripted/*");
+    team.putArray("models").add("openai/*");
     team.putArray("leads").add(principal(number * TEAM_SIZE));
     ArrayNode members = team.putArray("members");
     for (int i = 1; i < TEAM_SIZE; i++) {
@@ -76,7 +76,7 @@ final class BenchCompany {
   void makeCalls(int person) throws IOException {
     try (BenchHttpConnection connection = connectAs(person)) {
       for (int i = 0; i < REAL_CALLS; i++) {
-        ObjectNode request = Json.object().put("model", "scripted/echo");
+        ObjectNode request = Json.object().put("model", FixedReplyModel.NAME);
         request
             .putArray("messages")
             .addObject()

@@ -37,8 +37,10 @@ public final class UsageBenchmark implements Benchmark {
     try (ScratchDirectory scratch = ScratchDirectory.create();
         BenchPostgres postgres = BenchPostgres.start(scratch.folder().resolve("postgres"))) {
       BenchPostgres.DatabaseHandle database = postgres.createDatabase("calls");
-      try (GatewayProcess server =
-          GatewayProcess.start(scratch.folder().resolve("ours"), database, List.of())) {
+      try (FixedReplyModel model = FixedReplyModel.start();
+          GatewayProcess server =
+              GatewayProcess.start(
+                  scratch.folder().resolve("ours"), database, model.gatewayOptions())) {
         ProgressLog.print("writing " + calls + " calls");
         CallHistory.write(database, calls);
         ProgressLog.print("creating teams and keys");
