@@ -81,9 +81,8 @@ class JournalReaderTest {
     try (Connection slow = open();
         Connection quick = open()) {
       long early = TestJournalWriter.ordering(slow);
-      slow
-          .commit(); // A sequence sometimes takes a transaction ID, for which the reader would
-                     // wait.
+      // A sequence sometimes takes a transaction ID, for which the reader would wait.
+      slow.commit();
       TestJournalWriter.write(quick, "t|quick", 1, begin());
       quick.commit();
       views.caughtUp();
