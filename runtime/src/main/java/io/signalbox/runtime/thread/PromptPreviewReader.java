@@ -22,10 +22,13 @@ record PromptPreviewReader(Connection connection, ContentKeyStore keys, String t
   /** Reads only the last segment of each request, and skips one that is too large for a list. */
   private static final String LAST_MESSAGES =
       """
-      select c.name, c.thread, r.length - s.position as blocks, s.content from (%%s) c,
-        lateral (select lengths[%1$d] as length, heads[cardinality(heads)] as head from model_request
+      select c.name, c.thread, r.length - s.position as blocks, s.skipped, s.content from (%%s) c,
+        lateral (select lengths[%1$d] as length, heads[cardinality(heads)] as head, lengths, content
+          from model_request
           where thread = c.thread and digest = c.request and kept and lengths[%1$d] > 0 limit 1) r,
-        lateral (select position, content from model_segment
+        lateral (select 0 as position, r.lengths[1] + r.lengths[2] + r.lengths[3] as skipped, r.content
+          where r.content is not null
+          union all select position, 0, content from model_segment
           where id = r.head and octet_length(content) <= 262144 limit 1) s
       """
           .formatted(RequestPart.MESSAGES.index() + 1);
@@ -43,7 +46,7 @@ record PromptPreviewReader(Connection connection, ContentKeyStore keys, String t
       """;
 
   @SuppressWarnings("ArrayRecordComponent") // Rows are never compared.
-  private record Segment(String name, String keyId, int blocks, byte[] content) {}
+  private record Segment(String name, String keyId, int skipped, int blocks, byte[] content) {}
 
   /** Returns the texts by the ids of those calls that added a message of the user. */
   Map<String, String> ofCalls(List<String> ids) throws SQLException {
@@ -64,6 +67,7 @@ record PromptPreviewReader(Connection connection, ContentKeyStore keys, String t
                 new Segment(
                     row.getString("name"),
                     ThreadVersion.keyId(row.getObject("thread", UUID.class)),
+                    row.getInt("skipped"),
                     row.getInt("blocks"),
                     row.getBytes("content")),
             tenant,
@@ -84,7 +88,12 @@ record PromptPreviewReader(Connection connection, ContentKeyStore keys, String t
     List<RequestBlock> blocks =
         SegmentCodec.decode(segment.content(), Optional.ofNullable(ciphers.get(segment.keyId())))
             .orElse(List.of());
-    return blocks.subList(0, Math.min(blocks.size(), segment.blocks())).reversed().stream()
+    return blocks.stream()
+        .skip(segment.skipped())
+        .limit(segment.blocks())
+        .toList()
+        .reversed()
+        .stream()
         .filter(it -> it.role().equals("user"))
         .flatMap(it -> lastText(it.parse()).stream())
         .findFirst();

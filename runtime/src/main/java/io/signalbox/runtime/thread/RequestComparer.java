@@ -97,7 +97,13 @@ final class RequestComparer {
     private int end;
 
     ChainWalk(RequestHeads request, RequestPart part) throws SQLException {
-      moveTo(request.head(part).map(RequestHeads.Head::segment), request.length(part));
+      Optional<UUID> head = request.head(part).map(RequestHeads.Head::segment);
+      if (request.inline().isPresent() && head.isPresent() && !links.containsKey(head.get())) {
+        links.put(head.get(), new SegmentLink(head.get(), Optional.empty(), 0));
+        fingerprints.put(
+            head.get(), fingerprintsOf(content.loadBlocks(request, part, 0), request.kept()));
+      }
+      moveTo(head, request.length(part));
     }
 
     int position() {
@@ -131,14 +137,17 @@ final class RequestComparer {
         row.getInt("position"));
   }
 
+  private static List<UUID> fingerprintsOf(Optional<List<RequestBlock>> blocks, boolean kept) {
+    return blocks.orElse(List.of()).stream()
+        .map(it -> kept ? BlockFingerprint.of(it) : it.asDigest())
+        .toList();
+  }
+
   /** A block whose key has been destroyed equals only itself. */
   private UUID fingerprint(SegmentLink segment, int index, boolean kept) throws SQLException {
     List<UUID> known = fingerprints.get(segment.id());
     if (known == null) {
-      known =
-          content.loadSegment(segment.id()).orElse(List.of()).stream()
-              .map(it -> kept ? BlockFingerprint.of(it) : it.asDigest())
-              .toList();
+      known = fingerprintsOf(content.loadSegment(segment.id()), kept);
       fingerprints.put(segment.id(), known);
     }
     return known.isEmpty() ? segment.id() : known.get(index - segment.position());

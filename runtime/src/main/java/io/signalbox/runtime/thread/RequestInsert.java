@@ -19,7 +19,7 @@ final class RequestInsert {
           """
           n integer, thread uuid, generation bigint, is_new boolean, tenant text, caller text,
           team text, end_user text, name text, master text, wrapped bytea, digest uuid, kept boolean, run text,
-          lengths integer[], heads uuid[], added uuid[]
+          lengths integer[], heads uuid[], content bytea, added uuid[]
           """);
   private static final ColumnArrays.Layout SEGMENTS =
       ColumnArrays.Layout.of(
@@ -43,8 +43,8 @@ final class RequestInsert {
         segments as (insert into model_segment (id, parent, position, digests, content)
           select id, parent, position, digests, content from (%s) s
           where s.n = any (array(select n from accepted))),
-        requests as (insert into model_request (thread, digest, kept, run, lengths, heads)
-          select thread, digest, kept, run, lengths, heads from accepted)
+        requests as (insert into model_request (thread, digest, kept, run, lengths, heads, content)
+          select thread, digest, kept, run, lengths, heads, content from accepted)
       select n from accepted
       """
           .formatted(REQUESTS.query(), SEGMENTS.query());
@@ -84,6 +84,7 @@ final class RequestInsert {
         rows.run().text(),
         rows.request().lengthsLiteral(),
         rows.request().headsLiteral(),
+        rows.request().inline(),
         ColumnArrays.literal(added.stream()));
     for (ThreadWrite.NewSegment it : rows.segments()) {
       segments.add(number, it.id(), it.parent(), it.position(), it.digests(), it.content());

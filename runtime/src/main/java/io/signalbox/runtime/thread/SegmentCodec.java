@@ -9,28 +9,51 @@ import java.util.Optional;
 import net.jpountz.lz4.LZ4Factory;
 
 /**
- * Compresses blocks with LZ4 and then encrypts them. The first byte of the result says whether the
- * rest is encrypted. The plain text is the total size, then the compressed blocks with their sizes.
+ * Compresses blocks and then encrypts them. The first byte of the result says whether the rest is
+ * encrypted, and whether it uses Deflate instead of LZ4. The plain text is the total size, then the
+ * compressed blocks with their sizes.
  */
 final class SegmentCodec {
   private static final LZ4Factory LZ4 = LZ4Factory.safeInstance();
-  private static final byte PLAIN = 0;
   private static final byte ENCRYPTED = 1;
+  private static final byte DEFLATED = 2;
+
+  /** Deflate would add noticeable time to a call with more content. */
+  static final int MAX_SMALL_BYTES = 4096;
 
   /** The compressor allocates a table of 16 kB, and it saves next to nothing in a short text. */
   private static final int MIN_COMPRESSED_BYTES = 384;
 
   private SegmentCodec() {}
 
+  /** Encodes blocks in the form that every version reads. */
   static byte[] encode(List<RequestBlock> blocks, Optional<ContentCipher> cipher) {
-    int size = blocks.stream().mapToInt(it -> Integer.BYTES + it.length()).sum();
-    ByteBuffer joined = ByteBuffer.allocate(size);
+    byte[] joined = join(blocks);
+    return seal(
+        0, joined.length < MIN_COMPRESSED_BYTES ? asLiterals(joined) : compress(joined), cipher);
+  }
+
+  /** Encodes small content more tightly, in a form that only nodes with the call log read. */
+  static byte[] encodeCompact(List<RequestBlock> blocks, Optional<ContentCipher> cipher) {
+    return size(blocks) <= MAX_SMALL_BYTES
+        ? seal(DEFLATED, DictionaryCompressor.compress(join(blocks)), cipher)
+        : encode(blocks, cipher);
+  }
+
+  private static int size(List<RequestBlock> blocks) {
+    return blocks.stream().mapToInt(it -> Integer.BYTES + it.length()).sum();
+  }
+
+  private static byte[] join(List<RequestBlock> blocks) {
+    ByteBuffer joined = ByteBuffer.allocate(size(blocks));
     blocks.forEach(it -> joined.putInt(it.length()).put(it.source(), it.start(), it.length()));
-    byte[] compressed =
-        size < MIN_COMPRESSED_BYTES ? asLiterals(joined.array()) : compress(joined.array());
+    return joined.array();
+  }
+
+  private static byte[] seal(int flags, byte[] compressed, Optional<ContentCipher> cipher) {
     byte[] payload = cipher.map(it -> it.encrypt(compressed)).orElse(compressed);
     return ByteBuffer.allocate(1 + payload.length)
-        .put(cipher.isPresent() ? ENCRYPTED : PLAIN)
+        .put((byte) (cipher.isPresent() ? flags | ENCRYPTED : flags))
         .put(payload)
         .array();
   }
@@ -60,14 +83,23 @@ final class SegmentCodec {
   /** Returns the blocks, or nothing if their key has been destroyed. */
   static Optional<List<RequestBlock>> decode(byte[] stored, Optional<ContentCipher> cipher) {
     byte[] payload = Arrays.copyOfRange(stored, 1, stored.length);
-    return (stored[0] == PLAIN ? Optional.of(payload) : cipher.map(it -> it.decrypt(payload)))
-        .map(SegmentCodec::decompress);
+    return ((stored[0] & ENCRYPTED) == 0
+            ? Optional.of(payload)
+            : cipher.map(it -> it.decrypt(payload)))
+        .map(
+            it ->
+                (stored[0] & DEFLATED) == 0 ? decompress(it) : DictionaryCompressor.decompress(it))
+        .map(SegmentCodec::split);
   }
 
-  private static List<RequestBlock> decompress(byte[] compressed) {
+  private static byte[] decompress(byte[] compressed) {
     byte[] joined = new byte[ByteBuffer.wrap(compressed).getInt()];
     LZ4.safeDecompressor()
         .decompress(compressed, Integer.BYTES, compressed.length - Integer.BYTES, joined, 0);
+    return joined;
+  }
+
+  private static List<RequestBlock> split(byte[] joined) {
     List<RequestBlock> blocks = new ArrayList<>();
     ByteBuffer buffer = ByteBuffer.wrap(joined);
     while (buffer.hasRemaining()) {

@@ -70,7 +70,7 @@ final class ThreadContentReader {
 
   Optional<RequestHeads> findRequest(UUID digest) throws SQLException {
     String sql =
-        "select digest, kept, lengths, heads from model_request"
+        "select digest, kept, lengths, heads, content from model_request"
             + " where thread = ? and digest = ? limit 1";
     return Sql.first(connection, sql, RequestHeads::read, thread.id(), digest);
   }
@@ -103,6 +103,9 @@ final class ThreadContentReader {
     int end = request.length(part);
     if (from >= end) {
       return Optional.of(List.of());
+    }
+    if (request.inline().isPresent()) {
+      return request.inlineBlocks(part, thread.cipher()).map(it -> it.subList(from, it.size()));
     }
     Deque<RequestBlock> blocks = new ArrayDeque<>();
     for (Map.Entry<Integer, byte[]> segment :

@@ -136,7 +136,8 @@ public final class ThreadSearcher {
         int end = head.map(RequestHeads.Head::length).orElse(0);
         // The chain is walked backwards, so the last match that is found is the earliest.
         while (next.isPresent() && end > 0) {
-          Optional<Segment> segment = load(connection, thread, part, next.get());
+          Optional<Segment> segment =
+              load(connection, thread, request.orElseThrow(), part, next.get());
           if (segment.isEmpty()) {
             return new SearchedCall(call, Content.ERASED, match);
           }
@@ -153,7 +154,8 @@ public final class ThreadSearcher {
   }
 
   private Optional<Segment> load(
-      Connection connection, ThreadVersion thread, RequestPart part, UUID id) throws SQLException {
+      Connection connection, ThreadVersion thread, RequestHeads request, RequestPart part, UUID id)
+      throws SQLException {
     if (!segments.containsKey(id)) {
       Sql.RowMapper<SegmentRow> mapper =
           row ->
@@ -161,7 +163,12 @@ public final class ThreadSearcher {
                   Optional.ofNullable(row.getObject("parent", UUID.class)),
                   row.getInt("position"),
                   SegmentCodec.decode(row.getBytes("content"), thread.cipher()));
-      for (SegmentRow row : Sql.query(connection, SEGMENT, mapper, id)) {
+      List<SegmentRow> rows =
+          request.inline().isPresent()
+              ? List.of(
+                  new SegmentRow(Optional.empty(), 0, request.inlineBlocks(part, thread.cipher())))
+              : Sql.query(connection, SEGMENT, mapper, id);
+      for (SegmentRow row : rows) {
         row.blocks().ifPresent(it -> segments.put(id, searchBlocks(row, it, part)));
       }
     }

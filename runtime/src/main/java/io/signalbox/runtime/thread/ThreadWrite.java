@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Rows that are committed together or not at all. They are ready to send. */
 @SuppressWarnings("ArrayRecordComponent") // Rows are never compared.
@@ -35,7 +36,8 @@ sealed interface ThreadWrite {
       implements ThreadWrite {
     @Override
     public long bytes() {
-      return segments.stream().mapToLong(it -> it.content().length).sum();
+      return segments.stream().mapToLong(it -> it.content().length).sum()
+          + request.inline().map(it -> it.length).orElse(0);
     }
 
     /** Plans the rows that continue the stored prefix of each part. */
@@ -70,8 +72,30 @@ sealed interface ThreadWrite {
           thread,
           isNew,
           run,
-          new RequestHeads(request.digest(), request.kept(), heads),
+          new RequestHeads(request.digest(), request.kept(), heads, Optional.empty()),
           segments);
+    }
+
+    /**
+     * Plans rows that only nodes with the call log can read. Most threads that begin with a small
+     * request never get a second one, so that request is stored in a single row.
+     */
+    static RequestRows planLogged(
+        ThreadIdentity identity,
+        ThreadVersion thread,
+        boolean isNew,
+        RunId run,
+        ChainedRequest request,
+        Function<RequestPart, ThreadCache.StoredPrefix> stored) {
+      return isNew
+              && Stream.of(RequestPart.values())
+                      .flatMap(part -> request.storedBlocks(part, 0).stream())
+                      .mapToLong(RequestBlock::length)
+                      .sum()
+                  <= SegmentCodec.MAX_SMALL_BYTES
+          ? new RequestRows(
+              identity, thread, true, run, RequestHeads.inline(request, thread.cipher()), List.of())
+          : plan(identity, thread, isNew, run, request, stored);
     }
   }
 
