@@ -42,9 +42,12 @@ public final class LiveExchanges implements Extension {
   /** The cluster role of every node that has the interactive version of {@code ask-agent}. */
   public static final String QUESTIONS_ROLE = "relayed-questions";
 
+  /** The cluster role of every node that reads the call log and understands leased budgets. */
+  public static final String CALL_LOG_ROLE = "call-log";
+
   /** The roles that only tell the nodes of this version from earlier ones. */
   public static final List<String> VERSION_ROLES =
-      List.of(CLUSTER_ROLE, LOCAL_CALLS_ROLE, REPLAY_ROLE, QUESTIONS_ROLE);
+      List.of(CLUSTER_ROLE, LOCAL_CALLS_ROLE, REPLAY_ROLE, QUESTIONS_ROLE, CALL_LOG_ROLE);
 
   private static final Logger LOG = LoggerFactory.getLogger(LiveExchanges.class);
   private static final String RELAY_NAME = "signalbox-model-exchanges";
@@ -111,6 +114,11 @@ public final class LiveExchanges implements Extension {
   /** Returns whether every node can run a message that waits for answers to a remote agent. */
   public boolean allNodesRelayQuestions() {
     return members().allMatch(it -> it.hasRole(QUESTIONS_ROLE) || isSelf(it));
+  }
+
+  /** Returns whether every node can answer for a call that has no run. */
+  public boolean allNodesReadCallLog() {
+    return members().allMatch(it -> it.hasRole(CALL_LOG_ROLE) || isSelf(it));
   }
 
   /** Returns whether every node reports, decides and rewrites local tool calls. */
