@@ -1,5 +1,6 @@
 package io.signalbox.bench.model;
 
+import java.util.ArrayList;
 import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.traffic.CallTally;
 import io.signalbox.bench.traffic.TrafficGenerator;
@@ -14,8 +15,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How much the database grew during one conversation.
+ * How much the database grew during one conversation, or for unrelated calls.
  *
+ * @param conversationBytes 0 if the calls were unrelated
  * @param tables the bytes by table, largest first, with indexes, TOAST and dead rows
  */
 record DatabaseGrowth(
@@ -32,14 +34,25 @@ record DatabaseGrowth(
       where relkind = 'r' and relnamespace not in ('pg_catalog'::regnamespace, 'information_schema'::regnamespace)\
       """;
 
-  /** Returns the target: three times the conversation plus 6 kB per call. */
-  long allowedBytes() {
-    return 3 * conversationBytes + 6_000L * turns;
+  String describeTarget() {
+    return conversationBytes == 0
+        ? "storage: a call of 1 kB stores at most 2.5 kB"
+        : turns + " turns: growth at most 3 times the conversation plus 6 kB per call";
   }
 
-  /** Measures a short and a long conversation in a gateway that has served nothing else. */
+  String describeTraffic() {
+    return conversationBytes == 0
+        ? "storage: %d unrelated calls of 1 kB".formatted(turns)
+        : "turns: %d turns that end at %d kB".formatted(turns, conversationBytes / 1000);
+  }
+
+  long allowedBytes() {
+    return conversationBytes == 0 ? 2_500L * turns : 3 * conversationBytes + 6_000L * turns;
+  }
+
+  /** Measures the planned workloads in a gateway that has served nothing else. */
   static List<DatabaseGrowth> measure(
-      SignalboxUnderTest gateway, TrafficGenerator traffic, boolean quick)
+      SignalboxUnderTest gateway, TrafficGenerator traffic, ModelBenchPlan plan)
       throws IOException, InterruptedException {
     // Otherwise the result would depend on when a vacuum happens to make space reusable.
     gateway.database().execute("alter system set autovacuum = off");
@@ -47,16 +60,26 @@ record DatabaseGrowth(
     // This allocates the first pages and the free space map (24 kB) of every table that a call
     // writes to.
     traffic.conversation(200, 1_000);
-    DatabaseGrowth first = measure(gateway, traffic, 200, 1_000);
-    return quick ? List.of(first) : List.of(first, measure(gateway, traffic, 2_000, 1_000));
+    List<DatabaseGrowth> growths = new ArrayList<>();
+    if (plan.workloads().contains(ModelWorkload.TURNS)) {
+      for (int turns : plan.quick() ? List.of(200) : List.of(200, 2_000)) {
+        ProgressLog.print("signalbox: a conversation of " + turns + " turns");
+        Map<String, Long> before = readSettledSizes(gateway);
+        TrafficGenerator.ConversationTotals sent = traffic.conversation(turns, 1_000);
+        growths.add(since(before, gateway, turns, sent.calls(), sent.bytes()));
+      }
+    }
+    if (plan.workloads().contains(ModelWorkload.STORAGE)) {
+      ProgressLog.print("signalbox: unrelated calls");
+      Map<String, Long> before = readSettledSizes(gateway);
+      CallTally.Totals calls = traffic.unrelated(150, 1_000, plan.duration().multipliedBy(2));
+      growths.add(since(before, gateway, calls.answered() + calls.failed(), calls, 0));
+    }
+    return growths;
   }
 
-  private static DatabaseGrowth measure(
-      SignalboxUnderTest gateway, TrafficGenerator traffic, int turns, int turnBytes)
+  private static DatabaseGrowth since(Map<String, Long> before, SignalboxUnderTest gateway, int turns, CallTally.Totals calls, long conversationBytes)
       throws IOException, InterruptedException {
-    ProgressLog.print("signalbox: a conversation of " + turns + " turns");
-    Map<String, Long> before = readSettledSizes(gateway);
-    TrafficGenerator.ConversationTotals conversation = traffic.conversation(turns, turnBytes);
     Map<String, Long> growth = readSettledSizes(gateway);
     growth.replaceAll((table, size) -> size - before.getOrDefault(table, 0L));
     Map<String, Long> tables = new LinkedHashMap<>();
@@ -65,7 +88,7 @@ record DatabaseGrowth(
         .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
         .forEach(it -> tables.put(it.getKey(), it.getValue()));
     long bytes = tables.values().stream().mapToLong(Long::longValue).sum();
-    return new DatabaseGrowth(turns, conversation.calls(), conversation.bytes(), bytes, tables);
+    return new DatabaseGrowth(turns, calls, conversationBytes, bytes, tables);
   }
 
   /** Returns the sizes once the views are current and no table has grown for a few seconds. */

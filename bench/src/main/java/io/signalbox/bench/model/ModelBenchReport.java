@@ -46,9 +46,8 @@ record ModelBenchReport(
       text.append(
           String.format(
               Locale.ROOT,
-              "turns: %d turns that end at %d kB grow the database by %d kB (p50 %.1f ms, p99 %.1f ms)%n",
-              it.turns(),
-              it.conversationBytes() / 1000,
+              "%s grow the database by %d kB (p50 %.1f ms, p99 %.1f ms)%n",
+              it.describeTraffic(),
               it.bytes() / 1000,
               it.calls().p50Ms(),
               it.calls().p99Ms()));
@@ -99,7 +98,7 @@ record ModelBenchReport(
                 cost.databaseCpuMs(),
                 cost.residentMiB()),
         result.generatorCores(),
-        result.hasFailed() ? "  FAILED" : "");
+        result.hasFailed() && !result.workload().equals(ModelWorkload.OVERLOAD.id()) ? "  FAILED" : "");
   }
 
   private static String failures(CallTally.Totals calls) {

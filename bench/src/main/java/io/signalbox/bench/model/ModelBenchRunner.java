@@ -20,7 +20,10 @@ final class ModelBenchRunner {
   private static final int LARGE_BYTES = 100_000;
   private static final int SMALL_RATE = 350;
   private static final int LARGE_RATE = 50;
-  private static final long SEED = 1;
+  private static final int COLD_RATE = 150;
+ private static final int SUSTAINED_RATE = 1_000;
+ private static final int SATURATING_CALLERS = 64;
+ private static final long SEED = 1;
   private static final Duration REST = Duration.ofSeconds(1);
   private static final TokenPace WARM_UP_PACE =
       new TokenPace(Duration.ofMillis(100), 100, Duration.ofMillis(5));
@@ -31,6 +34,7 @@ final class ModelBenchRunner {
   private final List<WorkloadResult> results = new ArrayList<>();
   private final List<DatabaseGrowth> growths = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
+ private int capacity;
 
   ModelBenchRunner(ModelBenchPlan plan, StandInModelServer model, Path scratch) {
     this.plan = plan;
@@ -79,7 +83,11 @@ final class ModelBenchRunner {
 
   private void measureSignalbox() throws IOException, InterruptedException {
     List<ModelWorkload> loads =
-        plan.workloads().stream().filter(it -> it != ModelWorkload.TURNS).toList();
+        plan.workloads().stream().filter(it -> !it.measuresGrowth()).toList();
+    if (loads.contains(ModelWorkload.COLD)) {
+      // This start creates the key, so that the next one is measured from its first request.
+      SignalboxUnderTest.start(scratch.resolve("load"), model.address(), Optional.empty()).close();
+    }
     if (!loads.isEmpty()) {
       try (SignalboxUnderTest gateway =
           SignalboxUnderTest.start(scratch.resolve("load"), model.address(), plan.recording())) {
@@ -92,7 +100,7 @@ final class ModelBenchRunner {
         notes.add(String.format(Locale.ROOT, "signalbox counted $%.2f against the budget.", spent));
       }
     }
-    if (plan.workloads().contains(ModelWorkload.TURNS)) {
+    if (plan.workloads().stream().anyMatch(ModelWorkload::measuresGrowth)) {
       // A new database has no free space from earlier load that could hide growth.
       try (SignalboxUnderTest gateway =
           SignalboxUnderTest.start(
@@ -100,7 +108,7 @@ final class ModelBenchRunner {
               model.address(),
               plan.recording().filter(_ -> loads.isEmpty()))) {
         TrafficGenerator traffic = new TrafficGenerator(gateway.target(), model, SEED);
-        growths.addAll(DatabaseGrowth.measure(gateway, traffic, plan.quick()));
+        growths.addAll(DatabaseGrowth.measure(gateway, traffic, plan));
       }
     }
   }
@@ -108,12 +116,27 @@ final class ModelBenchRunner {
   private void measure(String name, MeasuredGateway gateway, List<ModelWorkload> workloads)
       throws IOException, InterruptedException {
     TrafficGenerator traffic = new TrafficGenerator(gateway.target(), model, SEED + 1);
-    warmUp(name, traffic, plan.warmUp());
+    if (workloads.contains(ModelWorkload.COLD)) {
+ measure(name, gateway, ModelWorkload.COLD, traffic);
+}
+ warmUp(name, traffic, plan.warmUp());
     gateway.settle();
     // The number of warm-up rounds may differ, and the measured traffic must not.
     traffic = new TrafficGenerator(gateway.target(), model, SEED + 2);
     for (ModelWorkload workload : workloads) {
-      ProcessUsage before = gateway.usage();
+      if (workload == ModelWorkload.OVERLOAD) {
+        capacity = traffic.capacity(SATURATING_CALLERS, SMALL_BYTES, plan.duration().dividedBy(2));
+        notes.add("%s answered %d calls/s for %d callers.".formatted(name, capacity, SATURATING_CALLERS));
+      }
+      if (workload != ModelWorkload.COLD) {
+        measure(name, gateway, workload, traffic);
+      }
+    }
+  }
+
+  private void measure(String name, MeasuredGateway gateway, ModelWorkload workload, TrafficGenerator traffic)
+      throws IOException, InterruptedException {
+    ProcessUsage before = gateway.usage();
       double databaseBefore = databaseCpuMs(gateway);
       TimedLoad load = send(name, workload, traffic);
       double residentMiB = gateway.usage().residentMiB();
@@ -129,7 +152,7 @@ final class ModelBenchRunner {
               .map(WorkloadResult::calls)
               .findFirst();
       // The open streams have no direct calls, so the model's own delay is subtracted.
-      double delayMs = (double) TokenPace.AGENT.firstToken().toMillis();
+      double delayMs = workload == ModelWorkload.OPEN ? (double) TokenPace.AGENT.firstToken().toMillis() : 0;
       results.add(
           new WorkloadResult(
               workload.id(),
@@ -140,9 +163,7 @@ final class ModelBenchRunner {
               new WorkloadResult.CallCost(
                   (gateway.usage().cpuMs() - before.cpuMs()) / answered,
                   (databaseCpuMs(gateway) - databaseBefore) / answered,
-                  residentMiB),
-              load.cores()));
-    }
+                  residentMiB), load.cores()));
   }
 
   private static double databaseCpuMs(MeasuredGateway gateway) throws IOException {
@@ -181,7 +202,10 @@ final class ModelBenchRunner {
     int rampSeconds = plan.quick() ? 4 : 20;
     CallTally.Totals calls =
         switch (workload) {
-          case SMALL -> traffic.fixedRate(SMALL_RATE, SMALL_BYTES, plan.duration());
+          case COLD -> traffic.fixedRate(COLD_RATE, SMALL_BYTES, plan.duration());
+ case SUSTAINED -> traffic.fixedRate(SUSTAINED_RATE, SMALL_BYTES, plan.duration().multipliedBy(3));
+ case OVERLOAD -> traffic.fixedRate(2 * capacity, SMALL_BYTES, plan.duration());
+ case SMALL -> traffic.fixedRate(SMALL_RATE, SMALL_BYTES, plan.duration());
           case LARGE -> traffic.fixedRate(LARGE_RATE, LARGE_BYTES, plan.duration());
           case AGENTS ->
               traffic.agents(
@@ -195,7 +219,7 @@ final class ModelBenchRunner {
                   LARGE_BYTES,
                   TokenPace.slow(plan.quick() ? 10 : 30),
                   Duration.ofSeconds(rampSeconds));
-          case TURNS -> throw new IllegalArgumentException("A conversation is not a timed load.");
+          case STORAGE, TURNS -> throw new IllegalArgumentException(workload.id() + " is not a timed load.");
         };
     double cpuNanos = (double) ownCpuTime().minus(cpuBefore).toNanos();
     return new TimedLoad(calls, cpuNanos / (System.nanoTime() - begin));

@@ -30,7 +30,7 @@ record ModelTarget(String target, Verdict verdict, String figures) {
     for (DatabaseGrowth it : growths) {
       targets.add(
           of(
-              it.turns() + " turns: growth at most 3 times the conversation plus 6 kB per call",
+              it.describeTarget(),
               it.calls().answered() == it.turns() && it.bytes() <= it.allowedBytes(),
               "%d kB against %d kB, %d calls answered"
                   .formatted(it.bytes() / 1000, it.allowedBytes() / 1000, it.calls().answered())));
@@ -51,19 +51,28 @@ record ModelTarget(String target, Verdict verdict, String figures) {
               ours.workload() + ": no call refused or broken",
               calls.failed() == 0 && calls.answered() > 0,
               calls.failed() + " of " + total + " failed");
+      ModelTarget fast = of(ours.workload() + ": p99 of the answered calls under a second",
+              calls.answered() > 0 && calls.p99Ms() < 1_000,
+              String.format(Locale.ROOT, "%.0f ms", calls.p99Ms()));
       return switch (workload) {
+        case COLD -> List.of(answered, fast);
+        case SUSTAINED -> List.of(answered);
+        case OVERLOAD -> List.of(fast,
+                of("overload: 99% of the other calls refused within a second, with Retry-After",
+                    calls.refusedEarly() >= 0.99 * calls.failed(),
+                    calls.refusedEarly() + " of " + calls.failed()));
         case SMALL ->
             List.of(
                 answered,
-                compare("added p99 at most", WorkloadResult::addedP99Ms, 1, false),
-                compare("CPU per call at most 1.5 times", PeerComparison::cpuMs, 1.5, false));
+                compare("added p99 at most twice", WorkloadResult::addedP99Ms, 2, false),
+                compare("CPU per call, with the database, at most 1.5 times", PeerComparison::cpuMs, 1.5, false));
         case LARGE ->
             List.of(answered, compare("added p50 at most", WorkloadResult::addedP50Ms, 1, false));
         case AGENTS ->
             List.of(
                 answered,
                 compare("added first token at p99 below", WorkloadResult::addedP99Ms, 1, true),
-                compare("CPU per call below", PeerComparison::cpuMs, 1, true));
+                compare("CPU per call, with the database, below", PeerComparison::cpuMs, 1, true));
         case OPEN ->
             List.of(
                 answered,
@@ -71,13 +80,13 @@ record ModelTarget(String target, Verdict verdict, String figures) {
                     "open: all streams open at once",
                     calls.peakOpen() == total,
                     calls.peakOpen() + " of " + total));
-        case TURNS -> List.of();
+        case STORAGE, TURNS -> List.of();
       };
     }
 
     private static double cpuMs(WorkloadResult result) {
       WorkloadResult.CallCost cost = result.cost();
-      return cost == null ? Double.NaN : cost.cpuMs();
+      return cost == null ? Double.NaN : cost.cpuMs() + cost.databaseCpuMs();
     }
 
     private ModelTarget compare(

@@ -4,11 +4,15 @@ import java.util.Locale;
 
 /** The workloads, in the order in which they are reported. */
 enum ModelWorkload {
-  SMALL("1 kB at 350 calls/s"),
+  COLD("1 kB at 150 calls/s from the moment a node is ready"),
+ SMALL("1 kB at 350 calls/s"),
   LARGE("100 kB at 50 calls/s"),
   AGENTS("Streaming agents of 100 kB, first token"),
-  OPEN("Open streams of slow tokens, first token"),
-  TURNS("Database growth of one conversation");
+  SUSTAINED("1 kB at 1,000 calls/s"),
+ OPEN("Open streams of slow tokens, first token"),
+  OVERLOAD("1 kB at twice the rate that the node can serve"),
+ STORAGE("Database growth of unrelated calls"),
+ TURNS("Database growth of one conversation");
 
   private final String title;
 
@@ -25,8 +29,13 @@ enum ModelWorkload {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Whether the other gateways also run it. The rest concern Signalbox's heap and database. */
+  /** Whether the other gateways also run it.  */
   boolean isCompared() {
-    return this != OPEN && this != TURNS;
+    return this == SMALL || this == LARGE || this == AGENTS;
+  }
+
+  /** Whether it measures the size of the database instead of times. */
+  boolean measuresGrowth() {
+    return this == STORAGE || this == TURNS;
   }
 }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * Signalbox as a user starts it, with default settings and the embedded database. The model has a
- * price, and the calls use a member's key that is under a money budget.
+ * price, and the calls use a restricted key of a team that has a budget.
  */
 record SignalboxUnderTest(
     GatewayProcess server,
@@ -52,8 +52,12 @@ record SignalboxUnderTest(
             .orElseThrow();
     // The embedded database would outlive a gateway that is killed.
     Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(postgres::destroy));
-    String headers =
-        BudgetedModelAccess.createKey(new RetryingClusterClient(() -> List.of(server)));
+    // A gateway that is started again gets no request before the measured ones.
+    Path key = Path.of(folder + ".key");
+    if (!Files.exists(key)) {
+      Files.writeString(key, BudgetedModelAccess.createTeamKey(new RetryingClusterClient(() -> List.of(server))));
+    }
+    String headers = Files.readString(key);
     return new SignalboxUnderTest(
         server, postgres, database, new ChatTrafficClient.Target(server.address(), headers));
   }
@@ -69,7 +73,7 @@ record SignalboxUnderTest(
 
   /** Returns the US dollars that the budget has counted. */
   double spent() throws IOException {
-    return BudgetedModelAccess.spent(new RetryingClusterClient(() -> List.of(server)));
+    return BudgetedModelAccess.spentByTeam(new RetryingClusterClient(() -> List.of(server)));
   }
 
   @Override

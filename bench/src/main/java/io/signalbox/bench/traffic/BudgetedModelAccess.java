@@ -1,5 +1,6 @@
 package io.signalbox.bench.traffic;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.bench.kit.RetryingClusterClient;
 import java.io.IOException;
 import java.net.URI;
@@ -32,12 +33,23 @@ public final class BudgetedModelAccess {
   /** Creates the key and its budget, and returns the header that presents the key. */
   public static String createKey(RetryingClusterClient admin) throws IOException {
     admin.put(BUDGET, Map.of("scope", "key:service:bench", "limits", Map.of("money", 100_000)));
-    String secret =
-        admin
-            .post("/v1/keys", Map.of("principal", "service:bench", "roles", List.of("member")))
-            .path("secret")
-            .asText();
-    return "Authorization: Bearer " + secret + "\r\n";
+    return header(admin.post("/v1/keys", Map.of("principal", "service:bench", "roles", List.of("member"))));
+  }
+
+  /** Creates a team with a budget and a key for one model, and returns the key's header. */
+  public static String createTeamKey(RetryingClusterClient admin) throws IOException {
+    admin.put("/v1/teams/bench", Map.of("models", List.of("openai/*"), "budget", "100000/month"));
+    List<String> scopes = List.of("mcp:write", "model:openai/gpt-4o:call");
+    return header(admin.post("/v1/keys", Map.of("principal", "service:bench", "scopes", scopes)));
+  }
+
+  private static String header(JsonNode key) {
+    return "Authorization: Bearer " + key.path("secret").asText() + "\r\n";
+  }
+
+  /** Returns the US dollars that the team's budget has counted. */
+  public static double spentByTeam(RetryingClusterClient admin) throws IOException {
+    return admin.get("/v1/budgets/team:bench").at("/usage/0/used/money").asDouble();
   }
 
   /** Returns the US dollars that the budget has counted. */

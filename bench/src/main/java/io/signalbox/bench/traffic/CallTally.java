@@ -1,5 +1,6 @@
 package io.signalbox.bench.traffic;
 
+import java.util.concurrent.TimeUnit;
 import io.signalbox.bench.kit.LatencyRecorder;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,15 +13,17 @@ public final class CallTally {
   private final Map<String, Integer> failures = new TreeMap<>();
   private int open;
   private int peakOpen;
+ private int refusedEarly;
 
   /**
    * The outcome of a workload. Latency is the time to the first token or to the whole answer.
    *
    * @param failures the number of calls for each reason
    * @param peakOpen the most streams that had delivered a token and had not yet ended
+   * @param refusedEarly the failures that were answered within a second, with {@code Retry-After}
    */
   public record Totals(
-      int answered, Map<String, Integer> failures, double p50Ms, double p99Ms, int peakOpen) {
+      int answered, Map<String, Integer> failures, double p50Ms, double p99Ms, int peakOpen, int refusedEarly) {
     public int failed() {
       return failures.values().stream().mapToInt(Integer::intValue).sum();
     }
@@ -35,6 +38,12 @@ public final class CallTally {
     failures.merge(listed ? reason : "other reasons", 1, Integer::sum);
   }
 
+  synchronized void addRefusal(long latencyNanos) {
+    if (latencyNanos < TimeUnit.SECONDS.toNanos(1)) {
+      refusedEarly++;
+    }
+  }
+
   synchronized void addOpenStreams(int change) {
     open += change;
     peakOpen = Math.max(peakOpen, open);
@@ -45,7 +54,6 @@ public final class CallTally {
         latencies.count(),
         new TreeMap<>(failures),
         latencies.quantileMillis(0.5),
-        latencies.quantileMillis(0.99),
-        peakOpen);
+        latencies.quantileMillis(0.99), peakOpen, refusedEarly);
   }
 }

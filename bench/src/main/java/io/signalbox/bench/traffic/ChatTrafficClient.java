@@ -89,7 +89,10 @@ public final class ChatTrafficClient implements AutoCloseable {
         tally.addAnswer(received - due);
         return Optional.empty();
       }
-      String reason = head.line() + ": " + text.substring(text.lastIndexOf('\n') + 1);
+      if (head.hasRetryAfter()) {
+ tally.addRefusal(received - due);
+}
+ String reason = head.line() + ": " + text.substring(text.lastIndexOf('\n') + 1);
       return Optional.of(reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH)));
     } finally {
       if (body.streaming) {

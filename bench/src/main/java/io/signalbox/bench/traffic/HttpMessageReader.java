@@ -16,8 +16,8 @@ final class HttpMessageReader {
   private int limit;
   private long pauseNanos;
 
-  /** The first line of a message and the headers that decide where it ends. */
-  record Head(String line, int length, boolean chunked, boolean closes) {}
+  /** The first line of a message and what its headers say. */
+  record Head(String line, int length, boolean chunked, boolean closes, boolean hasRetryAfter) {}
 
   /** Receives a body in the pieces in which it arrives. */
   interface BodySink {
@@ -39,6 +39,7 @@ final class HttpMessageReader {
     int length = 0;
     boolean chunked = false;
     boolean closes = false;
+boolean hasRetryAfter = false;
     for (String line = readLine(); !line.isEmpty(); line = readLine()) {
       String header = line.toLowerCase(Locale.ROOT);
       if (header.startsWith("content-length:")) {
@@ -46,8 +47,9 @@ final class HttpMessageReader {
       }
       chunked |= header.startsWith("transfer-encoding:") && header.contains("chunked");
       closes |= header.startsWith("connection:") && header.contains("close");
+hasRetryAfter |= header.startsWith("retry-after:");
     }
-    return new Head(first, length, chunked, closes);
+    return new Head(first, length, chunked, closes, hasRetryAfter);
   }
 
   void readBody(Head head, BodySink sink) throws IOException {

@@ -1,5 +1,6 @@
 package io.signalbox.bench.traffic;
 
+import java.util.function.Supplier;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,17 +46,47 @@ public final class TrafficGenerator {
       throws IOException, InterruptedException {
     ProseGenerator prose = new ProseGenerator(random.nextLong());
     ChatHistory shared = ChatHistory.generate(prose, bytes);
+    return fixedRate(rate, duration, () -> shared.with("user", prose.next(40)));
+  }
+
+  private CallTally.Totals fixedRate(int rate, Duration duration, Supplier<ChatHistory> histories)
+      throws IOException, InterruptedException {
     return run(
         Duration.ZERO,
         (client, threads) -> {
           long begin = System.nanoTime();
           for (long i = 0; i < rate * duration.toMillis() / 1000; i++) {
-            ChatHistory history = shared.with("user", prose.next(40));
+            ChatHistory history = histories.get();
             long due = begin + i * 1_000_000_000L / rate;
             DueTime.await(due);
             threads.execute(() -> client.call(history, due));
           }
         });
+  }
+
+  /** Makes plain calls at a fixed rate that have no text in common. */
+  public CallTally.Totals unrelated(int rate, int bytes, Duration duration)
+      throws IOException, InterruptedException {
+    ProseGenerator prose = new ProseGenerator(random.nextLong());
+    return fixedRate(rate, duration, () -> ChatHistory.generate(prose, bytes));
+  }
+
+  /** Returns the calls per second that are answered if each caller asks again at once. */
+  public int capacity(int callers, int bytes, Duration duration)
+      throws IOException, InterruptedException {
+    ChatHistory shared = ChatHistory.generate(new ProseGenerator(random.nextLong()), bytes);
+    long end = System.nanoTime() + duration.toNanos();
+    CallTally.Totals calls = run(duration, (client, threads) -> {
+          for (int i = 0; i < callers; i++) {
+            ProseGenerator prose = new ProseGenerator(random.nextLong());
+            threads.execute(() -> {
+                  while (System.nanoTime() - end < 0) {
+                    client.call(shared.with("user", prose.next(40)), System.nanoTime());
+                  }
+                });
+          }
+        });
+    return (int) (calls.answered() * 1000L / duration.toMillis());
   }
 
   /**

@@ -76,7 +76,7 @@ final class BenchCompany {
   void makeCalls(int person) throws IOException {
     try (BenchHttpConnection connection = connectAs(person)) {
       for (int i = 0; i < REAL_CALLS; i++) {
-        ObjectNode request = Json.object().put("model", FixedReplyModel.NAME);
+        ObjectNode request = Json.object().put("model", "openai/gpt-4o");
         request
             .putArray("messages")
             .addObject()

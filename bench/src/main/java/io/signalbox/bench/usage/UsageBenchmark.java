@@ -1,5 +1,7 @@
 package io.signalbox.bench.usage;
 
+import io.signalbox.bench.traffic.StandInModelServer;
+import io.signalbox.bench.traffic.BudgetedModelAccess;
 import io.signalbox.bench.Benchmark;
 import io.signalbox.bench.kit.BenchHttpConnection;
 import io.signalbox.bench.kit.BenchPostgres;
@@ -37,10 +39,10 @@ public final class UsageBenchmark implements Benchmark {
     try (ScratchDirectory scratch = ScratchDirectory.create();
         BenchPostgres postgres = BenchPostgres.start(scratch.folder().resolve("postgres"))) {
       BenchPostgres.DatabaseHandle database = postgres.createDatabase("calls");
-      try (FixedReplyModel model = FixedReplyModel.start();
+      try (StandInModelServer model = StandInModelServer.start();
           GatewayProcess server =
               GatewayProcess.start(
-                  scratch.folder().resolve("ours"), database, model.gatewayOptions())) {
+                  scratch.folder().resolve("ours"), database, BudgetedModelAccess.systemProperties(model.address()))) {
         ProgressLog.print("writing " + calls + " calls");
         CallHistory.write(database, calls);
         ProgressLog.print("creating teams and keys");
