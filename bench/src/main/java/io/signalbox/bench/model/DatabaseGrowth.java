@@ -1,6 +1,5 @@
 package io.signalbox.bench.model;
 
-import java.util.ArrayList;
 import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.traffic.CallTally;
 import io.signalbox.bench.traffic.TrafficGenerator;
@@ -9,6 +8,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +78,12 @@ record DatabaseGrowth(
     return growths;
   }
 
-  private static DatabaseGrowth since(Map<String, Long> before, SignalboxUnderTest gateway, int turns, CallTally.Totals calls, long conversationBytes)
+  private static DatabaseGrowth since(
+      Map<String, Long> before,
+      SignalboxUnderTest gateway,
+      int turns,
+      CallTally.Totals calls,
+      long conversationBytes)
       throws IOException, InterruptedException {
     Map<String, Long> growth = readSettledSizes(gateway);
     growth.replaceAll((table, size) -> size - before.getOrDefault(table, 0L));

@@ -98,7 +98,9 @@ record ModelBenchReport(
                 cost.databaseCpuMs(),
                 cost.residentMiB()),
         result.generatorCores(),
-        result.hasFailed() && !result.workload().equals(ModelWorkload.OVERLOAD.id()) ? "  FAILED" : "");
+        result.hasFailed() && !result.workload().equals(ModelWorkload.OVERLOAD.id())
+            ? "  FAILED"
+            : "");
   }
 
   private static String failures(CallTally.Totals calls) {

@@ -21,9 +21,9 @@ final class ModelBenchRunner {
   private static final int SMALL_RATE = 350;
   private static final int LARGE_RATE = 50;
   private static final int COLD_RATE = 150;
- private static final int SUSTAINED_RATE = 1_000;
- private static final int SATURATING_CALLERS = 64;
- private static final long SEED = 1;
+  private static final int SUSTAINED_RATE = 1_000;
+  private static final int SATURATING_CALLERS = 64;
+  private static final long SEED = 1;
   private static final Duration REST = Duration.ofSeconds(1);
   private static final TokenPace WARM_UP_PACE =
       new TokenPace(Duration.ofMillis(100), 100, Duration.ofMillis(5));
@@ -34,7 +34,7 @@ final class ModelBenchRunner {
   private final List<WorkloadResult> results = new ArrayList<>();
   private final List<DatabaseGrowth> growths = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
- private int capacity;
+  private int capacity;
 
   ModelBenchRunner(ModelBenchPlan plan, StandInModelServer model, Path scratch) {
     this.plan = plan;
@@ -117,16 +117,17 @@ final class ModelBenchRunner {
       throws IOException, InterruptedException {
     TrafficGenerator traffic = new TrafficGenerator(gateway.target(), model, SEED + 1);
     if (workloads.contains(ModelWorkload.COLD)) {
- measure(name, gateway, ModelWorkload.COLD, traffic);
-}
- warmUp(name, traffic, plan.warmUp());
+      measure(name, gateway, ModelWorkload.COLD, traffic);
+    }
+    warmUp(name, traffic, plan.warmUp());
     gateway.settle();
     // The number of warm-up rounds may differ, and the measured traffic must not.
     traffic = new TrafficGenerator(gateway.target(), model, SEED + 2);
     for (ModelWorkload workload : workloads) {
       if (workload == ModelWorkload.OVERLOAD) {
         capacity = traffic.capacity(SATURATING_CALLERS, SMALL_BYTES, plan.duration().dividedBy(2));
-        notes.add("%s answered %d calls/s for %d callers.".formatted(name, capacity, SATURATING_CALLERS));
+        notes.add(
+            "%s answered %d calls/s for %d callers.".formatted(name, capacity, SATURATING_CALLERS));
       }
       if (workload != ModelWorkload.COLD) {
         measure(name, gateway, workload, traffic);
@@ -134,36 +135,39 @@ final class ModelBenchRunner {
     }
   }
 
-  private void measure(String name, MeasuredGateway gateway, ModelWorkload workload, TrafficGenerator traffic)
+  private void measure(
+      String name, MeasuredGateway gateway, ModelWorkload workload, TrafficGenerator traffic)
       throws IOException, InterruptedException {
     ProcessUsage before = gateway.usage();
-      double databaseBefore = databaseCpuMs(gateway);
-      TimedLoad load = send(name, workload, traffic);
-      double residentMiB = gateway.usage().residentMiB();
-      // Work that a gateway postpones until after its answers belongs to their cost.
-      Thread.sleep(REST);
-      gateway.settle();
-      CallTally.Totals calls = load.calls();
-      int answered = Math.max(1, calls.answered());
-      Optional<CallTally.Totals> direct =
-          results.stream()
-              .filter(it -> it.workload().equals(workload.id()))
-              .filter(it -> it.gateway().equals(ModelBenchPlan.DIRECT))
-              .map(WorkloadResult::calls)
-              .findFirst();
-      // The open streams have no direct calls, so the model's own delay is subtracted.
-      double delayMs = workload == ModelWorkload.OPEN ? (double) TokenPace.AGENT.firstToken().toMillis() : 0;
-      results.add(
-          new WorkloadResult(
-              workload.id(),
-              name,
-              calls,
-              calls.p50Ms() - direct.map(CallTally.Totals::p50Ms).orElse(delayMs),
-              calls.p99Ms() - direct.map(CallTally.Totals::p99Ms).orElse(delayMs),
-              new WorkloadResult.CallCost(
-                  (gateway.usage().cpuMs() - before.cpuMs()) / answered,
-                  (databaseCpuMs(gateway) - databaseBefore) / answered,
-                  residentMiB), load.cores()));
+    double databaseBefore = databaseCpuMs(gateway);
+    TimedLoad load = send(name, workload, traffic);
+    double residentMiB = gateway.usage().residentMiB();
+    // Work that a gateway postpones until after its answers belongs to their cost.
+    Thread.sleep(REST);
+    gateway.settle();
+    CallTally.Totals calls = load.calls();
+    int answered = Math.max(1, calls.answered());
+    Optional<CallTally.Totals> direct =
+        results.stream()
+            .filter(it -> it.workload().equals(workload.id()))
+            .filter(it -> it.gateway().equals(ModelBenchPlan.DIRECT))
+            .map(WorkloadResult::calls)
+            .findFirst();
+    // The open streams have no direct calls, so the model's own delay is subtracted.
+    double delayMs =
+        workload == ModelWorkload.OPEN ? (double) TokenPace.AGENT.firstToken().toMillis() : 0;
+    results.add(
+        new WorkloadResult(
+            workload.id(),
+            name,
+            calls,
+            calls.p50Ms() - direct.map(CallTally.Totals::p50Ms).orElse(delayMs),
+            calls.p99Ms() - direct.map(CallTally.Totals::p99Ms).orElse(delayMs),
+            new WorkloadResult.CallCost(
+                (gateway.usage().cpuMs() - before.cpuMs()) / answered,
+                (databaseCpuMs(gateway) - databaseBefore) / answered,
+                residentMiB),
+            load.cores()));
   }
 
   private static double databaseCpuMs(MeasuredGateway gateway) throws IOException {
@@ -203,9 +207,10 @@ final class ModelBenchRunner {
     CallTally.Totals calls =
         switch (workload) {
           case COLD -> traffic.fixedRate(COLD_RATE, SMALL_BYTES, plan.duration());
- case SUSTAINED -> traffic.fixedRate(SUSTAINED_RATE, SMALL_BYTES, plan.duration().multipliedBy(3));
- case OVERLOAD -> traffic.fixedRate(2 * capacity, SMALL_BYTES, plan.duration());
- case SMALL -> traffic.fixedRate(SMALL_RATE, SMALL_BYTES, plan.duration());
+          case SUSTAINED ->
+              traffic.fixedRate(SUSTAINED_RATE, SMALL_BYTES, plan.duration().multipliedBy(3));
+          case OVERLOAD -> traffic.fixedRate(2 * capacity, SMALL_BYTES, plan.duration());
+          case SMALL -> traffic.fixedRate(SMALL_RATE, SMALL_BYTES, plan.duration());
           case LARGE -> traffic.fixedRate(LARGE_RATE, LARGE_BYTES, plan.duration());
           case AGENTS ->
               traffic.agents(
@@ -219,7 +224,8 @@ final class ModelBenchRunner {
                   LARGE_BYTES,
                   TokenPace.slow(plan.quick() ? 10 : 30),
                   Duration.ofSeconds(rampSeconds));
-          case STORAGE, TURNS -> throw new IllegalArgumentException(workload.id() + " is not a timed load.");
+          case STORAGE, TURNS ->
+              throw new IllegalArgumentException(workload.id() + " is not a timed load.");
         };
     double cpuNanos = (double) ownCpuTime().minus(cpuBefore).toNanos();
     return new TimedLoad(calls, cpuNanos / (System.nanoTime() - begin));

@@ -51,21 +51,30 @@ record ModelTarget(String target, Verdict verdict, String figures) {
               ours.workload() + ": no call refused or broken",
               calls.failed() == 0 && calls.answered() > 0,
               calls.failed() + " of " + total + " failed");
-      ModelTarget fast = of(ours.workload() + ": p99 of the answered calls under a second",
+      ModelTarget fast =
+          of(
+              ours.workload() + ": p99 of the answered calls under a second",
               calls.answered() > 0 && calls.p99Ms() < 1_000,
               String.format(Locale.ROOT, "%.0f ms", calls.p99Ms()));
       return switch (workload) {
         case COLD -> List.of(answered, fast);
         case SUSTAINED -> List.of(answered);
-        case OVERLOAD -> List.of(fast,
-                of("overload: 99% of the other calls refused within a second, with Retry-After",
+        case OVERLOAD ->
+            List.of(
+                fast,
+                of(
+                    "overload: 99% of the other calls refused within a second, with Retry-After",
                     calls.refusedEarly() >= 0.99 * calls.failed(),
                     calls.refusedEarly() + " of " + calls.failed()));
         case SMALL ->
             List.of(
                 answered,
                 compare("added p99 at most twice", WorkloadResult::addedP99Ms, 2, false),
-                compare("CPU per call, with the database, at most 1.5 times", PeerComparison::cpuMs, 1.5, false));
+                compare(
+                    "CPU per call, with the database, at most 1.5 times",
+                    PeerComparison::cpuMs,
+                    1.5,
+                    false));
         case LARGE ->
             List.of(answered, compare("added p50 at most", WorkloadResult::addedP50Ms, 1, false));
         case AGENTS ->

@@ -5,14 +5,14 @@ import java.util.Locale;
 /** The workloads, in the order in which they are reported. */
 enum ModelWorkload {
   COLD("1 kB at 150 calls/s from the moment a node is ready"),
- SMALL("1 kB at 350 calls/s"),
+  SMALL("1 kB at 350 calls/s"),
   LARGE("100 kB at 50 calls/s"),
   AGENTS("Streaming agents of 100 kB, first token"),
   SUSTAINED("1 kB at 1,000 calls/s"),
- OPEN("Open streams of slow tokens, first token"),
+  OPEN("Open streams of slow tokens, first token"),
   OVERLOAD("1 kB at twice the rate that the node can serve"),
- STORAGE("Database growth of unrelated calls"),
- TURNS("Database growth of one conversation");
+  STORAGE("Database growth of unrelated calls"),
+  TURNS("Database growth of one conversation");
 
   private final String title;
 
@@ -29,7 +29,7 @@ enum ModelWorkload {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Whether the other gateways also run it.  */
+  /** Whether the other gateways also run it. */
   boolean isCompared() {
     return this == SMALL || this == LARGE || this == AGENTS;
   }

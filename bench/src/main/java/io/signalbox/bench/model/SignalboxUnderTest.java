@@ -55,7 +55,8 @@ record SignalboxUnderTest(
     // A gateway that is started again gets no request before the measured ones.
     Path key = Path.of(folder + ".key");
     if (!Files.exists(key)) {
-      Files.writeString(key, BudgetedModelAccess.createTeamKey(new RetryingClusterClient(() -> List.of(server))));
+      Files.writeString(
+          key, BudgetedModelAccess.createTeamKey(new RetryingClusterClient(() -> List.of(server))));
     }
     String headers = Files.readString(key);
     return new SignalboxUnderTest(

@@ -33,7 +33,8 @@ public final class BudgetedModelAccess {
   /** Creates the key and its budget, and returns the header that presents the key. */
   public static String createKey(RetryingClusterClient admin) throws IOException {
     admin.put(BUDGET, Map.of("scope", "key:service:bench", "limits", Map.of("money", 100_000)));
-    return header(admin.post("/v1/keys", Map.of("principal", "service:bench", "roles", List.of("member"))));
+    return header(
+        admin.post("/v1/keys", Map.of("principal", "service:bench", "roles", List.of("member"))));
   }
 
   /** Creates a team with a budget and a key for one model, and returns the key's header. */

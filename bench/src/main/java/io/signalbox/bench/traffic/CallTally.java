@@ -1,9 +1,9 @@
 package io.signalbox.bench.traffic;
 
-import java.util.concurrent.TimeUnit;
 import io.signalbox.bench.kit.LatencyRecorder;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /** Collects the latencies and failures of the calls of one workload. It is thread-safe. */
 public final class CallTally {
@@ -13,7 +13,7 @@ public final class CallTally {
   private final Map<String, Integer> failures = new TreeMap<>();
   private int open;
   private int peakOpen;
- private int refusedEarly;
+  private int refusedEarly;
 
   /**
    * The outcome of a workload. Latency is the time to the first token or to the whole answer.
@@ -23,7 +23,12 @@ public final class CallTally {
    * @param refusedEarly the failures that were answered within a second, with {@code Retry-After}
    */
   public record Totals(
-      int answered, Map<String, Integer> failures, double p50Ms, double p99Ms, int peakOpen, int refusedEarly) {
+      int answered,
+      Map<String, Integer> failures,
+      double p50Ms,
+      double p99Ms,
+      int peakOpen,
+      int refusedEarly) {
     public int failed() {
       return failures.values().stream().mapToInt(Integer::intValue).sum();
     }
@@ -54,6 +59,8 @@ public final class CallTally {
         latencies.count(),
         new TreeMap<>(failures),
         latencies.quantileMillis(0.5),
-        latencies.quantileMillis(0.99), peakOpen, refusedEarly);
+        latencies.quantileMillis(0.99),
+        peakOpen,
+        refusedEarly);
   }
 }

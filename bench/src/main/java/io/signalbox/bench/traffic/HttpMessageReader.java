@@ -39,7 +39,7 @@ final class HttpMessageReader {
     int length = 0;
     boolean chunked = false;
     boolean closes = false;
-boolean hasRetryAfter = false;
+    boolean hasRetryAfter = false;
     for (String line = readLine(); !line.isEmpty(); line = readLine()) {
       String header = line.toLowerCase(Locale.ROOT);
       if (header.startsWith("content-length:")) {
@@ -47,7 +47,7 @@ boolean hasRetryAfter = false;
       }
       chunked |= header.startsWith("transfer-encoding:") && header.contains("chunked");
       closes |= header.startsWith("connection:") && header.contains("close");
-hasRetryAfter |= header.startsWith("retry-after:");
+      hasRetryAfter |= header.startsWith("retry-after:");
     }
     return new Head(first, length, chunked, closes, hasRetryAfter);
   }

@@ -1,6 +1,5 @@
 package io.signalbox.bench.traffic;
 
-import java.util.function.Supplier;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,6 +8,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Sends the kinds of traffic to one target. Two generators with the same seed send the same
@@ -76,16 +76,20 @@ public final class TrafficGenerator {
       throws IOException, InterruptedException {
     ChatHistory shared = ChatHistory.generate(new ProseGenerator(random.nextLong()), bytes);
     long end = System.nanoTime() + duration.toNanos();
-    CallTally.Totals calls = run(duration, (client, threads) -> {
-          for (int i = 0; i < callers; i++) {
-            ProseGenerator prose = new ProseGenerator(random.nextLong());
-            threads.execute(() -> {
-                  while (System.nanoTime() - end < 0) {
-                    client.call(shared.with("user", prose.next(40)), System.nanoTime());
-                  }
-                });
-          }
-        });
+    CallTally.Totals calls =
+        run(
+            duration,
+            (client, threads) -> {
+              for (int i = 0; i < callers; i++) {
+                ProseGenerator prose = new ProseGenerator(random.nextLong());
+                threads.execute(
+                    () -> {
+                      while (System.nanoTime() - end < 0) {
+                        client.call(shared.with("user", prose.next(40)), System.nanoTime());
+                      }
+                    });
+              }
+            });
     return (int) (calls.answered() * 1000L / duration.toMillis());
   }
 

@@ -1,7 +1,5 @@
 package io.signalbox.bench.usage;
 
-import io.signalbox.bench.traffic.StandInModelServer;
-import io.signalbox.bench.traffic.BudgetedModelAccess;
 import io.signalbox.bench.Benchmark;
 import io.signalbox.bench.kit.BenchHttpConnection;
 import io.signalbox.bench.kit.BenchPostgres;
@@ -11,6 +9,8 @@ import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.bench.kit.LatencyRecorder;
 import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.kit.ScratchDirectory;
+import io.signalbox.bench.traffic.BudgetedModelAccess;
+import io.signalbox.bench.traffic.StandInModelServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,7 +42,9 @@ public final class UsageBenchmark implements Benchmark {
       try (StandInModelServer model = StandInModelServer.start();
           GatewayProcess server =
               GatewayProcess.start(
-                  scratch.folder().resolve("ours"), database, BudgetedModelAccess.systemProperties(model.address()))) {
+                  scratch.folder().resolve("ours"),
+                  database,
+                  BudgetedModelAccess.systemProperties(model.address()))) {
         ProgressLog.print("writing " + calls + " calls");
         CallHistory.write(database, calls);
         ProgressLog.print("creating teams and keys");

@@ -65,8 +65,11 @@ class ModelTargetTest {
         List.of(
             new DatabaseGrowth(200, whole, 200_000, 1_800_000, Map.of()),
             new DatabaseGrowth(200, whole, 200_000, 1_800_001, Map.of()),
-            new DatabaseGrowth(200, cut, 200_000, 1_000, Map.of()), new DatabaseGrowth(200, whole, 0, 500_000, Map.of()), new DatabaseGrowth(200, whole, 0, 500_001, Map.of()));
+            new DatabaseGrowth(200, cut, 200_000, 1_000, Map.of()),
+            new DatabaseGrowth(200, whole, 0, 500_000, Map.of()),
+            new DatabaseGrowth(200, whole, 0, 500_001, Map.of()));
     assertThat(ModelTarget.judge(List.of(), growths))
-        .extracting(ModelTarget::verdict).containsExactly(MET, MISSED, MISSED, MET, MISSED);
+        .extracting(ModelTarget::verdict)
+        .containsExactly(MET, MISSED, MISSED, MET, MISSED);
   }
 }

@@ -3,6 +3,8 @@ package io.signalbox.protocol.llm.exchange;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.util.ByteString;
 
@@ -10,6 +12,8 @@ import org.apache.pekko.util.ByteString;
 final class ExchangeRelay {
   private final ExchangeChannel channel;
   private final AtomicInteger sender = new AtomicInteger(AttemptChannel.NO_SENDER);
+  private final CompletableFuture<ExchangeRelayCommand.Step.Cancel> cancellation =
+      new CompletableFuture<>();
   private Optional<ClientRequest> request = Optional.empty();
   private ByteString collected = ByteString.emptyByteString();
 
@@ -24,8 +28,15 @@ final class ExchangeRelay {
     return new AttemptChannel(channel, attempt, sender);
   }
 
+  CompletionStage<ExchangeRelayCommand.Step.Cancel> cancellation() {
+    return cancellation;
+  }
+
   ExchangeRelayCommand.Reply handle(
       int attempt, ExchangeRelayCommand.Step step, ExchangeRelayCommand.Piece data) {
+    if (step instanceof ExchangeRelayCommand.Step.Cancel it) {
+      cancellation.complete(it);
+    }
     if (!attached && !(step instanceof ExchangeRelayCommand.Step.Read)) {
       // The executor began with an earlier request of the same id, so the output lacks its start.
       return ExchangeRelayCommand.Reply.CLOSED;
@@ -46,7 +57,7 @@ final class ExchangeRelay {
       case ExchangeRelayCommand.Step.Finish it ->
           own.finish(
               new ExchangeResult(it.responseId(), it.headers(), takeWith(piece), it.failure()));
-      case ExchangeRelayCommand.Step.Check _ -> {}
+      case ExchangeRelayCommand.Step.Check _, ExchangeRelayCommand.Step.Cancel _ -> {}
     }
     return reply(Optional.empty(), ExchangeRelayCommand.Piece.NONE);
   }

@@ -38,6 +38,7 @@ public record ExchangeRelayCommand(
     @JsonSubTypes.Type(name = "send", value = Step.Send.class),
     @JsonSubTypes.Type(name = "finish", value = Step.Finish.class),
     @JsonSubTypes.Type(name = "check", value = Step.Check.class),
+    @JsonSubTypes.Type(name = "cancel", value = Step.Cancel.class),
   })
   public sealed interface Step {
     /** Reads a piece of the request. Reading from the start attaches the executor. */
@@ -55,6 +56,9 @@ public record ExchangeRelayCommand(
 
     /** Only asks whether the call is still wanted. */
     record Check() implements Step {}
+
+    /** Cancels a call that has no run, on behalf of a principal. */
+    record Cancel(String by, Optional<String> reason) implements Step {}
   }
 
   /** A request without its body. */

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -131,8 +132,9 @@ public final class LiveExchanges implements Extension {
    * requests share an idempotency key, the executor serves the first.
    *
    * @param abort ends the exchange with an error because this node stops
+   * @return a stage that completes if {@link #cancel} names the exchange
    */
-  public void register(
+  public CompletionStage<ExchangeRelayCommand.Step.Cancel> register(
       RunId run,
       String exchange,
       ExchangeChannel channel,
@@ -148,6 +150,20 @@ public final class LiveExchanges implements Extension {
               open.remove(key, relay);
               aborts.remove(abort);
             }));
+    return relay.cancellation();
+  }
+
+  /** Asks the node that serves a call without a run to cancel it. The request can be lost. */
+  public void cancel(String servingNode, RunId run, String by, Optional<String> reason) {
+    ExchangeRelayCommand command =
+        new ExchangeRelayCommand(
+            run,
+            run.id(),
+            1,
+            new ExchangeRelayCommand.Step.Cancel(by, reason),
+            ExchangeRelayCommand.Piece.NONE,
+            system.ignoreRef());
+    findMember(servingNode).ifPresent(it -> relayAt(it).tell(command));
   }
 
   /** Returns the channel of a call's exchange, unless the exchange is certainly gone. */
@@ -157,14 +173,11 @@ public final class LiveExchanges implements Extension {
           .map(it -> it.channel(attempt));
     }
     // The address comes from a run's input, so only that of a member is ever contacted.
-    return members()
-        .filter(member -> member.address().toString().equals(reference.node()))
-        .findFirst()
+    return findMember(reference.node())
         .map(
             member ->
                 new RemoteExchangeChannel(
-                    ActorRefResolver.get(system)
-                        .resolveActorRef(reference.node() + "/system/" + RELAY_NAME),
+                    relayAt(member),
                     () -> members().anyMatch(member::equals),
                     system.scheduler(),
                     run,
@@ -202,6 +215,14 @@ public final class LiveExchanges implements Extension {
   /** Interrupts the model calls that this node executes. Their outcomes become unknown. */
   public void interruptCalls() {
     callingThreads.forEach(Thread::interrupt);
+  }
+
+  private Optional<Member> findMember(String address) {
+    return members().filter(it -> it.address().toString().equals(address)).findFirst();
+  }
+
+  private ActorRef<ExchangeRelayCommand> relayAt(Member member) {
+    return ActorRefResolver.get(system).resolveActorRef(member.address() + "/system/" + RELAY_NAME);
   }
 
   private Stream<Member> members() {
