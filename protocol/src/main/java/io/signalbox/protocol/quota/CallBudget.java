@@ -1,0 +1,21 @@
+package io.signalbox.protocol.quota;
+
+import io.signalbox.protocol.quota.QuotaCommand.End;
+import io.signalbox.protocol.run.Outcome;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Counts the attempts of a call in the budgets that cover them. */
+public interface CallBudget {
+
+  /**
+   * Reserves the bill's maximum, or returns the reason why the attempt must not be sent. It may
+   * block, so call it on a virtual thread.
+   *
+   * @param until the time by which the attempt will have ended
+   */
+  Optional<Outcome.Failed> reserve(Bill bill, Instant until);
+
+  /** Ends a reservation without blocking. An attempt that was never sent has {@code FAILED}. */
+  void settle(Bill bill, End end, Optional<QuotaAmounts> actual);
+}
