@@ -1,5 +1,6 @@
 package io.signalbox.boot;
 
+import io.signalbox.protocol.outage.OutageSettings;
 import com.typesafe.config.Config;
 import io.signalbox.agents.AgentsSettings;
 import io.signalbox.boot.cluster.ClusterFormation;
@@ -89,6 +90,7 @@ public final class GatewayNode implements AutoCloseable {
   public static void validateSettings(Config config) throws InvalidConfigurationException {
     BootSettings settings = BootSettings.from(config);
     var _ = HttpSettings.from(config);
+ var _ = OutageSettings.from(config);
     ExtensionRegistry extensions = ExtensionRegistry.installed();
     extensions.validate(config);
     var _ = AgentsSettings.from(config, Optional.empty(), extensions.tools(config));
@@ -160,7 +162,7 @@ public final class GatewayNode implements AutoCloseable {
               NAME,
               ClusterFormation.setup(fullConfig, settings.cluster()).and(store.journalPool()));
       startedSystem = Optional.of(system);
-      ClusterFormation.join(system, settings.cluster());
+      ClusterFormation.join(system, settings.cluster(), store::open);
       NodeAssembly assembly =
           new NodeAssembly(
               system,

@@ -1,5 +1,6 @@
 package io.signalbox.boot;
 
+import io.signalbox.protocol.outage.OutageSettings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.signalbox.agents.AgentsModule;
@@ -83,6 +84,7 @@ final class NodeAssembly implements AutoCloseable {
         throws InvalidConfigurationException {
       try {
         extensions.validate(config);
+ var _ = OutageSettings.from(config);
         return new ModuleSettings(
             adminKey,
             HttpSettings.from(config),
@@ -206,7 +208,7 @@ final class NodeAssembly implements AutoCloseable {
     }
     // This must come last, because clients send requests as soon as the node reports that it is
     // ready.
-    health.modulesStarted(runtime.views());
+    health.modulesStarted(runtime.views(), runtime.continuingTenants());
   }
 
   private HttpDependencies apiBackends(

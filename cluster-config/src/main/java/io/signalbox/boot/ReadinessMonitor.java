@@ -1,5 +1,9 @@
 package io.signalbox.boot;
 
+import io.signalbox.protocol.outage.DatabaseOutage;
+import io.signalbox.protocol.outage.OutageSettings;
+import java.util.Set;
+import java.util.function.Supplier;
 import io.signalbox.boot.database.JournalLatency;
 import io.signalbox.boot.database.WriteProbe;
 import io.signalbox.boot.telemetry.NodeMetrics;
@@ -36,6 +40,7 @@ final class ReadinessMonitor implements AutoCloseable {
 
   private final ActorSystem<?> system;
   private final WriteProbe probe;
+ private final DatabaseOutage outage;
   private final CompletableFuture<List<HealthCheck>> ready = new CompletableFuture<>();
   private final AtomicReference<Optional<ActorRef<ViewQuery>>> views =
       new AtomicReference<>(Optional.empty());
@@ -44,9 +49,13 @@ final class ReadinessMonitor implements AutoCloseable {
   private final ScheduledExecutorService scheduler =
       Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("health").factory());
 
-  ReadinessMonitor(ActorSystem<?> system, WriteProbe probe) {
+  private volatile Supplier<Set<String>> continuingTenants = Set::of;
+ private long lastHealthyNanos;
+
+ ReadinessMonitor(ActorSystem<?> system, WriteProbe probe) {
     this.system = system;
     this.probe = probe;
+ this.outage = DatabaseOutage.of(system);
     scheduleNext(Duration.ZERO);
   }
 
@@ -60,8 +69,9 @@ final class ReadinessMonitor implements AutoCloseable {
   }
 
   /** Records that all modules have started and that the views can be queried. */
-  void modulesStarted(ActorRef<ViewQuery> viewsActor) {
-    views.set(Optional.of(viewsActor));
+  void modulesStarted(ActorRef<ViewQuery> viewsActor, Supplier<Set<String>> continuing) {
+ continuingTenants = continuing;
+ views.set(Optional.of(viewsActor));
   }
 
   @Override
@@ -82,25 +92,32 @@ final class ReadinessMonitor implements AutoCloseable {
   private Duration runChecks() {
     HealthCheck database = checkDatabase();
     // Waiting for the views of a database that is away would only delay the report.
-    List<HealthCheck> checks =
-        List.of(
-            database,
-            checkCluster(),
-            database.up()
-                ? checkViews()
-                : new HealthCheck("views", false, "wait for the database"));
+    HealthCheck lists = database.up() ? checkViews() : new HealthCheck("views", false, "wait for the database");
+    if (lists.up()) {
+      lastHealthyNanos = System.nanoTime();
+    }
+    List<HealthCheck> checks = toleratesOutage() ? List.of(database.tolerated(), checkCluster(), lists.tolerated()) : List.of(database, checkCluster(), lists);
     checks.forEach(check -> NodeMetrics.recordReadiness(check.name(), check.up()));
     boolean up = checks.stream().allMatch(HealthCheck::up);
     boolean wasUp = latest.getAndSet(checks).stream().allMatch(HealthCheck::up);
     if (wasUp && !up) {
       log.warn(
-          "This node is no longer ready: {}",
+          "Readiness checks of this node fail: {}",
           checks.stream().filter(check -> !check.up()).toList());
     } else if (up && !wasUp) {
       log.info("ready");
       ready.complete(checks);
     }
     return up ? INTERVAL_WHILE_UP : INTERVAL_WHILE_DOWN;
+  }
+
+  /** A load balancer must keep sending the model calls that continue or are meant to wait. */
+  private boolean toleratesOutage() {
+    OutageSettings settings = outage.settings();
+    Duration unhealthy = Duration.ofNanos(System.nanoTime() - lastHealthyNanos);
+    return ready.isDone()
+        && ((settings.staysReady() && unhealthy.compareTo(settings.maxWait()) < 0)
+            || (!continuingTenants.get().isEmpty() && unhealthy.compareTo(settings.continueFor()) < 0));
   }
 
   private void scheduleNext(Duration pause) {
@@ -112,7 +129,12 @@ final class ReadinessMonitor implements AutoCloseable {
   }
 
   private HealthCheck checkDatabase() {
-    return probe.check(JournalLatency.of(system).takeDiskFull());
+    boolean wasUp = !outage.isAway();
+    outage.beginProbe();
+    HealthCheck check = probe.check(JournalLatency.of(system).takeDiskFull());
+    // Closing this monitor interrupts the probe, which says nothing about the database.
+    outage.endProbe(scheduler.isShutdown() ? wasUp : check.up());
+    return check;
   }
 
   private HealthCheck checkCluster() {
@@ -130,7 +152,7 @@ final class ReadinessMonitor implements AutoCloseable {
     try {
       return switch (reply.toCompletableFuture().join()) {
         case ViewQuery.Reply.Backlog backlog -> {
-          NodeMetrics.recordBacklog(backlog.rows(), backlog.unsettled());
+          NodeMetrics.recordBacklog(backlog.rows(), backlog.unsettled(), backlog.age());
           yield new HealthCheck("views", true, backlog.rows() + " rows behind");
         }
         case ViewQuery.Reply.Refused refused ->

@@ -1,5 +1,7 @@
 package io.signalbox.http;
 
+import io.signalbox.protocol.outage.DatabaseOutage;
+import io.signalbox.http.admission.OutageGate;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.access.AuthenticationResult;
@@ -54,9 +56,11 @@ final class AccessWatcher {
     final String credential;
     final Principal principal;
     final Consumer<ProblemException> end;
+ final boolean isModelCall;
     final AtomicInteger unverifiedChecks = new AtomicInteger();
 
-    OpenRequest(String credential, Principal principal, Consumer<ProblemException> end) {
+    OpenRequest(HttpRequest request, String credential, Principal principal, Consumer<ProblemException> end) {
+ this.isModelCall = request.getAttribute(OutageGate.KEY).isPresent();
       this.credential = credential;
       this.principal = principal;
       this.end = end;
@@ -86,7 +90,7 @@ final class AccessWatcher {
       Principal principal,
       CompletionStage<HttpResponse> response) {
     CompletableFuture<HttpResponse> result = new CompletableFuture<>();
-    OpenRequest waiting = new OpenRequest(credential, principal, result::completeExceptionally);
+    OpenRequest waiting = new OpenRequest(request, credential, principal, result::completeExceptionally);
     open.add(waiting);
     var _ =
         response.whenComplete(
@@ -121,8 +125,7 @@ final class AccessWatcher {
             .watchTermination(
                 (killSwitch, done) -> {
                   OpenRequest stream =
-                      new OpenRequest(
-                          credential,
+                      new OpenRequest(request, credential,
                           principal,
                           isSubscription ? _ -> killSwitch.shutdown() : killSwitch::abort);
                   open.add(stream);
@@ -134,7 +137,11 @@ final class AccessWatcher {
 
   private void checkAll() {
     Map<String, List<OpenRequest>> due = new HashMap<>();
-    for (OpenRequest request : open) {
+    boolean isDatabaseAway = DatabaseOutage.of(system).isAway();
+ for (OpenRequest request : open) {
+ if (isDatabaseAway && request.isModelCall) {
+ continue; // A reply that is being paid for must outlast the outage.
+ }
       int checks = request.unverifiedChecks.getAndIncrement();
       if (checks > MAX_UNVERIFIED_CHECKS) {
         end(
@@ -165,17 +172,17 @@ final class AccessWatcher {
     } else if (hasLostAccess(request.principal, current)) {
       end(
           request,
-          ProblemException.of(
-                  403,
-                  "not-allowed",
-                  "The caller lost a role or permission while this request was open. Send it again.")
-              .withCode(ErrorCode.PERMISSION_DENIED));
+          lostAccess());
     } else {
       request.unverifiedChecks.set(1);
     }
   }
 
-  private static boolean hasLostAccess(Principal before, Principal now) {
+  static ProblemException lostAccess() {
+    return ProblemException.of(403, "not-allowed", "The caller lost a role or permission while this request was open. Send it again.").withCode(ErrorCode.PERMISSION_DENIED);
+  }
+
+  static boolean hasLostAccess(Principal before, Principal now) {
     return !now.rights().includes(before.rights())
         || before.roles().stream()
             .anyMatch(it -> !it.equals(Role.RESTRICTED) && !now.roles().contains(it));

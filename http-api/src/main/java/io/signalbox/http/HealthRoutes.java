@@ -38,7 +38,7 @@ final class HealthRoutes {
 
   private CompletionStage<ApiResponse> ready() {
     List<HealthCheck> results = allChecks();
-    return respond(results, results.stream().allMatch(HealthCheck::up));
+    return respond(results, results.stream().allMatch(HealthCheck::allowsTraffic));
   }
 
   private CompletionStage<ApiResponse> started() {

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 final class IdempotencyFilter {
   private static final Logger LOG = LoggerFactory.getLogger(IdempotencyFilter.class);
-  private static final String HEADER = "Idempotency-Key";
+  static final String HEADER = "Idempotency-Key";
   private static final String RIGHTS = "rights";
   private static final Pattern KEY_PATTERN = Pattern.compile("[\\x21-\\x7e]{1,256}");
 

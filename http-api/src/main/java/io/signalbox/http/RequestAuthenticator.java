@@ -1,5 +1,6 @@
 package io.signalbox.http;
 
+import java.time.Duration;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -82,7 +83,7 @@ final class RequestAuthenticator {
   boolean hasAccess(ApiCall call) {
     try {
       return Blocking.await(resolveCaller(call.request()))
-              instanceof RequestCaller.Local(Optional<Principal> now, String _)
+              instanceof RequestCaller.Local(Optional<Principal> now, String _, boolean _)
           && now.filter(it -> it.rights().includes(call.caller().rights())).isPresent();
     } catch (ProblemException problem) {
       if (problem.status() >= 500) {
@@ -120,7 +121,13 @@ final class RequestAuthenticator {
     return credential;
   }
 
-  private CompletionStage<RequestCaller> resolveCaller(HttpRequest request) {
+  /** Returns the last known caller during a database outage of the given length. */
+  Optional<RequestCaller> recall(HttpRequest request, Duration outage) {
+    String credential = credentialOf(request);
+    return access.recall(credential, outage).map(it -> new RequestCaller.Local(Optional.of(it), credential, true));
+  }
+
+  CompletionStage<RequestCaller> resolveCaller(HttpRequest request) {
     String credential = credentialOf(request);
     return access
         .authenticate(credential)

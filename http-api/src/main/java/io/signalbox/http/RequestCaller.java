@@ -10,8 +10,13 @@ sealed interface RequestCaller {
    *
    * @param principal the principal, or empty on a public endpoint
    * @param credential the secret that authenticated the principal, for checking it again
+   * @param isRecalled whether the principal is only the last known holder of the credential
    */
-  record Local(Optional<Principal> principal, String credential) implements RequestCaller {
+  record Local(Optional<Principal> principal, String credential, boolean isRecalled) implements RequestCaller {
+    Local(Optional<Principal> principal, String credential) {
+      this(principal, credential, false);
+    }
+
     @Override
     public String toString() {
       return "Local[" + principal + "]";

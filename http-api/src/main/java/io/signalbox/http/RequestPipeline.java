@@ -1,5 +1,10 @@
 package io.signalbox.http;
 
+import io.signalbox.http.admission.AdmissionParty;
+import io.signalbox.http.core.ClientConnections;
+import io.signalbox.protocol.outage.DatabaseOutage;
+import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.admission.AdmissionController;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -47,17 +52,14 @@ final class RequestPipeline {
 
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
 
-  /**
-   * The admission key of unauthenticated callers. It cannot clash with a tenant, because no tenant
-   * name is empty.
-   */
-  private static final String ANONYMOUS_TENANT = "";
+  
 
   private final ActorSystem<?> system;
   private final HttpSettings settings;
   private final RequestRouter router;
   private final RequestAuthenticator authenticator;
-  private final AccessWatcher watcher;
+  private final OutageAuthenticator outageAuthenticator;
+ private final AccessWatcher watcher;
   private final HomeClusterProxy homeClusterProxy;
   private final IdempotencyFilter idempotency;
   private final BlobInliner blobInliner;
@@ -86,7 +88,8 @@ final class RequestPipeline {
     this.settings = settings;
     this.router = router;
     this.authenticator = authenticator;
-    this.watcher = watcher;
+    this.outageAuthenticator = new OutageAuthenticator(authenticator, DatabaseOutage.of(system), ClientConnections.of(system), new LongLivedConnectionLimiter((int) Math.ceil(settings.connections() * settings.admission().longRequestShare())));
+ this.watcher = watcher;
     this.homeClusterProxy = homeClusterProxy;
     this.idempotency = idempotency;
     this.blobInliner = modules.blobInliner();
@@ -190,18 +193,13 @@ final class RequestPipeline {
   private CompletionStage<HttpResponse> authenticateAndServe(
       HttpRequest request, RequestRouter.Match match) {
     try {
-      return authenticator
-          .authenticate(request, match)
+      return authenticate(request, match)
           .whenComplete(
               (visitor, failure) -> auditor.recordAuthentication(request, match, visitor, failure))
           .thenCompose(
               visitor ->
                   switch (visitor) {
-                    case RequestCaller.Local(Optional<Principal> caller, String credential) ->
-                        caller.isEmpty()
-                            ? serve(request, match, caller)
-                            : watcher.watch(
-                                request, credential, caller.get(), serve(request, match, caller));
+                    case RequestCaller.Local local -> serveLocal(request, match, local);
                     case RequestCaller.Remote(String tenant) ->
                         homeClusterProxy
                             .forward(request, tenant)
@@ -213,9 +211,32 @@ final class RequestPipeline {
     }
   }
 
+  private CompletionStage<RequestCaller> authenticate(HttpRequest request, RequestRouter.Match match) {
+    boolean isOpen = match.endpoint().access() == Access.OPEN;
+    if (!isOpen && isModelCall(request)) {
+      return outageAuthenticator.authenticateModelCall(request, !needsRun(request, match));
+    }
+    return !isOpen && match.endpoint().pattern().equals(SiteRoutes.METRICS)
+        ? outageAuthenticator.authenticateScrape(request)
+        : authenticator.authenticate(request, match);
+  }
+
+  private static boolean needsRun(HttpRequest request, RequestRouter.Match match) {
+    return match.path().containsKey(JobRequest.JOB) || request.getHeader(IdempotencyFilter.HEADER).isPresent();
+  }
+
+  private CompletionStage<HttpResponse> serveLocal(HttpRequest received, RequestRouter.Match match, RequestCaller.Local local) {
+    Optional<Principal> caller = local.principal();
+    if (caller.isEmpty()) {
+      return serve(received, match, caller);
+    }
+    HttpRequest request = isModelCall(received) ? outageAuthenticator.withGate(received, caller.get(), local.isRecalled()) : received;
+    return watcher.watch(request, local.credential(), caller.get(), serve(request, match, caller));
+  }
+
   private CompletionStage<HttpResponse> serve(
       HttpRequest request, RequestRouter.Match match, Optional<Principal> caller) {
-    return admit(match.endpoint(), caller)
+    return admit(request, match, caller)
         .thenCompose(
             _ ->
                 budget.withReservation(
@@ -228,11 +249,17 @@ final class RequestPipeline {
    * Waits for admission. Unauthenticated callers share one queue, and health checks and static
    * documents never wait.
    */
-  private CompletionStage<Done> admit(HttpEndpoint endpoint, Optional<Principal> principal) {
-    return principal.isPresent() || endpoint.isOfTheApi()
-        ? admission.admit(
-            principal.map(Principal::tenant).orElse(ANONYMOUS_TENANT), endpoint.isUrgent())
-        : CompletableFuture.completedStage(Done.getInstance());
+  private CompletionStage<Done> admit(HttpRequest request, RequestRouter.Match match, Optional<Principal> principal) {
+    if (principal.isEmpty() && !match.endpoint().isOfTheApi()) {
+      return CompletableFuture.completedStage(Done.getInstance());
+    }
+    AdmissionController.Kind kind = AdmissionController.Kind.ORDINARY;
+    if (match.endpoint().isUrgent()) {
+      kind = AdmissionController.Kind.URGENT;
+    } else if (isModelCall(request) && !needsRun(request, match)) {
+      kind = AdmissionController.Kind.MODEL_CALL;
+    }
+    return admission.admit(principal.map(it -> AdmissionParty.of(request, it)).orElse(AdmissionParty.ANONYMOUS), kind);
   }
 
   private CompletionStage<ApiResponse> execute(

@@ -28,6 +28,8 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * page.
  */
 final class SiteRoutes {
+ static final String METRICS = "/metrics";
+
   private static final ContentType PROMETHEUS =
       ContentTypes.create(MediaTypes.text("plain"), HttpCharsets.UTF_8);
   private static final RawHeader CONTENT_SECURITY_POLICY =
@@ -48,7 +50,7 @@ final class SiteRoutes {
   }
 
   List<HttpEndpoint> endpoints() {
-    HttpEndpoint metrics = HttpEndpoint.get("/metrics", this::metrics);
+    HttpEndpoint metrics = HttpEndpoint.get(METRICS, this::metrics);
     return List.of(
         openMetrics ? metrics.unauthenticated() : metrics,
         HttpEndpoint.get("/openapi.json", this::openApi).unauthenticated(),

@@ -1,5 +1,7 @@
 package io.signalbox.runtime;
 
+import io.signalbox.protocol.outage.DatabaseOutage;
+import java.util.function.Supplier;
 import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.access.AccessServices;
@@ -105,7 +107,7 @@ public final class RuntimeModule {
       AccessServices access,
       AuditArchive audit,
       Function<String, CompletionStage<ModelCallRules>> modelCallRules,
-      TenantConnectionSource connections,
+      TenantConnectionSource connections, Supplier<Set<String>> continuingTenants,
       TranscriptAnalyzer transcripts) {}
 
   /** Creates this node's store for large values, which needs only the database. */
@@ -258,6 +260,7 @@ public final class RuntimeModule {
                 .load(tenant)
                 .thenApply(it -> it.forModelCalls(settings.isMetadataOnly(tenant))),
         catalog.tenantRules().connections(),
+ () -> catalog.tenantRules().continuingTenants(DatabaseOutage.of(system).settings()),
         new BackgroundTranscriptAnalyzer(catalog.tenantRules()::load));
   }
 

@@ -1,5 +1,6 @@
 package io.signalbox.boot.telemetry;
 
+import java.time.Duration;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -29,6 +30,8 @@ public final class NodeMetrics {
       Kamon.gauge("signalbox.views.lag", "Journal rows that the views have not processed yet")
           .withoutTags();
 
+  private static final Gauge VIEW_AGE =
+      Kamon.gauge("signalbox.views.age", "Age of the first journal row that the views have not processed yet", MeasurementUnit.time().seconds()).withoutTags();
   private static final Gauge UNSETTLED =
       Kamon.gauge(
               "signalbox.runs.unsettled",
@@ -96,7 +99,8 @@ public final class NodeMetrics {
   }
 
   /** Records the cluster-wide backlog that the views report. */
-  public static void recordBacklog(long rows, long unsettled) {
+  public static void recordBacklog(long rows, long unsettled, Duration age) {
+ var _ = VIEW_AGE.update(age.toMillis() / 1e3);
     var _ = UNSETTLED.update((double) unsettled);
     var _ = VIEW_LAG.update((double) rows);
   }

@@ -1,5 +1,8 @@
 package io.signalbox.boot.cluster;
 
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.AddressFromURIString;
+import java.sql.SQLException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -105,6 +108,19 @@ class NodeRegistryTest {
       }
       assertThat(one.findTerminated(both)).containsExactly("c:2#1");
     }
+  }
+
+  @Test
+  void theFirstSeedFoundsNoClusterWhileAnotherNodeWorksOrMayWork() throws Exception {
+    Address other = AddressFromURIString.parse("pekko://signalbox@127.0.0.1:2");
+    List<Address> seeds = List.of(AddressFromURIString.parse("pekko://signalbox@127.0.0.1:1"), other);
+    FirstSeedJoiner joiner = new FirstSeedJoiner(seeds, () -> DriverManager.getConnection(DATABASE.url(), DATABASE.user(), DATABASE.password()));
+    assertThat(joiner.findContacts()).isEqualTo(seeds);
+    try (var _ = enter(other.toString(), other.toString())) {
+      assertThat(joiner.findContacts()).containsExactly(other);
+    }
+    NodeRegistry.ConnectionSource away = () -> { throw new SQLException("The connection was refused.", "08001"); };
+    assertThat(new FirstSeedJoiner(seeds, away).findContacts()).containsExactly(other);
   }
 
   @Test

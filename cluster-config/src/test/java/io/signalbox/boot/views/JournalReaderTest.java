@@ -1,5 +1,6 @@
 package io.signalbox.boot.views;
 
+import io.signalbox.runtime.storage.Sql;
 import static io.signalbox.boot.views.TestJournalWriter.begin;
 import static io.signalbox.boot.views.TestJournalWriter.turn;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -58,6 +59,24 @@ class JournalReaderTest {
   void stop() {
     views.close();
     pool.close();
+  }
+
+  @Test
+  void aTransactionInAnotherDatabaseDelaysNothing() throws Exception {
+    String url = DATABASE.url().replaceFirst("/[^/]*$", "/postgres");
+    try (Connection other = DriverManager.getConnection(url, DATABASE.user(), DATABASE.password());
+        Connection own = open()) {
+      other.setAutoCommit(false);
+      Sql.execute(other, "select pg_current_xact_id()");
+      TestJournalWriter.write(own, "t|later", 1, begin());
+      Sql.update(own, "update event_journal set write_timestamp = extract(epoch from now() - interval '1 hour') * 1000");
+      own.commit();
+      assertThat(((Reply.Backlog) views.ask(ViewQuery.GetLag::new)).age().toMinutes()).isBetween(59L, 70L);
+      views.reader();
+      views.caughtUp();
+      assertThat(views.ids("t")).containsExactly("later");
+      assertThat(((Reply.Backlog) views.ask(ViewQuery.GetLag::new)).age()).isZero();
+    }
   }
 
   @Test
@@ -203,7 +222,7 @@ class JournalReaderTest {
             ask(
                 "select string_agg(persistence_id, ',') from event_journal j, lifecycle_sink s"
                     + " where s.name = 'told of a' and (j.xid, j.ordering) > (s.xid, s.ordering)"
-                    + " and j.xid < pg_snapshot_xmin(pg_current_snapshot())"))
+                    + " and j.xid < (select settled_xid())"))
         .isEqualTo("run|t|b");
   }
 

@@ -85,7 +85,7 @@ final class ViewsHarness implements AutoCloseable {
   }
 
   long behind() {
-    return ask(ViewQuery.GetLag::new) instanceof Reply.Backlog(long rows, long _) ? rows : -1;
+    return ask(ViewQuery.GetLag::new) instanceof Reply.Backlog it ? it.rows() : -1;
   }
 
   /** Everything that the test wrote is in the views. */

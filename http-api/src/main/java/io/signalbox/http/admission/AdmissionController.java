@@ -1,5 +1,6 @@
 package io.signalbox.http.admission;
 
+import java.util.function.LongSupplier;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.ErrorCode;
 import java.lang.management.ManagementFactory;
@@ -21,7 +22,7 @@ import scala.concurrent.ExecutionContext;
 /**
  * Admission control for HTTP requests. While the node keeps up, every request starts immediately.
  * When work queues up inside the node, requests are admitted at the rate it can sustain, with a
- * fair share for each tenant, and the rest wait in bounded queues. Excess requests get a 503 with
+ * fair share for each tenant and team, and the rest wait in bounded queues. Excess requests get a 503 with
  * Retry-After before memory runs out.
  */
 public final class AdmissionController {
@@ -50,6 +51,7 @@ public final class AdmissionController {
   private final Executor dispatcher;
   private final Supplier<Duration> journalLatency;
   private final BooleanSupplier heapFull;
+ private final LongSupplier nanoTime;
   private final DoubleSupplier cpuLoad = new CpuLoadMonitor();
   private final FairShareQueues<Waiter> queues;
 
@@ -57,18 +59,36 @@ public final class AdmissionController {
   private final long[] delays = new long[TICKS_PER_WINDOW];
   private AdmissionRate rate = AdmissionRate.UNLIMITED;
   private int tick;
+ private int nextSample;
   private int admitted;
   private double perSecond;
   private int heapFullWindows;
-  private long lastDistributionNanos = System.nanoTime();
+  private long lastDistributionNanos;
 
-  private record Waiter(CompletableFuture<Done> admitted, long enqueuedNanos) {}
+  /** The recent model calls less the other recent requests. */
+  private double modelCallLead;
+
+  /** Whether the processors, and not only the journal, have caused the current limit. */
+  private boolean isShortOfCpu;
+
+  /** How a request is treated under load. */
+  public enum Kind {
+    /** It never waits, like a decision or a cancellation. */
+    URGENT,
+    /** It needs no run, so a slow journal does not hold it back. It waits only briefly. */
+    MODEL_CALL,
+    ORDINARY
+  }
+
+  private record Waiter(CompletableFuture<Done> admitted, long enqueuedNanos, Kind kind) {}
 
   AdmissionController(
       AdmissionSettings settings,
       Executor dispatcher,
       Supplier<Duration> journalLatency,
-      BooleanSupplier heapFull) {
+      BooleanSupplier heapFull, LongSupplier nanoTime) {
+ this.nanoTime = nanoTime;
+ this.lastDistributionNanos = nanoTime.getAsLong();
     this.settings = settings;
     this.dispatcher = dispatcher;
     this.journalLatency = journalLatency;
@@ -89,15 +109,20 @@ public final class AdmissionController {
             settings,
             dispatcher::execute,
             journalLatency,
-            new HeapPressureMonitor(settings.heap()));
+            new HeapPressureMonitor(settings.heap()), System::nanoTime);
     // The timer's own thread submits the task, so the measured time is the wait for a dispatcher
-    // thread.
+    // thread. Model calls also wait for the carrier of a virtual thread.
     Executor probe =
         task -> {
           long submittedNanos = System.nanoTime();
+          Runnable record = () -> admission.recordDelay(System.nanoTime() - submittedNanos);
           dispatcher.execute(
               () -> {
-                admission.recordDispatcherDelay(System.nanoTime() - submittedNanos);
+                if (admission.servesMostlyModels()) {
+                  Thread.startVirtualThread(record);
+                } else {
+                  record.run();
+                }
                 task.run();
               });
         };
@@ -113,31 +138,32 @@ public final class AdmissionController {
   }
 
   /**
-   * Completes when the tenant's request may start.
+   * Completes when the party's request may start.
    *
-   * @param urgent whether the request must not wait, such as a decision or a cancellation
    * @throws ProblemException with status 503 if the queue is full or memory is low
    */
-  public CompletionStage<Done> admit(String tenant, boolean urgent) {
+  public CompletionStage<Done> admit(AdmissionParty party, Kind kind) {
     synchronized (queues) {
-      if (urgent || (rate.isUnlimited() && heapFullWindows == 0)) {
-        queues.recordAdmission(tenant);
+      modelCallLead += kind == Kind.MODEL_CALL ? 1 : -1;
+ boolean isLimited = kind == Kind.MODEL_CALL ? isShortOfCpu : !rate.isUnlimited();
+ if (kind == Kind.URGENT || (!isLimited && heapFullWindows == 0)) {
+        queues.recordAdmission(party);
         admitted++;
         return Admitted.IMMEDIATELY;
       }
       if (heapFullWindows > 0) {
         throw reject("The gateway is short of memory. Retry later.", LOW_MEMORY_RETRY_AFTER);
       }
-      if (queues.tryAcquire(tenant)) {
+      if (queues.tryAcquire(party)) {
         admitted++;
         return Admitted.IMMEDIATELY;
       }
-      Waiter waiter = new Waiter(new CompletableFuture<>(), System.nanoTime());
-      if (queues.enqueue(tenant, waiter)) {
+      Waiter waiter = new Waiter(new CompletableFuture<>(), nanoTime.getAsLong(), kind);
+      if (queues.enqueue(party, waiter)) {
         return waiter.admitted();
       }
       throw reject(
-          "Too many requests are waiting for admission. Retry later.", estimatedDrainTime(tenant));
+          "Too many requests are waiting for admission. Retry later.", estimatedDrainTime(party));
     }
   }
 
@@ -146,9 +172,9 @@ public final class AdmissionController {
         CompletableFuture.completedStage(Done.getInstance());
   }
 
-  private Duration estimatedDrainTime(String tenant) {
-    double share = rate.perSecond() / Math.max(1, queues.tenants());
-    return Duration.ofSeconds(Math.clamp((long) (queues.waiting(tenant) / share), 1, 60));
+  private Duration estimatedDrainTime(AdmissionParty party) {
+    double share = rate.perSecond() / Math.max(1, queues.parties());
+    return Duration.ofSeconds(Math.clamp((long) (queues.waiting(party) / share), 1, 60));
   }
 
   static ProblemException reject(String reason, Duration retryAfter) {
@@ -156,25 +182,33 @@ public final class AdmissionController {
     return ProblemException.notReady(reason, retryAfter).withCode(ErrorCode.OVERLOADED);
   }
 
-  private void recordDispatcherDelay(long nanos) {
+  private boolean servesMostlyModels() {
+    synchronized (queues) {
+      return modelCallLead >= 1;
+    }
+  }
+
+  void recordDelay(long nanos) {
     DISPATCHER_DELAY.withoutTags().record(nanos);
     synchronized (queues) {
-      delays[tick % TICKS_PER_WINDOW] = nanos;
+      delays[nextSample] = nanos;
+ nextSample = (nextSample + 1) % delays.length;
     }
   }
 
   void onTick() {
     List<Waiter> next;
     List<Waiter> overdue;
-    long now = System.nanoTime();
+    long now = nanoTime.getAsLong();
     synchronized (queues) {
       if (++tick % TICKS_PER_WINDOW == 0) {
         adjustRate();
       }
       double share = rate.perSecond() * Math.min(1, (now - lastDistributionNanos) / 1e9);
       lastDistributionNanos = now;
-      overdue =
-          queues.removeExpired(it -> now - it.enqueuedNanos() > settings.queueTimeout().toNanos());
+      // A few waiting requests are no excess, however slow the machine is.
+ boolean isCrowded = queues.waiting() > settings.minRate();
+ overdue = queues.removeExpired(it -> now - it.enqueuedNanos() > timeout(it, isCrowded).toNanos());
       next = rate.isUnlimited() ? queues.releaseAll() : queues.distribute(share);
       admitted += next.size();
     }
@@ -188,16 +222,26 @@ public final class AdmissionController {
                             reject("The gateway is busy. Retry later.", Duration.ofSeconds(1)))));
   }
 
+  private Duration timeout(Waiter waiter, boolean isCrowded) {
+    return isCrowded && waiter.kind() == Kind.MODEL_CALL ? settings.modelCalls().queueTimeout() : settings.queueTimeout();
+  }
+
+  private Duration toleratedDelay() {
+    if (queues.tenants() > 1) {
+      return settings.delay();
+    }
+    return servesMostlyModels() ? settings.modelCalls().delay() : settings.singleTenantDelay();
+  }
+
   /** Adjusts the admission rate from the measurements of the last window. */
   private void adjustRate() {
     double now = admitted / (TICKS_PER_WINDOW * TICK.toMillis() / 1e3);
     perSecond = perSecond == 0 ? now : 0.8 * perSecond + 0.2 * now;
     admitted = 0;
-    boolean multipleTenants = queues.tenants() > 1;
-    boolean overdue =
-        medianDelay()
-                > (multipleTenants ? settings.delay() : settings.singleTenantDelay()).toNanos()
-            || journalLatency.get().compareTo(settings.journalDelay()) > 0;
+    boolean threadsAreLate = medianDelay() > toleratedDelay().toNanos();
+    boolean journalIsLate = journalLatency.get().compareTo(settings.journalDelay()) > 0;
+    // A database outage must not lower the limit of a node that serves model calls.
+    boolean overdue = threadsAreLate || (journalIsLate && !servesMostlyModels());
     double busy = cpuLoad.getAsDouble() / settings.targetCpu();
     int waiting = queues.waiting();
     WAITING.withoutTags().update(waiting);
@@ -205,7 +249,9 @@ public final class AdmissionController {
     rate =
         rate.adjust(
             new AdmissionRate.Window(overdue, load, perSecond, waiting > 0), settings.minRate());
-    queues.decay(IDLE_WINDOWS);
+    isShortOfCpu = !rate.isUnlimited() && (isShortOfCpu || threadsAreLate || load > 1);
+ modelCallLead *= 0.8;
+ queues.decay(IDLE_WINDOWS);
     checkMemory();
   }
 

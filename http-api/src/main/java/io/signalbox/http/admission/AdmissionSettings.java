@@ -11,8 +11,8 @@ import java.util.Set;
  * @param singleTenantDelay the tolerated dispatcher delay while one tenant is active
  * @param targetCpu the fraction of CPU that may be used while tenants' demand is uneven
  * @param minRate the number of requests per second that are always admitted
- * @param burst the number of requests that a tenant may start at once after an idle period
- * @param maxQueued the number of requests of one tenant that may wait
+ * @param burst the number of requests that a team may start at once after an idle period
+ * @param maxQueued the number of requests of one team that may wait
  * @param heap the fraction of the old generation that may be in use after a collection
  * @param longRequestShare the fraction of connections that one tenant's streams and long polls may
  *     hold
@@ -27,7 +27,10 @@ public record AdmissionSettings(
     int maxQueued,
     Duration queueTimeout,
     double heap,
-    double longRequestShare) {
+    double longRequestShare, ModelCalls modelCalls) {
+  /** The stricter limits for model calls that need no run. */
+  public record ModelCalls(Duration delay, Duration queueTimeout) {}
+
   private static final Set<String> KEYS =
       Set.of(
           "delay",
@@ -38,11 +41,11 @@ public record AdmissionSettings(
           "burst",
           "max-queued",
           "queue-timeout",
-          "heap",
+          "model-delay", "model-queue-timeout", "heap",
           "long-request-share");
 
   public AdmissionSettings {
-    for (Duration it : new Duration[] {delay, singleTenantDelay, journalDelay, queueTimeout}) {
+    for (Duration it : new Duration[] {delay, singleTenantDelay, journalDelay, queueTimeout, modelCalls.delay(), modelCalls.queueTimeout()}) {
       require(it.isPositive(), "every duration must be positive");
     }
     require(
@@ -70,7 +73,7 @@ public record AdmissionSettings(
         config.getInt("max-queued"),
         config.getDuration("queue-timeout"),
         config.getDouble("heap"),
-        config.getDouble("long-request-share"));
+        config.getDouble("long-request-share"), new ModelCalls(config.getDuration("model-delay"), config.getDuration("model-queue-timeout")));
   }
 
   private static void require(boolean condition, String message) {

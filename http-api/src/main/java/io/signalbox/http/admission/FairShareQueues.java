@@ -1,9 +1,13 @@
 package io.signalbox.http.admission;
 
+import java.util.Collection;
+import java.util.function.ToDoubleFunction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.DoubleSummaryStatistics;
+import java.util.function.ObjDoubleConsumer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +15,7 @@ import java.util.function.Predicate;
 
 /**
  * Decides which request starts next under overload. Permits are distributed evenly among active
- * tenants, and unused permits go to the others (max-min fairness). A tenant that stays below its
+ * tenants, and each tenant's permits among its teams. Unused permits go to the others (max-min fairness). A team that stays below its
  * share therefore never waits, however much the others request. This class uses no clock and is not
  * thread-safe.
  *
@@ -22,24 +26,24 @@ final class FairShareQueues<T> {
 
   private final double burst;
   private final int maxWaiting;
-  private final Map<String, TenantQueue<T>> queues = new HashMap<>();
+  private final Map<AdmissionParty, PartyQueue<T>> queues = new HashMap<>();
 
-  private static final class TenantQueue<T> {
+  private static final class PartyQueue<T> {
     final Deque<T> waiting = new ArrayDeque<>();
     double permits;
     double recentRequests;
     int idleWindows;
 
-    TenantQueue(double permits) {
+    PartyQueue(double permits) {
       this.permits = permits;
     }
   }
 
   /**
-   * Creates queues in which each tenant may start {@code burst} requests at once after an idle
+   * Creates queues in which each party may start {@code burst} requests at once after an idle
    * period.
    *
-   * @param maxWaiting the capacity of each tenant's queue
+   * @param maxWaiting the capacity of each party's queue
    */
   FairShareQueues(double burst, int maxWaiting) {
     this.burst = burst;
@@ -48,39 +52,49 @@ final class FairShareQueues<T> {
 
   /** Returns the number of recently active tenants. */
   int tenants() {
+    return byTenant().size();
+  }
+
+  /** Returns the number of recently active parties. */
+  int parties() {
     return queues.size();
+  }
+
+  private Collection<List<PartyQueue<T>>> byTenant() {
+    Map<String, List<PartyQueue<T>>> tenants = new HashMap<>();
+    queues.forEach((party, queue) -> tenants.computeIfAbsent(party.tenant(), _ -> new ArrayList<>()).add(queue));
+    return tenants.values();
   }
 
   int waiting() {
     return queues.values().stream().mapToInt(queue -> queue.waiting.size()).sum();
   }
 
-  int waiting(String tenant) {
-    TenantQueue<T> queue = queues.get(tenant);
+  int waiting(AdmissionParty party) {
+    PartyQueue<T> queue = queues.get(party);
     return queue == null ? 0 : queue.waiting.size();
   }
 
   /** Records a request that is admitted without a permit. */
-  void recordAdmission(String tenant) {
-    TenantQueue<T> queue = queueOf(tenant);
+  void recordAdmission(AdmissionParty party) {
+    PartyQueue<T> queue = queueOf(party);
     queue.idleWindows = 0;
     queue.recentRequests++;
   }
 
   /** Returns whether any tenant's demand is less than half of an even share. */
   boolean isDemandUneven() {
-    double totalDemand = queues.values().stream().mapToDouble(FairShareQueues::demand).sum();
-    return queues.values().stream()
-        .anyMatch(queue -> 2 * demand(queue) * queues.size() < totalDemand);
+    DoubleSummaryStatistics demand = byTenant().stream().mapToDouble(teams -> teams.stream().mapToDouble(FairShareQueues::demand).sum()).summaryStatistics();
+    return 2 * demand.getMin() < demand.getAverage();
   }
 
-  private static double demand(TenantQueue<?> queue) {
+  private static double demand(PartyQueue<?> queue) {
     return queue.recentRequests + queue.waiting.size();
   }
 
-  /** Takes a permit if the tenant may start a request immediately. */
-  boolean tryAcquire(String tenant) {
-    TenantQueue<T> queue = queueOf(tenant);
+  /** Takes a permit if the party may start a request immediately. */
+  boolean tryAcquire(AdmissionParty party) {
+    PartyQueue<T> queue = queueOf(party);
     queue.idleWindows = 0;
     if (queue.waiting.isEmpty() && queue.permits >= 1) {
       queue.permits--;
@@ -90,37 +104,38 @@ final class FairShareQueues<T> {
     return false;
   }
 
-  /** Appends an item to its tenant's queue. Returns false if the queue is full. */
-  boolean enqueue(String tenant, T item) {
-    TenantQueue<T> queue = queueOf(tenant);
+  /** Appends an item to its party's queue. Returns false if the queue is full. */
+  boolean enqueue(AdmissionParty party, T item) {
+    PartyQueue<T> queue = queueOf(party);
     return queue.waiting.size() < maxWaiting && queue.waiting.add(item);
   }
 
-  /** Removes and returns the expired items at the head of each queue. */
+  /** Removes and returns the expired items. */
   List<T> removeExpired(Predicate<T> isExpired) {
     List<T> dropped = new ArrayList<>();
-    for (TenantQueue<T> queue : queues.values()) {
-      while (!queue.waiting.isEmpty() && isExpired.test(queue.waiting.element())) {
-        dropped.add(queue.waiting.remove());
-      }
+    for (PartyQueue<T> queue : queues.values()) {
+      queue.waiting.removeIf(it -> isExpired.test(it) && dropped.add(it));
     }
     return dropped;
   }
 
   /**
-   * Distributes permits and returns the items that may start now, in round-robin order of tenants.
+   * Distributes permits and returns the items that may start now, in round-robin order of parties.
    */
   List<T> distribute(double permits) {
+    divide(permits, byTenant(), teams -> teams.stream().mapToDouble(this::missingPermits).sum(),
+        (teams, ofTenant) -> divide(ofTenant, teams, this::missingPermits, (queue, share) -> queue.permits += share));
+    return dequeueReady();
+  }
+
+  private static <R> void divide(double permits, Collection<R> receivers, ToDoubleFunction<R> need, ObjDoubleConsumer<R> give) {
     double remaining = permits;
-    List<TenantQueue<T>> byDemand = new ArrayList<>(queues.values());
-    byDemand.sort(Comparator.comparingDouble(this::missingPermits));
-    for (int i = 0; i < byDemand.size(); i++) {
-      TenantQueue<T> queue = byDemand.get(i);
-      double share = Math.min(missingPermits(queue), remaining / (byDemand.size() - i));
-      queue.permits += share;
+    List<R> byNeed = receivers.stream().sorted(Comparator.comparingDouble(need)).toList();
+    for (int i = 0; i < byNeed.size(); i++) {
+      double share = Math.min(need.applyAsDouble(byNeed.get(i)), remaining / (byNeed.size() - i));
+      give.accept(byNeed.get(i), share);
       remaining -= share;
     }
-    return dequeueReady();
   }
 
   /** Removes and returns all waiting items in round-robin order. */
@@ -129,7 +144,7 @@ final class FairShareQueues<T> {
   }
 
   /**
-   * Decays the recorded demand, and removes tenants that have been idle for the given number of
+   * Decays the recorded demand, and removes parties that have been idle for the given number of
    * calls to this method.
    */
   void decay(int maxIdleCalls) {
@@ -139,7 +154,7 @@ final class FairShareQueues<T> {
         .removeIf(queue -> queue.waiting.isEmpty() && ++queue.idleWindows > maxIdleCalls);
   }
 
-  private double missingPermits(TenantQueue<T> queue) {
+  private double missingPermits(PartyQueue<T> queue) {
     return Math.max(0, queue.waiting.size() + burst - queue.permits);
   }
 
@@ -148,7 +163,7 @@ final class FairShareQueues<T> {
     int before;
     do {
       before = ready.size();
-      for (TenantQueue<T> queue : queues.values()) {
+      for (PartyQueue<T> queue : queues.values()) {
         if (queue.permits >= 1 && !queue.waiting.isEmpty()) {
           queue.permits--;
           queue.recentRequests++;
@@ -159,7 +174,7 @@ final class FairShareQueues<T> {
     return ready;
   }
 
-  private TenantQueue<T> queueOf(String tenant) {
-    return queues.computeIfAbsent(tenant, _ -> new TenantQueue<>(burst));
+  private PartyQueue<T> queueOf(AdmissionParty party) {
+    return queues.computeIfAbsent(party, _ -> new PartyQueue<>(burst));
   }
 }

@@ -4,6 +4,8 @@ import io.signalbox.http.core.ApiResponse;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.HashMultiset;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -18,7 +20,8 @@ public final class LongLivedConnectionLimiter {
   private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
 
   private final int maxPerTenant;
-  private final Map<String, Integer> openByTenant = new HashMap<>();
+  private final Multiset<String> openByTenant = HashMultiset.create();
+ private final Multiset<AdmissionParty> openByParty = HashMultiset.create();
 
   public LongLivedConnectionLimiter(int maxPerTenant) {
     this.maxPerTenant = maxPerTenant;
@@ -26,17 +29,22 @@ public final class LongLivedConnectionLimiter {
 
   /** Runs long-lasting work and counts one connection against the tenant until it completes. */
   public <T> CompletionStage<T> withConnection(String tenant, Supplier<CompletionStage<T>> work) {
-    synchronized (openByTenant) {
-      if (openByTenant.getOrDefault(tenant, 0) >= maxPerTenant) {
+ return hold(new AdmissionParty(tenant, ""), work);
+ }
+
+ private <T> CompletionStage<T> hold(AdmissionParty party, Supplier<CompletionStage<T>> work) {
+ int maxOfParty = party.team().isEmpty() ? maxPerTenant : maxPerTenant - maxPerTenant / 10;
+ synchronized (openByTenant) {
+      if (openByTenant.count(party.tenant()) >= maxPerTenant || openByParty.count(party) >= maxOfParty) {
         throw AdmissionController.reject(
             "Too many streams and long polls are open. Close one or retry later.", RETRY_AFTER);
       }
-      adjustCount(tenant, 1);
+      adjustCount(party, 1);
     }
     try {
-      return work.get().whenComplete((_, _) -> adjustCount(tenant, -1));
+      return work.get().whenComplete((_, _) -> adjustCount(party, -1));
     } catch (RuntimeException e) {
-      adjustCount(tenant, -1);
+      adjustCount(party, -1);
       throw e;
     }
   }
@@ -47,38 +55,38 @@ public final class LongLivedConnectionLimiter {
    */
   public CompletionStage<ApiResponse> withStream(
       String tenant, Supplier<CompletionStage<ApiResponse>> work) {
-    return withConnection(
-        tenant, () -> work.get().thenApply(response -> trackStream(tenant, response)));
+    return withStream(new AdmissionParty(tenant, ""), work);
+ }
+
+ /** Counts a team's stream. A team leaves a tenth of its tenant's connections to the others. */
+ public CompletionStage<ApiResponse> withStream(AdmissionParty party, Supplier<CompletionStage<ApiResponse>> work) {
+ return hold(party, () -> work.get().thenApply(response -> trackStream(party, response)));
   }
 
   /**
    * Counts the stream again only once it is materialized. The response to a client that has
    * disconnected is never read, so its end would never be signaled.
    */
-  private ApiResponse trackStream(String tenant, ApiResponse answer) {
+  private ApiResponse trackStream(AdmissionParty party, ApiResponse answer) {
     return answer instanceof ApiResponse.RawResponse(HttpResponse response)
             && response.entity().isChunked()
-        ? new ApiResponse.RawResponse(response.transformEntityDataBytes(trackingFlow(tenant)))
+        ? new ApiResponse.RawResponse(response.transformEntityDataBytes(trackingFlow(party)))
         : answer;
   }
 
-  private Flow<ByteString, ByteString, ?> trackingFlow(String tenant) {
+  private Flow<ByteString, ByteString, ?> trackingFlow(AdmissionParty party) {
     return Flow.of(ByteString.class)
         .watchTermination(
             (_, end) -> {
-              adjustCount(tenant, 1);
-              return end.whenComplete((_, _) -> adjustCount(tenant, -1));
+              adjustCount(party, 1);
+              return end.whenComplete((_, _) -> adjustCount(party, -1));
             });
   }
 
-  private void adjustCount(String tenant, int delta) {
+  private void adjustCount(AdmissionParty party, int delta) {
     synchronized (openByTenant) {
-      int updated = openByTenant.getOrDefault(tenant, 0) + delta;
-      if (updated == 0) {
-        openByTenant.remove(tenant);
-      } else {
-        openByTenant.put(tenant, updated);
-      }
+      openByTenant.setCount(party.tenant(), openByTenant.count(party.tenant()) + delta);
+ openByParty.setCount(party, openByParty.count(party) + delta);
     }
   }
 }

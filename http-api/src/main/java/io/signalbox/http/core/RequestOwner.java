@@ -42,6 +42,14 @@ public final class RequestOwner {
         .orElse(paying);
   }
 
+  /** Returns the caller's own team that the request names, or else the one that pays by default. */
+  public static Optional<String> teamOf(HttpRequest request, Principal principal) {
+    Membership membership = principal.membership();
+    return membership.namedTeam()
+        .or(() -> request.getHeader(TEAM_HEADER).map(HttpHeader::value).filter(membership.teams()::contains))
+        .or(membership::payingTeam);
+  }
+
   static Principal forEndUser(Principal principal, String name) {
     if (name.isBlank() || !END_USER.matcher(name).matches()) {
       throw ProblemException.invalid(

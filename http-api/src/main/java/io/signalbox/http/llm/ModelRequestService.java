@@ -1,5 +1,8 @@
 package io.signalbox.http.llm;
 
+import io.signalbox.http.admission.AdmissionParty;
+import io.signalbox.protocol.outage.DatabaseOutage;
+import io.signalbox.http.admission.OutageGate;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -76,7 +79,19 @@ public final class ModelRequestService {
   /** Answers a request. The parser runs on a virtual thread. */
   CompletionStage<ApiResponse> serve(ApiCall call, Supplier<ModelEndpointRequest> parser) {
     return streamLimiter.withStream(
-        call.tenant(), () -> exchanges.serve(() -> admit(call, parser.get())));
+        AdmissionParty.of(call.request(), call.caller()), () -> exchanges.serve(() -> admitWhenAvailable(call, parser.get())));
+  }
+
+  /** Admission sends and stores nothing, so it can be repeated until the database is back. */
+  private ModelExchangeService.Admission admitWhenAvailable(ApiCall call, ModelEndpointRequest sent) {
+    DatabaseOutage outage = DatabaseOutage.of(system);
+    String model = sent.request().model();
+    boolean needsRun = JobService.isJobRequest(call) || call.seed().isPresent() || model.startsWith(AdmittedRequest.AGENT_PREFIX);
+    boolean continues = !needsRun && outage.settings().choosesContinue(call.tenant(), authorizer.rules(call).findRoute(model));
+    return outage.retry(() -> {
+      call.request().getAttribute(OutageGate.KEY).ifPresent(it -> it.pass(continues));
+      return admit(call, sent);
+    });
   }
 
   /** Sends a request of any API to the given model, and returns the whole reply. */

@@ -5,19 +5,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.admission.AdmissionController.Kind;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class AdmissionControllerTest {
+ private static final AdmissionParty ACME = new AdmissionParty("acme", "");
+
   private final AtomicBoolean full = new AtomicBoolean();
   private final AdmissionController admission =
       new AdmissionController(
           AdmissionSettings.from(ConfigFactory.load().getConfig("signalbox.http.admission")),
           Runnable::run,
           () -> Duration.ZERO,
-          full::get);
+          full::get, System::nanoTime);
 
   @BeforeEach
   void memoryRunsShort() {
@@ -33,7 +36,7 @@ class AdmissionControllerTest {
 
   @Test
   void newWorkIsRefusedWithRetryAfterWhileMemoryIsLow() {
-    assertThatThrownBy(() -> admission.admit("acme", false))
+    assertThatThrownBy(() -> admission.admit(ACME, Kind.ORDINARY))
         .isInstanceOfSatisfying(
             ProblemException.class,
             refused -> {
@@ -45,13 +48,13 @@ class AdmissionControllerTest {
 
   @Test
   void urgentRequestsAreStillAdmitted() {
-    assertThat(admission.admit("acme", true)).isCompleted();
+    assertThat(admission.admit(ACME, Kind.URGENT)).isCompleted();
   }
 
   @Test
   void requestsAreAdmittedAgainOnceThereIsCapacity() {
     full.set(false);
     look();
-    assertThat(admission.admit("acme", false)).isCompleted();
+    assertThat(admission.admit(ACME, Kind.ORDINARY)).isCompleted();
   }
 }

@@ -12,9 +12,9 @@ class FairShareQueuesTest {
 
   @Test
   void anIdleTenantGetsABurstAndThenWaits() {
-    assertThat(shares.tryAcquire("acme")).isTrue();
-    assertThat(shares.tryAcquire("acme")).isTrue();
-    assertThat(shares.tryAcquire("acme")).isFalse();
+    assertThat(shares.tryAcquire(party("acme"))).isTrue();
+    assertThat(shares.tryAcquire(party("acme"))).isTrue();
+    assertThat(shares.tryAcquire(party("acme"))).isFalse();
   }
 
   @Test
@@ -22,7 +22,7 @@ class FairShareQueuesTest {
     crowd("acme", 1);
     shares.distribute(0.5);
     shares.distribute(0.4);
-    assertThat(shares.tryAcquire("acme")).isFalse();
+    assertThat(shares.tryAcquire(party("acme"))).isFalse();
   }
 
   @Test
@@ -52,8 +52,8 @@ class FairShareQueuesTest {
   @Test
   void aQueueIsBounded() {
     crowd("acme", 100);
-    assertThat(shares.enqueue("acme", "one more")).isFalse();
-    assertThat(shares.enqueue("other", "one")).isTrue();
+    assertThat(shares.enqueue(party("acme"), "one more")).isFalse();
+    assertThat(shares.enqueue(party("other"), "one")).isTrue();
   }
 
   @Test
@@ -66,7 +66,7 @@ class FairShareQueuesTest {
 
   @Test
   void anIdleTenantNoLongerCounts() {
-    shares.recordAdmission("acme");
+    shares.recordAdmission(party("acme"));
     Collections.nCopies(3, 2).forEach(shares::decay);
     assertThat(shares.tenants()).isZero();
   }
@@ -77,14 +77,36 @@ class FairShareQueuesTest {
     assertThat(shares.isDemandUneven()).isFalse();
     crowd("b", 40);
     assertThat(shares.isDemandUneven()).isFalse();
-    shares.recordAdmission("quiet");
+    shares.recordAdmission(party("quiet"));
     assertThat(shares.isDemandUneven()).isTrue();
   }
 
+  @Test
+  void teamsDivideTheShareOfTheirTenant() {
+    crowd("acme/flood", 90);
+    crowd("acme/search", 20);
+    crowd("other", 90);
+    List<String> begun = shares.distribute(40);
+    assertThat(begun).filteredOn(it -> it.startsWith("other")).hasSize(20);
+    assertThat(begun).filteredOn(it -> it.startsWith("acme/search")).hasSize(10);
+  }
+
+  @Test
+  void unevenTeamsDoNotThrottleTheirTenant() {
+    crowd("acme/flood", 90);
+    crowd("acme/search", 1);
+    assertThat(shares.tenants()).isOne();
+    assertThat(shares.isDemandUneven()).isFalse();
+  }
+
+  private static AdmissionParty party(String name) {
+    return new AdmissionParty(name.replaceAll("/.*", ""), name.replaceAll("^[^/]*/?", ""));
+  }
+
   private void crowd(String tenant, int many) {
-    shares.tryAcquire(tenant);
-    shares.tryAcquire(tenant);
+    shares.tryAcquire(party(tenant));
+    shares.tryAcquire(party(tenant));
     IntStream.range(0, many)
-        .forEach(i -> assertThat(shares.enqueue(tenant, tenant + " " + i)).isTrue());
+        .forEach(i -> assertThat(shares.enqueue(party(tenant), tenant + " " + i)).isTrue());
   }
 }

@@ -1,5 +1,7 @@
 package io.signalbox.protocol.access;
 
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Identifies callers, and gives each the current permissions of its roles. */
@@ -9,6 +11,15 @@ public interface CallerAuthenticator {
 
   /** Authenticates an open request again, which does not keep a console session alive. */
   CompletionStage<AuthenticationResult> recheck(String bearer);
+
+  /**
+   * Returns the last known holder of a key or token, without the database.
+   *
+   * @param outage how long the database has been away
+   */
+  default Optional<Principal> recall(String bearer, Duration outage) {
+    return Optional.empty();
+  }
 
   /** Returns the caller as it acts on behalf of another principal of its tenant. */
   CompletionStage<Principal> actFor(Principal caller, String represented);

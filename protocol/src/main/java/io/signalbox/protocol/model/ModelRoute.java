@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param cache how long an identical request of the same tenant gets the cached response
  * @param live whether tokens are streamed to the caller while a fallback is still possible
  * @param content what is stored of the route's calls; if absent, their content is kept
+ * @param onOutage what the route's calls do without the database; if absent, the tenant decides
  */
 public record ModelRoute(
     String name,
@@ -24,7 +25,8 @@ public record ModelRoute(
     CircuitBreakerConfig circuit,
     Optional<Duration> cache,
     boolean live,
-    Optional<ContentRetention> content) {
+    Optional<ContentRetention> content,
+    Optional<OutageChoice> onOutage) {
   /** The resource kind of routes in the catalog. */
   public static final String KIND = "model-route";
 
@@ -47,6 +49,7 @@ public record ModelRoute(
         CircuitBreakerConfig.DEFAULT,
         Optional.empty(),
         true,
+        Optional.empty(),
         Optional.empty());
   }
 

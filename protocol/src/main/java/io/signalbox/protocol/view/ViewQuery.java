@@ -1,5 +1,6 @@
 package io.signalbox.protocol.view;
 
+import java.time.Duration;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
@@ -278,8 +279,9 @@ public sealed interface ViewQuery {
      *
      * @param rows the journal rows that the views have not processed
      * @param unsettled the runs that wait for a person to resolve an unknown outcome
+     * @param age the age of the first of those rows, or zero
      */
-    record Backlog(long rows, long unsettled) implements Reply {}
+    record Backlog(long rows, long unsettled, Duration age) implements Reply {}
 
     record Refused(Refusal refusal) implements Reply {}
   }

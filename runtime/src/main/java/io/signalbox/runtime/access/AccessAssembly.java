@@ -1,5 +1,6 @@
 package io.signalbox.runtime.access;
 
+import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.access.AccessServices;
 import io.signalbox.protocol.access.KeyRevoked;
 import io.signalbox.runtime.catalog.TenantRulesCache;
@@ -33,6 +34,7 @@ public record AccessAssembly(
     InstantSource clock) {
   private static final Logger LOG = LoggerFactory.getLogger(AccessAssembly.class);
   private static final Duration CLEANUP_INTERVAL = Duration.ofHours(1);
+  private static final Duration KEY_CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration REPLAY_TIMEOUT = Duration.ofSeconds(60);
 
   /** Covers three requests to an issuer, each of which has its own timeout. */
@@ -46,7 +48,9 @@ public record AccessAssembly(
             .scheduleWithFixedDelay(
                 CLEANUP_INTERVAL, CLEANUP_INTERVAL, this::deleteExpired, system.executionContext());
     Database database = verifier.database();
-    CredentialCache cache = startCache(system, name);
+    DatabaseOutage outage = DatabaseOutage.of(system);
+    LastKnownCredentials known = startKnownCredentials(system, outage);
+    CredentialCache cache = startCache(system, name, known);
     SecureRandom random = new SecureRandom();
     AccessLimiter lookups =
         new AccessLimiter(
@@ -59,7 +63,7 @@ public record AccessAssembly(
             database, REPLAY_TIMEOUT, 1, "Another policy replay is in progress. Retry later.");
     AccessLimiter issuers = new AccessLimiter(database, ISSUER_TIMEOUT);
     return new AccessServices(
-        new CachingAuthenticator(verifier, cache, tenantRules, lookups, clock),
+        new CachingAuthenticator(verifier, cache, known, tenantRules, lookups, clock),
         new ConsoleSignInService(database, verifier, cache, newLimiter(), issuers, random),
         new JdbcCredentialStore(database, verifier.tokens(), cache, newLimiter(), random, clock),
         new JdbcIdempotencyStore(newLimiter(), keys, node),
@@ -71,18 +75,33 @@ public record AccessAssembly(
     return new AccessLimiter(verifier.database(), timeout);
   }
 
-  private static CredentialCache startCache(ActorSystem<?> system, String name) {
+  private LastKnownCredentials startKnownCredentials(ActorSystem<?> system, DatabaseOutage outage) {
+    LastKnownCredentials known = new LastKnownCredentials();
+    KnownKeyRefresher refresher = new KnownKeyRefresher(verifier, known);
+    Runnable refresh = () -> {
+      if (!outage.isAway()) {
+        refresher.refreshIfDue(tenantRules.continuingTenants(outage.settings()), clock.instant());
+      }
+    };
+    var _ = system.scheduler().scheduleWithFixedDelay(KEY_CHECK_INTERVAL, KEY_CHECK_INTERVAL, refresh, system.executionContext());
+    return known;
+  }
+
+  private CredentialCache startCache(ActorSystem<?> system, String name, LastKnownCredentials known) {
     ActorRef<Topic.Command<KeyRevoked>> topic =
         system.systemActorOf(
             Topic.create(KeyRevoked.class, CredentialCache.REVOCATIONS),
             name + "-revocations",
             Props.empty());
     CredentialCache cache =
-        new CredentialCache(() -> topic.tell(Topic.publish(new KeyRevoked("*"))));
+        new CredentialCache(committed -> {
+ // A change that an outage refused must not make every node forget its last known keys.
+ if (committed || !DatabaseOutage.of(system).isAway()) { topic.tell(Topic.publish(new KeyRevoked("*"))); } });
     Behavior<KeyRevoked> listener =
         Behaviors.receiveMessage(
             _ -> {
-              cache.clear();
+              known.recordRevocation(clock.instant());
+cache.clear();
               return Behaviors.same();
             });
     topic.tell(Topic.subscribe(system.systemActorOf(listener, name, Props.empty())));

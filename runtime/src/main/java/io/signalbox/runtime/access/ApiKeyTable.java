@@ -1,5 +1,7 @@
 package io.signalbox.runtime.access;
 
+import java.util.HashMap;
+import java.util.Map;
 import io.signalbox.protocol.access.ApiKey;
 import io.signalbox.protocol.access.KeyFilter;
 import io.signalbox.protocol.access.Membership;
@@ -30,6 +32,14 @@ final class ApiKeyTable {
   private static final String PAYER =
       "coalesce(team, substring(principal from '" + TeamNames.IN_PRINCIPAL + "'))";
 
+  private static final String HOLDERS =
+      """
+      select k.id, secret_hash, expires_at, tenant, principal, k.roles, scopes, team, mapped_roles, p.groups,
+        p.roles as mapped, coalesce(last_used_at < now() - interval '1 minute', true) as unrecorded
+      from api_key k left join person p using (tenant, principal)
+      where p.disabled_at is null and\s"""
+          + VALID;
+
   private ApiKeyTable() {}
 
   /**
@@ -37,20 +47,27 @@ final class ApiKeyTable {
    *
    * @param isUseUnrecorded whether the stored last use is more than a minute old
    */
-  record Holder(Principal principal, boolean isUseUnrecorded) {}
+  record Holder(Principal principal, boolean isUseUnrecorded, Instant expires) {}
 
   /**
    * Returns the holder of the key with this hash, unless the key is invalid or the holder disabled.
    */
   static Optional<Holder> findHolder(Connection connection, String hash) throws SQLException {
-    String sql =
-        """
-        select tenant, principal, k.roles, scopes, team, mapped_roles, p.groups, p.roles as mapped,
-          coalesce(last_used_at < now() - interval '1 minute', true) as unrecorded
-        from api_key k left join person p using (tenant, principal)
-        where secret_hash = ? and p.disabled_at is null and\s"""
-            + VALID;
-    return Sql.first(connection, sql, ApiKeyTable::readHolder, hash);
+    return Sql.first(connection, HOLDERS + " and secret_hash = ?", ApiKeyTable::readHolder, hash);
+  }
+
+  /** Returns the holders of the valid keys that have one of these hashes or tenants, by hash. */
+  static Map<String, Holder> findHolders(Connection connection, Set<String> hashes, Set<String> tenants, int limit) throws SQLException {
+    Map<String, Holder> holders = new HashMap<>();
+    Sql.forEach(
+        connection,
+        HOLDERS + " and (secret_hash = any (?) or tenant = any (?)) order by last_used_at desc nulls last limit ?",
+        row -> {
+          String hash = row.getString("secret_hash");
+          UnreadableRows.read("api_key", row.getString("id"), () -> readHolder(row)).ifPresent(it -> holders.put(hash, it));
+        },
+        hashes, tenants, limit);
+    return holders;
   }
 
   private static Holder readHolder(ResultSet row) throws SQLException {
@@ -66,7 +83,7 @@ final class ApiKeyTable {
             Optional.empty());
     Membership membership =
         Membership.claimed(PersonTable.texts(row, "groups"), Sql.optionalText(row, "team"));
-    return new Holder(principal.with(membership), row.getBoolean("unrecorded"));
+    return new Holder(principal.with(membership), row.getBoolean("unrecorded"), Sql.optionalInstant(row, "expires_at").orElse(Instant.MAX));
   }
 
   static int recordUse(Connection connection, String hash) throws SQLException {

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.access;
 
+import java.time.Duration;
+import java.time.Instant;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.Sha256;
@@ -27,7 +29,7 @@ import java.util.concurrent.CompletionStage;
  */
 record CachingAuthenticator(
     CredentialVerifier verifier,
-    CredentialCache cache,
+    CredentialCache cache, LastKnownCredentials known,
     TenantRulesCache tenantRules,
     AccessLimiter limiter,
     InstantSource clock)
@@ -43,6 +45,15 @@ record CachingAuthenticator(
     return identify(bearer, !CredentialVerifier.isSession(bearer));
   }
 
+  @Override
+  public Optional<Principal> recall(String bearer, Duration outage) {
+    String hash = Sha256.hex(bearer);
+    return verifier.administrator(hash)
+        .or(() -> known.recall(hash, clock.instant(), outage))
+        .filter(it -> tenantRules.current(it.tenant()).version() >= 0)
+        .map(it -> PrincipalResolver.resolve(it, tenantRules.current(it.tenant())));
+  }
+
   private CompletionStage<AuthenticationResult> identify(String bearer, boolean usesCache) {
     return limiter.withTimeout(findHolder(bearer, usesCache).thenCompose(this::withPermissions));
   }
@@ -55,8 +66,16 @@ record CachingAuthenticator(
     }
     return usesCache
         ? cache.get(
-            hash, clock.instant(), () -> limiter.admit(() -> verifier.authenticate(bearer, hash)))
+            hash, clock.instant(), () -> limiter.admit(() -> lookUp(bearer, hash)))
         : verifier.recheckSession(hash);
+  }
+
+  private CompletionStage<AuthenticationResult> lookUp(String bearer, String hash) {
+    Instant began = clock.instant();
+    return verifier.authenticate(bearer, hash).thenApply(verified -> {
+      known.record(hash, verified, began);
+      return verified.result();
+    });
   }
 
   private CompletionStage<AuthenticationResult> withPermissions(AuthenticationResult result) {

@@ -46,17 +46,25 @@ public record CredentialVerifier(
         .map(AdminCredential::principal);
   }
 
-  CompletionStage<AuthenticationResult> authenticate(String bearer, String hash) {
+  /**
+   * The result of a lookup.
+   *
+   * @param expires the end of the credential's life; a session has none without the database
+   */
+  record Verified(AuthenticationResult result, Instant expires, boolean isKey) {}
+
+  CompletionStage<Verified> authenticate(String bearer, String hash) {
     if (tokens.looksLikeToken(bearer)) {
       return tokens
           .authenticate(bearer)
           .thenApply(this::checkHomeCluster)
-          .thenCompose(reply -> admitToken(bearer, reply));
+          .thenCompose(reply -> admitToken(bearer, reply))
+ .thenApply(reply -> new Verified(reply, reply instanceof Authenticated ? TokenIdentity.of(bearer).expires().orElse(Instant.MIN) : Instant.MIN, false));
     }
     return database.call(
         connection ->
             isSession(bearer)
-                ? authenticateSession(connection, hash, true)
+                ? new Verified(authenticateSession(connection, hash, true), Instant.MIN, false)
                 : authenticateKey(connection, hash));
   }
 
@@ -69,7 +77,7 @@ public record CredentialVerifier(
     return database.call(connection -> authenticateSession(connection, hash, false));
   }
 
-  private AuthenticationResult authenticateKey(Connection connection, String hash)
+  private Verified authenticateKey(Connection connection, String hash)
       throws SQLException {
     Optional<ApiKeyTable.Holder> holder = ApiKeyTable.findHolder(connection, hash);
     if (holder.filter(ApiKeyTable.Holder::isUseUnrecorded).isPresent()) {
@@ -84,9 +92,11 @@ public record CredentialVerifier(
                     return 0;
                   });
     }
-    return holder
-        .<AuthenticationResult>map(it -> checkHomeCluster(new Authenticated(it.principal())))
-        .orElseGet(Unknown::new);
+    return holder.map(this::verified).orElseGet(() -> new Verified(new Unknown(), Instant.MIN, true));
+  }
+
+  Verified verified(ApiKeyTable.Holder holder) {
+    return new Verified(checkHomeCluster(new Authenticated(holder.principal())), holder.expires(), true);
   }
 
   private AuthenticationResult authenticateSession(
@@ -131,7 +141,7 @@ public record CredentialVerifier(
     }
     return ApiKeyTable.isReplaced(connection, key)
         ? new Unknown()
-        : authenticateKey(connection, key);
+        : authenticateKey(connection, key).result();
   }
 
   /**

@@ -51,6 +51,7 @@ import org.slf4j.LoggerFactory;
 final class TenantCatalogCache {
   private static final Logger log = LoggerFactory.getLogger(TenantCatalogCache.class);
 
+  private static final int READS_OF_NEW_SERVER = 10;
   private static final Comparator<Snapshot> RECENCY =
       Comparator.comparingLong(Snapshot::server).thenComparingLong(Snapshot::version);
 
@@ -113,15 +114,22 @@ final class TenantCatalogCache {
   /** Returns the cached catalog, unless it is older than the given revision. */
   CompletionStage<Snapshot> load(String tenant, long minRevision) {
     Snapshot current = current(tenant);
-    return current.version() >= Math.max(0, minRevision) && isOfThisServer(current)
-        ? CompletableFuture.completedStage(current)
-        : readCoalesced(tenant)
+    if (current.version() >= Math.max(0, minRevision)) {
+      return isOfThisServer(current) ? CompletableFuture.completedStage(current) : readFromNewServer(tenant, READS_OF_NEW_SERVER);
+    }
+    return readCoalesced(tenant)
             .thenCompose(
                 it ->
                     // That read may have started before the change.
                     it.version() >= minRevision
                         ? CompletableFuture.completedStage(it)
                         : readCoalesced(tenant));
+  }
+
+  /** The first reads after a restart can fail while the pool replaces its connections. */
+  private CompletionStage<Snapshot> readFromNewServer(String tenant, int attempts) {
+    CompletionStage<Snapshot> read = readCoalesced(tenant);
+    return attempts == 1 ? read : read.exceptionallyCompose(_ -> readFromNewServer(tenant, attempts - 1));
   }
 
   /** Shares one read among all concurrent callers. */

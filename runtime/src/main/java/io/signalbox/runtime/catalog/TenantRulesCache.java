@@ -1,5 +1,8 @@
 package io.signalbox.runtime.catalog;
 
+import java.util.stream.Collectors;
+import io.signalbox.protocol.outage.OutageSettings;
+import java.util.Set;
 import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.protocol.connection.TenantConnections;
 import java.util.concurrent.CompletionStage;
@@ -26,6 +29,13 @@ public final class TenantRulesCache {
    */
   public CompletionStage<TenantRules> load(String tenant) {
     return load(tenant, 0);
+  }
+
+  /** Returns the loaded tenants that have model calls which go on without the database. */
+  public Set<String> continuingTenants(OutageSettings settings) {
+    return catalogs.loaded().keySet().stream()
+        .filter(it -> settings.anyChoosesContinue(it, current(it).modelRoutes().values()))
+        .collect(Collectors.toSet());
   }
 
   /** Returns the stored secrets and providers, which change together with the rules. */

@@ -51,7 +51,7 @@ final class LifecycleSinkTable {
     Sql.update(
         connection,
         "insert into lifecycle_sink (name, xid, ordering)"
-            + " values (?, pg_snapshot_xmin(pg_current_snapshot()), 0)"
+            + " values (?, (select settled_xid()), 0)"
             + " on conflict do nothing",
         sink);
     return Sql.update(
@@ -90,7 +90,7 @@ final class LifecycleSinkTable {
               from event_journal j
              where (j.xid, j.ordering) > (
                  select s.xid, s.ordering from lifecycle_sink s where s.name = ?)
-               and j.xid < pg_snapshot_xmin(pg_current_snapshot())
+               and j.xid < (select settled_xid())
              order by j.xid, j.ordering limit ?
             """;
     try (ResultSet row = Sql.open(connection, 20, sql, sink, batch)) {

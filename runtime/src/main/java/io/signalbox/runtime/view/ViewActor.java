@@ -228,6 +228,9 @@ public final class ViewActor {
             select o.fault, (select count(*) from (select 1 from event_journal_live j
                 where (j.xid, j.ordering) > (o.xid, o.ordering)
                 order by j.xid, j.ordering limit ?) as behind) as lag,
+                   greatest(0, (select extract(epoch from now()) * 1000 - j.write_timestamp
+                    from event_journal_live j where (j.xid, j.ordering) > (o.xid, o.ordering)
+                    order by j.xid, j.ordering limit 1))::bigint as age_millis,
                    (select count(*) from run_view
                     where jsonb_path_exists(waiting_for, '$[*] ? (@ starts with "outcome ")')) as unknown
             from view_offset o where o.name = 'views'
@@ -235,7 +238,7 @@ public final class ViewActor {
             row -> {
               String fault = row.getString("fault");
               return fault == null
-                  ? (Reply) new Reply.Backlog(row.getLong("lag"), row.getLong("unknown"))
+                  ? (Reply) new Reply.Backlog(row.getLong("lag"), row.getLong("unknown"), Duration.ofMillis(row.getLong("age_millis")))
                   : busy("The views have stopped: " + fault);
             },
             MAX_COUNTED_LAG)

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads the journal after the views' offset. A row is read only after every transaction that
+ * Reads the journal after the views' offset. A row is read only after every transaction of this database that
  * started no later has ended, because only then can no earlier row appear.
  */
 final class ViewOffsetTable {
@@ -18,7 +18,7 @@ final class ViewOffsetTable {
       select o.fault is not null as faulted,
         (select true from event_journal_live j
           where (j.xid, j.ordering) > (o.xid, o.ordering)
-            and j.xid < pg_snapshot_xmin(pg_current_snapshot())
+            and j.xid < (select settled_xid())
           order by j.xid, j.ordering limit 1) is not null as pending,
         greatest(o.xid::text::numeric, coalesce(
             (select j.xid::text::numeric from event_journal_live j order by j.xid desc limit 1), 0))
@@ -35,7 +35,7 @@ final class ViewOffsetTable {
         from (
           select * from event_journal_live
           where (xid, ordering) > (cast(? as xid8), ?)
-            and xid < pg_snapshot_xmin(pg_current_snapshot())
+            and xid < (select settled_xid())
           order by xid, ordering limit ?) next) j
       where j.before < ?
       order by j.xid, j.ordering

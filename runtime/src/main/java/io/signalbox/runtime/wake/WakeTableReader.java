@@ -51,7 +51,7 @@ final class WakeTableReader {
       """;
   private static final String CAUGHT_UP =
       """
-      select pg_snapshot_xmin(pg_current_snapshot()) >= cast(? as xid8)
+      select (select settled_xid()) >= cast(? as xid8)
         and (select true from event_journal_live j
           where (j.xid, j.ordering) > (o.xid, o.ordering) and j.xid < cast(? as xid8)
           order by j.xid, j.ordering limit 1) is null as caught_up

@@ -1,5 +1,9 @@
 package io.signalbox.runtime.access;
 
+import java.util.concurrent.CompletionStage;
+import java.util.Optional;
+import io.signalbox.protocol.access.Principal;
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.RefusalException;
@@ -13,7 +17,9 @@ import org.junit.jupiter.api.Test;
 class CredentialCacheTest {
   private static final AuthenticationResult UNKNOWN = new AuthenticationResult.Unknown();
 
-  private final CredentialCache cache = new CredentialCache(() -> {});
+  private static final AuthenticationResult VALID = new AuthenticationResult.Authenticated(new Principal("acme", "service:a", Set.of(), false, Optional.empty(), Optional.empty()));
+
+private final CredentialCache cache = new CredentialCache(_ -> {});
   private final List<CompletableFuture<AuthenticationResult>> lookups = new ArrayList<>();
 
   @Test
@@ -44,7 +50,28 @@ class CredentialCacheTest {
     assertThat(lookups).hasSize(2);
   }
 
-  private void request(long millis) {
+  @Test
+  void aKeyInSteadyUseIsReadAgainWithoutAWait() {
+    request(0);
+    lookups.getFirst().complete(VALID);
+    assertThat(request(600)).isCompletedWithValue(VALID);
+    assertThat(request(700)).isCompletedWithValue(VALID);
+    lookups.get(1).complete(UNKNOWN);
+    assertThat(request(1_000)).isCompletedWithValue(UNKNOWN);
+    assertThat(lookups).hasSize(2);
+  }
+
+  @Test
+  void aBackgroundReadDoesNotUndoARevocation() {
+    request(0);
+    lookups.getFirst().complete(VALID);
+    request(600);
+    cache.clear();
+    lookups.get(1).complete(VALID);
+    assertThat(request(700)).isNotDone();
+  }
+
+  private CompletionStage<AuthenticationResult> request(long millis) { return
     cache.get(
         "hash",
         Instant.ofEpochMilli(millis),

@@ -1,5 +1,7 @@
 package io.signalbox.http.llm.exchange;
 
+import io.signalbox.http.admission.OutageGate;
+import java.util.function.Supplier;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.RunEntityClient;
@@ -59,7 +61,8 @@ final class HeldReplyWait {
     if (!isJoinable() || !tenants.contains(call.tenant())) {
       return Optional.empty();
     }
-    Optional<RunId> run = store.find(call.tenant(), requestKey());
+    Supplier<Optional<RunId>> lookup = () -> store.find(call.tenant(), requestKey());
+ Optional<RunId> run = call.request().getAttribute(OutageGate.KEY).map(it -> it.findUnlessContinuing(lookup)).orElseGet(lookup);
     if (run.isPresent() && !canDeliver(runs, run.get())) {
       forget(new HeldReplyStore.Call(run.get(), 0));
       return Optional.empty();

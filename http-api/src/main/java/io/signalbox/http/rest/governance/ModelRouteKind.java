@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.governance;
 
+import io.signalbox.protocol.model.OutageChoice;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.model.ChatFormat;
@@ -71,7 +72,8 @@ public record ModelRouteKind() implements ResourceKind<ModelRoute> {
             .any("content")
             .map(
                 _ ->
-                    ContentRetention.parse(fields.choice("content", List.of("keep", "metadata")))));
+                    ContentRetention.parse(fields.choice("content", List.of("keep", "metadata")))),
+ fields.any("onOutage").map(_ -> OutageChoice.parse(fields.choice("onOutage", List.of("wait", "continue")))));
   }
 
   /** Models that have a weight but no order share the first position. */

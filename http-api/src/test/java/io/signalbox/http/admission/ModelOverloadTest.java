@@ -1,0 +1,74 @@
+package io.signalbox.http.admission;
+
+import java.util.ArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import java.util.function.Function;
+import java.util.concurrent.Future;
+import java.util.List;
+import io.signalbox.http.core.ProblemException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class ModelOverloadTest {
+  private final AtomicLong nanos = new AtomicLong();
+  private Duration journalDelay = Duration.ZERO;
+  private final AdmissionController admission = new AdmissionController(
+          AdmissionSettings.from(ConfigFactory.load().getConfig("signalbox.http.admission")),
+          Runnable::run, () -> journalDelay, () -> false, nanos::get);
+
+  @Test
+  void aFloodIsAnsweredWithinASecondAndAnotherTeamDoesNotWait() {
+    List<CompletableFuture<?>> flood = new ArrayList<>();
+    for (int tenth = 0; tenth < 40; tenth++) {
+      flood.addAll(send("flood", 100));
+      assertThat(send("search", 1).getFirst()).isCompleted();
+      passATenthOfASecond(Duration.ofMillis(100));
+    }
+    assertThat(flood.subList(0, 3_300)).allMatch(Future::isDone).anyMatch(CompletableFuture::isCompletedExceptionally);
+  }
+
+  @Test
+  void aSlowMachineWithFewRequestsRefusesNone() {
+    passATenthOfASecond(Duration.ofSeconds(2));
+    List<CompletableFuture<?>> calls = send("search", 100);
+    assertThat(calls.getLast()).isNotDone();
+    for (int tenth = 0; tenth < 10; tenth++) {
+      passATenthOfASecond(Duration.ofSeconds(2));
+    }
+    assertThat(calls).allMatch(it -> it.state() == Future.State.SUCCESS);
+  }
+
+  @Test
+  void aStalledJournalHoldsNoModelCallBack() {
+    journalDelay = Duration.ofSeconds(30);
+    passATenthOfASecond(Duration.ZERO);
+    assertThat(send("search", 500)).allMatch(it -> it.state() == Future.State.SUCCESS);
+  }
+
+  @Test
+  void aTeamLeavesConnectionsToTheOthers() {
+    LongLivedConnectionLimiter limiter = new LongLivedConnectionLimiter(10);
+    Function<String, CompletionStage<?>> open = team -> limiter.withStream(new AdmissionParty("acme", team), CompletableFuture::new);
+    assertThat(Stream.generate(() -> open.apply("flood")).limit(9)).hasSize(9);
+    assertThatThrownBy(() -> open.apply("flood")).isInstanceOf(ProblemException.class);
+    assertThat(open.apply("search")).isNotDone();
+  }
+
+  private List<CompletableFuture<?>> send(String team, int calls) {
+    return Stream.<CompletableFuture<?>>generate(() -> admission.admit(new AdmissionParty("acme", team), AdmissionController.Kind.MODEL_CALL).toCompletableFuture()).limit(calls).toList();
+  }
+
+  private void passATenthOfASecond(Duration threadDelay) {
+    for (int i = 0; i < AdmissionController.TICKS_PER_WINDOW; i++) {
+      nanos.addAndGet(10_000_000);
+      admission.recordDelay(threadDelay.toNanos());
+      admission.onTick();
+    }
+  }
+}

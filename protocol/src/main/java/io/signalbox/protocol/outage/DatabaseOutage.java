@@ -1,0 +1,111 @@
+package io.signalbox.protocol.outage;
+
+import org.apache.pekko.actor.typed.ActorSystem;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import io.signalbox.protocol.ErrorCode;
+import java.util.function.LongSupplier;
+import java.util.Optional;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.support.concurrent.StageFailures;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+
+/**
+ * Tells every part of a node whether the database is away, and lets model requests wait for it. The
+ * node's write probe supplies the facts. Thread-safe.
+ */
+public final class DatabaseOutage implements Extension {
+  /** A paused server fails nothing, so a probe that takes this long counts as an outage. */
+  private static final Duration STALL = Duration.ofSeconds(1);
+
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+
+  private static final ExtensionId<DatabaseOutage> ID =
+      new ExtensionId<>() {
+        @Override
+        public DatabaseOutage createExtension(ActorSystem<?> system) {
+          return new DatabaseOutage(
+              OutageSettings.from(system.settings().config()), System::nanoTime);
+        }
+      };
+
+  private final OutageSettings settings;
+  private final LongSupplier nanoTime;
+  private volatile Optional<Doubt> doubt = Optional.empty();
+
+  /** The start of the first probe since the last successful one, and whether a probe has failed. */
+  private record Doubt(long sinceNanos, boolean hasFailed) {}
+
+  public DatabaseOutage(OutageSettings settings, LongSupplier nanoTime) {
+    this.settings = settings;
+    this.nanoTime = nanoTime;
+  }
+
+  public static DatabaseOutage of(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  public OutageSettings settings() {
+    return settings;
+  }
+
+  /** Records that a probe tries to write. One thread at a time may probe. */
+  public void beginProbe() {
+    doubt = doubt.or(() -> Optional.of(new Doubt(nanoTime.getAsLong(), false)));
+  }
+
+  /** Records whether the probe's write was committed. */
+  public void endProbe(boolean committed) {
+    doubt = committed ? Optional.empty() : doubt.map(it -> new Doubt(it.sinceNanos(), true));
+  }
+
+  /** Returns how long the database has been away, or nothing if it accepts writes. */
+  public Optional<Duration> duration() {
+    return doubt.flatMap(
+        it ->
+            Optional.of(Duration.ofNanos(nanoTime.getAsLong() - it.sinceNanos()))
+                .filter(age -> it.hasFailed() || age.compareTo(STALL) >= 0));
+  }
+
+  public boolean isAway() {
+    return duration().isPresent();
+  }
+
+  /** Returns whether the database is away, and not yet for longer than calls may continue. */
+  public boolean allowsContinuing() {
+    return duration().filter(it -> it.compareTo(settings.continueFor()) < 0).isPresent();
+  }
+
+  /**
+   * Repeats a step while it is refused for want of the database, up to the longest wait. The step
+   * must be safe to repeat. This method blocks.
+   */
+  public <T> T retry(Supplier<T> step) {
+    long deadline = nanoTime.getAsLong() + settings.maxWait().toNanos();
+    while (true) {
+      try {
+        return step.get();
+      } catch (RefusalException e) {
+        if (!isUnavailable(e) || nanoTime.getAsLong() - deadline >= 0) {
+          throw e;
+        }
+      }
+      Blocking.pause(RETRY_INTERVAL);
+    }
+  }
+
+  /** Returns whether a failure is the refusal of a step that needed the database. */
+  public static boolean isUnavailable(Throwable failure) {
+    return StageFailures.unwrap(failure) instanceof RefusalException it
+        && it.refusal().code().equals(ErrorCode.DATABASE_UNAVAILABLE.asField());
+  }
+
+  /** Returns the refusal of a step that needs the database while it is away. */
+  public static RefusalException unavailable() {
+    return RefusalException.busy(
+            "The database is unreachable or does not accept writes. Retry later.")
+        .withCode(ErrorCode.DATABASE_UNAVAILABLE);
+  }
+}
