@@ -13,6 +13,7 @@ import io.signalbox.bench.knowledge.KnowledgeBenchmark;
 import io.signalbox.bench.listen.ListenBench;
 import io.signalbox.bench.memory.MemoryBenchmark;
 import io.signalbox.bench.model.ModelBenchmark;
+import io.signalbox.bench.outage.OutageBenchmark;
 import io.signalbox.bench.partitions.PartitionsBench;
 import io.signalbox.bench.quota.QuotaBenchmark;
 import io.signalbox.bench.rolling.RollingRestartBenchmark;
@@ -50,6 +51,7 @@ public final class Main {
               Map.entry("governance", new GovernanceBench()),
               Map.entry("hostile", new HostileBench()),
               Map.entry("listen", new ListenBench()),
+              Map.entry("outage", new OutageBenchmark()),
               Map.entry("partitions", new PartitionsBench()),
               Map.entry("quota", new QuotaBenchmark()),
               Map.entry("rolling", new RollingRestartBenchmark()),

@@ -1,6 +1,5 @@
 package io.signalbox.boot;
 
-import io.signalbox.protocol.outage.OutageSettings;
 import com.typesafe.config.Config;
 import io.signalbox.agents.AgentsSettings;
 import io.signalbox.boot.cluster.ClusterFormation;
@@ -19,6 +18,7 @@ import io.signalbox.boot.telemetry.OtlpSettings;
 import io.signalbox.extension.ExtensionRegistry;
 import io.signalbox.http.HttpSettings;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.protocol.outage.OutageSettings;
 import io.signalbox.runtime.RuntimeSettings;
 import io.signalbox.runtime.audit.CheckpointSigner;
 import java.io.IOException;
@@ -90,7 +90,7 @@ public final class GatewayNode implements AutoCloseable {
   public static void validateSettings(Config config) throws InvalidConfigurationException {
     BootSettings settings = BootSettings.from(config);
     var _ = HttpSettings.from(config);
- var _ = OutageSettings.from(config);
+    var _ = OutageSettings.from(config);
     ExtensionRegistry extensions = ExtensionRegistry.installed();
     extensions.validate(config);
     var _ = AgentsSettings.from(config, Optional.empty(), extensions.tools(config));

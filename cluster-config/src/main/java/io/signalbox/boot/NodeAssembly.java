@@ -1,6 +1,5 @@
 package io.signalbox.boot;
 
-import io.signalbox.protocol.outage.OutageSettings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.signalbox.agents.AgentsModule;
@@ -28,6 +27,7 @@ import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.protocol.memory.MemoryServices;
 import io.signalbox.protocol.openapi.ToolSources;
+import io.signalbox.protocol.outage.OutageSettings;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer;
@@ -84,7 +84,7 @@ final class NodeAssembly implements AutoCloseable {
         throws InvalidConfigurationException {
       try {
         extensions.validate(config);
- var _ = OutageSettings.from(config);
+        var _ = OutageSettings.from(config);
         return new ModuleSettings(
             adminKey,
             HttpSettings.from(config),

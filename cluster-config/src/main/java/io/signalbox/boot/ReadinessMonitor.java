@@ -1,17 +1,16 @@
 package io.signalbox.boot;
 
-import io.signalbox.protocol.outage.DatabaseOutage;
-import io.signalbox.protocol.outage.OutageSettings;
-import java.util.Set;
-import java.util.function.Supplier;
 import io.signalbox.boot.database.JournalLatency;
 import io.signalbox.boot.database.WriteProbe;
 import io.signalbox.boot.telemetry.NodeMetrics;
 import io.signalbox.http.HealthCheck;
+import io.signalbox.protocol.outage.DatabaseOutage;
+import io.signalbox.protocol.outage.OutageSettings;
 import io.signalbox.protocol.view.ViewQuery;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -20,6 +19,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -40,7 +40,7 @@ final class ReadinessMonitor implements AutoCloseable {
 
   private final ActorSystem<?> system;
   private final WriteProbe probe;
- private final DatabaseOutage outage;
+  private final DatabaseOutage outage;
   private final CompletableFuture<List<HealthCheck>> ready = new CompletableFuture<>();
   private final AtomicReference<Optional<ActorRef<ViewQuery>>> views =
       new AtomicReference<>(Optional.empty());
@@ -50,12 +50,12 @@ final class ReadinessMonitor implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("health").factory());
 
   private volatile Supplier<Set<String>> continuingTenants = Set::of;
- private long lastHealthyNanos;
+  private long lastHealthyNanos;
 
- ReadinessMonitor(ActorSystem<?> system, WriteProbe probe) {
+  ReadinessMonitor(ActorSystem<?> system, WriteProbe probe) {
     this.system = system;
     this.probe = probe;
- this.outage = DatabaseOutage.of(system);
+    this.outage = DatabaseOutage.of(system);
     scheduleNext(Duration.ZERO);
   }
 
@@ -70,8 +70,8 @@ final class ReadinessMonitor implements AutoCloseable {
 
   /** Records that all modules have started and that the views can be queried. */
   void modulesStarted(ActorRef<ViewQuery> viewsActor, Supplier<Set<String>> continuing) {
- continuingTenants = continuing;
- views.set(Optional.of(viewsActor));
+    continuingTenants = continuing;
+    views.set(Optional.of(viewsActor));
   }
 
   @Override
@@ -92,11 +92,15 @@ final class ReadinessMonitor implements AutoCloseable {
   private Duration runChecks() {
     HealthCheck database = checkDatabase();
     // Waiting for the views of a database that is away would only delay the report.
-    HealthCheck lists = database.up() ? checkViews() : new HealthCheck("views", false, "wait for the database");
+    HealthCheck lists =
+        database.up() ? checkViews() : new HealthCheck("views", false, "wait for the database");
     if (lists.up()) {
       lastHealthyNanos = System.nanoTime();
     }
-    List<HealthCheck> checks = toleratesOutage() ? List.of(database.tolerated(), checkCluster(), lists.tolerated()) : List.of(database, checkCluster(), lists);
+    List<HealthCheck> checks =
+        toleratesOutage()
+            ? List.of(database.tolerated(), checkCluster(), lists.tolerated())
+            : List.of(database, checkCluster(), lists);
     checks.forEach(check -> NodeMetrics.recordReadiness(check.name(), check.up()));
     boolean up = checks.stream().allMatch(HealthCheck::up);
     boolean wasUp = latest.getAndSet(checks).stream().allMatch(HealthCheck::up);
@@ -117,7 +121,8 @@ final class ReadinessMonitor implements AutoCloseable {
     Duration unhealthy = Duration.ofNanos(System.nanoTime() - lastHealthyNanos);
     return ready.isDone()
         && ((settings.staysReady() && unhealthy.compareTo(settings.maxWait()) < 0)
-            || (!continuingTenants.get().isEmpty() && unhealthy.compareTo(settings.continueFor()) < 0));
+            || (!continuingTenants.get().isEmpty()
+                && unhealthy.compareTo(settings.continueFor()) < 0));
   }
 
   private void scheduleNext(Duration pause) {

@@ -1,6 +1,5 @@
 package io.signalbox.http;
 
-import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.http.admission.OutageGate;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.ErrorCode;
@@ -9,6 +8,7 @@ import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
 import io.signalbox.protocol.access.CallerAuthenticator;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.outage.DatabaseOutage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,11 +56,15 @@ final class AccessWatcher {
     final String credential;
     final Principal principal;
     final Consumer<ProblemException> end;
- final boolean isModelCall;
+    final boolean isModelCall;
     final AtomicInteger unverifiedChecks = new AtomicInteger();
 
-    OpenRequest(HttpRequest request, String credential, Principal principal, Consumer<ProblemException> end) {
- this.isModelCall = request.getAttribute(OutageGate.KEY).isPresent();
+    OpenRequest(
+        HttpRequest request,
+        String credential,
+        Principal principal,
+        Consumer<ProblemException> end) {
+      this.isModelCall = request.getAttribute(OutageGate.KEY).isPresent();
       this.credential = credential;
       this.principal = principal;
       this.end = end;
@@ -90,7 +94,8 @@ final class AccessWatcher {
       Principal principal,
       CompletionStage<HttpResponse> response) {
     CompletableFuture<HttpResponse> result = new CompletableFuture<>();
-    OpenRequest waiting = new OpenRequest(request, credential, principal, result::completeExceptionally);
+    OpenRequest waiting =
+        new OpenRequest(request, credential, principal, result::completeExceptionally);
     open.add(waiting);
     var _ =
         response.whenComplete(
@@ -125,7 +130,9 @@ final class AccessWatcher {
             .watchTermination(
                 (killSwitch, done) -> {
                   OpenRequest stream =
-                      new OpenRequest(request, credential,
+                      new OpenRequest(
+                          request,
+                          credential,
                           principal,
                           isSubscription ? _ -> killSwitch.shutdown() : killSwitch::abort);
                   open.add(stream);
@@ -138,10 +145,10 @@ final class AccessWatcher {
   private void checkAll() {
     Map<String, List<OpenRequest>> due = new HashMap<>();
     boolean isDatabaseAway = DatabaseOutage.of(system).isAway();
- for (OpenRequest request : open) {
- if (isDatabaseAway && request.isModelCall) {
- continue; // A reply that is being paid for must outlast the outage.
- }
+    for (OpenRequest request : open) {
+      if (isDatabaseAway && request.isModelCall) {
+        continue; // A reply that is being paid for must outlast the outage.
+      }
       int checks = request.unverifiedChecks.getAndIncrement();
       if (checks > MAX_UNVERIFIED_CHECKS) {
         end(
@@ -170,16 +177,18 @@ final class AccessWatcher {
     if (!(reply instanceof Authenticated(Principal current))) {
       end(request, RequestAuthenticator.rejection(reply));
     } else if (hasLostAccess(request.principal, current)) {
-      end(
-          request,
-          lostAccess());
+      end(request, lostAccess());
     } else {
       request.unverifiedChecks.set(1);
     }
   }
 
   static ProblemException lostAccess() {
-    return ProblemException.of(403, "not-allowed", "The caller lost a role or permission while this request was open. Send it again.").withCode(ErrorCode.PERMISSION_DENIED);
+    return ProblemException.of(
+            403,
+            "not-allowed",
+            "The caller lost a role or permission while this request was open. Send it again.")
+        .withCode(ErrorCode.PERMISSION_DENIED);
   }
 
   static boolean hasLostAccess(Principal before, Principal now) {

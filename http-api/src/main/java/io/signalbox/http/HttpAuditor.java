@@ -72,7 +72,8 @@ final class HttpAuditor {
       if (!match.endpoint().method().equals("GET") || RequestAuthenticator.hasCredential(request)) {
         recordRejection(request, match, Optional.empty(), failure);
       }
-    } else if (visitor instanceof RequestCaller.Local(Optional<Principal> caller, String _, boolean _)
+    } else if (visitor
+            instanceof RequestCaller.Local(Optional<Principal> caller, String _, boolean _)
         && caller.isPresent()
         && isFirstLoginInInterval(caller.get())) {
       Principal principal = caller.get();

@@ -1,18 +1,18 @@
 package io.signalbox.http;
 
-import io.signalbox.http.core.ClientConnections;
-import io.signalbox.protocol.support.concurrent.Blocking;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import io.signalbox.protocol.outage.DatabaseOutage;
-import java.time.Duration;
-import java.util.concurrent.Future;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
-import java.util.Optional;
 import io.signalbox.http.admission.OutageGate;
-import io.signalbox.protocol.access.Principal;
+import io.signalbox.http.core.ClientConnections;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.outage.DatabaseOutage;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
@@ -22,41 +22,56 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  *
  * @param waiting limits the requests that wait before their caller is known
  */
-record OutageAuthenticator(RequestAuthenticator authenticator, DatabaseOutage outage, ClientConnections connections, LongLivedConnectionLimiter waiting) {
+record OutageAuthenticator(
+    RequestAuthenticator authenticator,
+    DatabaseOutage outage,
+    ClientConnections connections,
+    LongLivedConnectionLimiter waiting) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   /** A scrape does not wait for the database to return. */
   CompletionStage<RequestCaller> authenticateScrape(HttpRequest request) {
     Future<RequestCaller> lookup = authenticator.resolveCaller(request).toCompletableFuture();
-    return Blocking.runOnVirtualThread(() -> await(lookup).or(() -> recall(request)).orElseThrow(DatabaseOutage::unavailable));
+    return Blocking.runOnVirtualThread(
+        () -> await(lookup).or(() -> recall(request)).orElseThrow(DatabaseOutage::unavailable));
   }
 
   /** Authenticates a model call. A recalled caller still has to pass the request's gate. */
   CompletionStage<RequestCaller> authenticateModelCall(HttpRequest request, boolean mayRecall) {
     if (!outage.isAway()) {
-      CompletableFuture<RequestCaller> cached = authenticator.resolveCaller(request).toCompletableFuture();
+      CompletableFuture<RequestCaller> cached =
+          authenticator.resolveCaller(request).toCompletableFuture();
       if (cached.state() == Future.State.SUCCESS) {
         return cached;
       }
     }
     Supplier<Optional<RequestCaller>> known = () -> recall(request).filter(_ -> mayRecall);
-    Supplier<RequestCaller> attempt = () -> lookUp(request).or(known).orElseThrow(DatabaseOutage::unavailable);
-    return known.get().map(CompletableFuture::completedStage)
-        .orElseGet(() -> waiting.withConnection("", () -> Blocking.runOnVirtualThread(() -> outage.retry(attempt))));
+    Supplier<RequestCaller> attempt =
+        () -> lookUp(request).or(known).orElseThrow(DatabaseOutage::unavailable);
+    return known
+        .get()
+        .map(CompletableFuture::completedStage)
+        .orElseGet(
+            () ->
+                waiting.withConnection(
+                    "", () -> Blocking.runOnVirtualThread(() -> outage.retry(attempt))));
   }
 
   /** Returns the model request with its gate. */
   HttpRequest withGate(HttpRequest request, Principal caller, boolean isRecalled) {
-    return request.addAttribute(OutageGate.KEY, new OutageGate(outage, !isRecalled, () -> verify(request, caller)));
+    return request.addAttribute(
+        OutageGate.KEY, new OutageGate(outage, !isRecalled, () -> verify(request, caller)));
   }
 
   private void verify(HttpRequest request, Principal before) {
     if (connections.hasClosed(request)) {
       // A client that gave up has probably sent the request again, and must not pay twice.
-      throw ProblemException.notReady("The client left while its request waited for the database.", Duration.ofSeconds(1));
+      throw ProblemException.notReady(
+          "The client left while its request waited for the database.", Duration.ofSeconds(1));
     }
     RequestCaller now = lookUp(request).orElseThrow(DatabaseOutage::unavailable);
-    if (!(now instanceof RequestCaller.Local local) || AccessWatcher.hasLostAccess(before, local.principal().orElseThrow())) {
+    if (!(now instanceof RequestCaller.Local local)
+        || AccessWatcher.hasLostAccess(before, local.principal().orElseThrow())) {
       throw AccessWatcher.lostAccess();
     }
   }
@@ -66,7 +81,9 @@ record OutageAuthenticator(RequestAuthenticator authenticator, DatabaseOutage ou
   }
 
   private Optional<RequestCaller> lookUp(HttpRequest request) {
-    return outage.isAway() ? Optional.empty() : await(authenticator.resolveCaller(request).toCompletableFuture());
+    return outage.isAway()
+        ? Optional.empty()
+        : await(authenticator.resolveCaller(request).toCompletableFuture());
   }
 
   /** Returns nothing if the database cannot answer. The lookup has a timeout of its own. */

@@ -1,6 +1,5 @@
 package io.signalbox.http;
 
-import java.time.Duration;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -17,6 +16,7 @@ import io.signalbox.protocol.access.CallerAuthenticator;
 import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -124,7 +124,9 @@ final class RequestAuthenticator {
   /** Returns the last known caller during a database outage of the given length. */
   Optional<RequestCaller> recall(HttpRequest request, Duration outage) {
     String credential = credentialOf(request);
-    return access.recall(credential, outage).map(it -> new RequestCaller.Local(Optional.of(it), credential, true));
+    return access
+        .recall(credential, outage)
+        .map(it -> new RequestCaller.Local(Optional.of(it), credential, true));
   }
 
   CompletionStage<RequestCaller> resolveCaller(HttpRequest request) {

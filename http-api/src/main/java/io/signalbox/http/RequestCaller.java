@@ -12,7 +12,8 @@ sealed interface RequestCaller {
    * @param credential the secret that authenticated the principal, for checking it again
    * @param isRecalled whether the principal is only the last known holder of the credential
    */
-  record Local(Optional<Principal> principal, String credential, boolean isRecalled) implements RequestCaller {
+  record Local(Optional<Principal> principal, String credential, boolean isRecalled)
+      implements RequestCaller {
     Local(Optional<Principal> principal, String credential) {
       this(principal, credential, false);
     }

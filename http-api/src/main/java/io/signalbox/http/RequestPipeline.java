@@ -1,15 +1,12 @@
 package io.signalbox.http;
 
-import io.signalbox.http.admission.AdmissionParty;
-import io.signalbox.http.core.ClientConnections;
-import io.signalbox.protocol.outage.DatabaseOutage;
-import io.signalbox.protocol.job.JobRequest;
-import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.admission.AdmissionController;
+import io.signalbox.http.admission.AdmissionParty;
+import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ClientConnections;
 import io.signalbox.http.core.ContentReadings;
-import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.HttpEndpoint.Access;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
@@ -27,7 +24,9 @@ import io.signalbox.http.runs.RunCredentialFilter;
 import io.signalbox.http.scim.ScimResponses;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
+import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.support.concurrent.InFlightWork;
 import java.time.Duration;
 import java.util.Optional;
@@ -52,14 +51,12 @@ final class RequestPipeline {
 
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
 
-  
-
   private final ActorSystem<?> system;
   private final HttpSettings settings;
   private final RequestRouter router;
   private final RequestAuthenticator authenticator;
   private final OutageAuthenticator outageAuthenticator;
- private final AccessWatcher watcher;
+  private final AccessWatcher watcher;
   private final HomeClusterProxy homeClusterProxy;
   private final IdempotencyFilter idempotency;
   private final BlobInliner blobInliner;
@@ -88,8 +85,14 @@ final class RequestPipeline {
     this.settings = settings;
     this.router = router;
     this.authenticator = authenticator;
-    this.outageAuthenticator = new OutageAuthenticator(authenticator, DatabaseOutage.of(system), ClientConnections.of(system), new LongLivedConnectionLimiter((int) Math.ceil(settings.connections() * settings.admission().longRequestShare())));
- this.watcher = watcher;
+    this.outageAuthenticator =
+        new OutageAuthenticator(
+            authenticator,
+            DatabaseOutage.of(system),
+            ClientConnections.of(system),
+            new LongLivedConnectionLimiter(
+                (int) Math.ceil(settings.connections() * settings.admission().longRequestShare())));
+    this.watcher = watcher;
     this.homeClusterProxy = homeClusterProxy;
     this.idempotency = idempotency;
     this.blobInliner = modules.blobInliner();
@@ -211,7 +214,8 @@ final class RequestPipeline {
     }
   }
 
-  private CompletionStage<RequestCaller> authenticate(HttpRequest request, RequestRouter.Match match) {
+  private CompletionStage<RequestCaller> authenticate(
+      HttpRequest request, RequestRouter.Match match) {
     boolean isOpen = match.endpoint().access() == Access.OPEN;
     if (!isOpen && isModelCall(request)) {
       return outageAuthenticator.authenticateModelCall(request, !needsRun(request, match));
@@ -222,15 +226,20 @@ final class RequestPipeline {
   }
 
   private static boolean needsRun(HttpRequest request, RequestRouter.Match match) {
-    return match.path().containsKey(JobRequest.JOB) || request.getHeader(IdempotencyFilter.HEADER).isPresent();
+    return match.path().containsKey(JobRequest.JOB)
+        || request.getHeader(IdempotencyFilter.HEADER).isPresent();
   }
 
-  private CompletionStage<HttpResponse> serveLocal(HttpRequest received, RequestRouter.Match match, RequestCaller.Local local) {
+  private CompletionStage<HttpResponse> serveLocal(
+      HttpRequest received, RequestRouter.Match match, RequestCaller.Local local) {
     Optional<Principal> caller = local.principal();
     if (caller.isEmpty()) {
       return serve(received, match, caller);
     }
-    HttpRequest request = isModelCall(received) ? outageAuthenticator.withGate(received, caller.get(), local.isRecalled()) : received;
+    HttpRequest request =
+        isModelCall(received)
+            ? outageAuthenticator.withGate(received, caller.get(), local.isRecalled())
+            : received;
     return watcher.watch(request, local.credential(), caller.get(), serve(request, match, caller));
   }
 
@@ -249,7 +258,8 @@ final class RequestPipeline {
    * Waits for admission. Unauthenticated callers share one queue, and health checks and static
    * documents never wait.
    */
-  private CompletionStage<Done> admit(HttpRequest request, RequestRouter.Match match, Optional<Principal> principal) {
+  private CompletionStage<Done> admit(
+      HttpRequest request, RequestRouter.Match match, Optional<Principal> principal) {
     if (principal.isEmpty() && !match.endpoint().isOfTheApi()) {
       return CompletableFuture.completedStage(Done.getInstance());
     }
@@ -259,7 +269,8 @@ final class RequestPipeline {
     } else if (isModelCall(request) && !needsRun(request, match)) {
       kind = AdmissionController.Kind.MODEL_CALL;
     }
-    return admission.admit(principal.map(it -> AdmissionParty.of(request, it)).orElse(AdmissionParty.ANONYMOUS), kind);
+    return admission.admit(
+        principal.map(it -> AdmissionParty.of(request, it)).orElse(AdmissionParty.ANONYMOUS), kind);
   }
 
   private CompletionStage<ApiResponse> execute(

@@ -28,7 +28,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * page.
  */
 final class SiteRoutes {
- static final String METRICS = "/metrics";
+  static final String METRICS = "/metrics";
 
   private static final ContentType PROMETHEUS =
       ContentTypes.create(MediaTypes.text("plain"), HttpCharsets.UTF_8);

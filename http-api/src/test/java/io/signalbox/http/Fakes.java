@@ -339,7 +339,8 @@ final class Fakes {
                 it.replyTo().tell(new ViewQuery.Reply.Searches(List.of(it.search())));
             case ViewQuery.DeleteSearch it ->
                 it.replyTo().tell(new ViewQuery.Reply.Searches(List.of()));
-            case ViewQuery.GetLag it -> it.replyTo().tell(new ViewQuery.Reply.Backlog(0, 0, Duration.ZERO));
+            case ViewQuery.GetLag it ->
+                it.replyTo().tell(new ViewQuery.Reply.Backlog(0, 0, Duration.ZERO));
           }
           return Behaviors.same();
         });

@@ -1,7 +1,5 @@
 package io.signalbox.runtime;
 
-import io.signalbox.protocol.outage.DatabaseOutage;
-import java.util.function.Supplier;
 import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.access.AccessServices;
@@ -17,6 +15,7 @@ import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.notify.ApprovalLinkCommand;
 import io.signalbox.protocol.notify.Notification;
+import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.run.Outcome;
@@ -72,6 +71,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -107,7 +107,8 @@ public final class RuntimeModule {
       AccessServices access,
       AuditArchive audit,
       Function<String, CompletionStage<ModelCallRules>> modelCallRules,
-      TenantConnectionSource connections, Supplier<Set<String>> continuingTenants,
+      TenantConnectionSource connections,
+      Supplier<Set<String>> continuingTenants,
       TranscriptAnalyzer transcripts) {}
 
   /** Creates this node's store for large values, which needs only the database. */
@@ -260,7 +261,7 @@ public final class RuntimeModule {
                 .load(tenant)
                 .thenApply(it -> it.forModelCalls(settings.isMetadataOnly(tenant))),
         catalog.tenantRules().connections(),
- () -> catalog.tenantRules().continuingTenants(DatabaseOutage.of(system).settings()),
+        () -> catalog.tenantRules().continuingTenants(DatabaseOutage.of(system).settings()),
         new BackgroundTranscriptAnalyzer(catalog.tenantRules()::load));
   }
 

@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -46,6 +47,30 @@ public final class BenchPostgres implements AutoCloseable {
   /** Kills the server with SIGKILL. It restarts immediately at the same address. */
   public void kill() {
     ProcessHandle.of(running.pid()).ifPresent(ProcessHandle::destroyForcibly);
+  }
+
+  /** Sends a signal, such as {@code STOP}, to the server and then to each of its processes. */
+  public void signal(String name) throws IOException, InterruptedException {
+    ProcessHandle server = ProcessHandle.of(running.pid()).orElseThrow();
+    signal(name, server);
+    for (ProcessHandle child : server.children().toList()) {
+      signal(name, child);
+    }
+  }
+
+  private static void signal(String name, ProcessHandle process)
+      throws IOException, InterruptedException {
+    try {
+      ExternalCommand.run(
+          Path.of("/"),
+          Duration.ofSeconds(10),
+          Map.of(),
+          List.of("kill", "-" + name, Long.toString(process.pid())));
+    } catch (IOException e) {
+      if (process.isAlive()) {
+        throw e;
+      }
+    }
   }
 
   /** Creates an empty database, replacing any existing one of that name. */

@@ -12,6 +12,9 @@ import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.kit.RetryingClusterClient;
 import io.signalbox.bench.kit.ScratchDirectory;
+import io.signalbox.bench.traffic.BudgetedModelAccess;
+import io.signalbox.bench.traffic.StandInModelServer;
+import io.signalbox.bench.traffic.TokenPace;
 import io.signalbox.boot.postgres.RetryPause;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,7 +27,8 @@ import java.util.Set;
 
 /**
  * Gracefully restarts each of three nodes under load. Nodes that started from another build are
- * replaced by this one. Exits with 1 if a request fails despite retries.
+ * replaced by this one. Exits with 1 if a request fails despite retries, a model stream breaks, or
+ * the budget differs from the provider's bill.
  */
 public final class RollingRestartBenchmark implements Benchmark {
   private static final String WORKFLOW =
@@ -37,6 +41,8 @@ public final class RollingRestartBenchmark implements Benchmark {
 
   private static final String SESSION = "/v1/agents/old/sessions/old";
   private static final int EXCHANGES = 52;
+  private static final int STREAMS = 4;
+  private static final TokenPace PACE = TokenPace.slow(1);
   // Requests per second; more than the callers can complete.
   private static final int SATURATING_RATE = 10_000;
   private static final Duration WINDOW = Duration.ofSeconds(15);
@@ -67,13 +73,13 @@ public final class RollingRestartBenchmark implements Benchmark {
       throws IOException, InterruptedException {
     Duration steady = Duration.ofSeconds(options.number("seconds", options.quick() ? 10 : 30));
     int rate = options.number("rate", 50);
-    try (BenchPostgres postgres = BenchPostgres.start(scratch.folder().resolve("postgres"));
+    try (StandInModelServer model = StandInModelServer.start();
+        BenchPostgres postgres = BenchPostgres.start(scratch.folder().resolve("postgres"));
         BenchCluster cluster =
             BenchCluster.start(
                 scratch.folder().resolve("data"),
                 postgres.createDatabase("rolling"),
-                List.of(
-                    "-Xms512m", "-Xmn256m", "-XX:TieredStopAtLevel=" + (options.quick() ? 1 : 4)),
+                flags(model, options.quick()),
                 initialClassPath,
                 3)) {
       try (BenchHttpConnection connection = cluster.running().getFirst().startServer().connect()) {
@@ -89,7 +95,12 @@ public final class RollingRestartBenchmark implements Benchmark {
       }
       warmUp(cluster, options.quick() ? 1 : MAX_WINDOWS);
       Duration settle = options.quick() ? SETTLE.dividedBy(4) : SETTLE;
-      try (RollingRestartLoad callers = new RollingRestartLoad(cluster, rate)) {
+      model.setPace(PACE);
+      RollingStreamLoad streams =
+          new RollingStreamLoad(
+              cluster, BudgetedModelAccess.createKey(client), PACE, STREAMS, PACE.total());
+      try (streams;
+          RollingRestartLoad callers = new RollingRestartLoad(cluster, rate)) {
         RetryPause.of(steady);
         callers.setPhase(RollingRestartLoad.Phase.DURING);
         List<Double> leaveSeconds = restart(cluster, settle);
@@ -102,9 +113,29 @@ public final class RollingRestartBenchmark implements Benchmark {
         }
         System.out.print(
             options.json() ? toJson(stats, leaveSeconds) + "\n" : toText(stats, leaveSeconds));
-        return stats.values().stream().allMatch(it -> it.failed == 0) ? 0 : 1;
+        if (stats.values().stream().anyMatch(it -> it.failed > 0)) {
+          return 1;
+        }
       }
+      return matchesBill(model, client) && streams.allCompleted() ? 0 : 1;
     }
+  }
+
+  private static List<String> flags(StandInModelServer model, boolean quick) {
+    List<String> flags = new ArrayList<>(BudgetedModelAccess.systemProperties(model.address()));
+    flags.addAll(List.of("-Xms512m", "-Xmn256m", "-XX:TieredStopAtLevel=" + (quick ? 1 : 4)));
+    return flags;
+  }
+
+  /** Each call's price is rounded to a millionth of a dollar. */
+  private static boolean matchesBill(StandInModelServer model, RetryingClusterClient client)
+      throws IOException {
+    RetryPause.of(SETTLE.dividedBy(4));
+    long counted = Math.round(BudgetedModelAccess.spent(client) * 1e6);
+    ProgressLog.print(
+        "%d model calls cost %d millionths of a dollar, and the budget counts %d"
+            .formatted(model.calls(), model.billedMicros(), counted));
+    return Math.abs(counted - model.billedMicros()) <= model.calls();
   }
 
   /**

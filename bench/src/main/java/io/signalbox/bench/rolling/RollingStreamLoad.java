@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /**
  * Keeps model streams open on a cluster. Every second caller makes its calls in jobs, which usually
@@ -125,6 +126,16 @@ final class RollingStreamLoad implements AutoCloseable {
     return attempts.entrySet().stream()
         .filter(it -> it.getValue().equals(node) && it.getKey().totals().peakOpen() > 0)
         .count();
+  }
+
+  /** Returns whether there were streams in jobs and outside them, and all of them arrived. */
+  boolean allCompleted() {
+    return Stream.of(false, true)
+        .allMatch(
+            inJob ->
+                count(inJob, StreamOutcome.COMPLETED) > 0
+                    && count(inJob, StreamOutcome.BROKEN) == 0
+                    && count(inJob, StreamOutcome.UNANSWERED) == 0);
   }
 
   int count(boolean inJob, StreamOutcome outcome) {

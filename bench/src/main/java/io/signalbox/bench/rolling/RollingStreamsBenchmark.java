@@ -74,13 +74,7 @@ public final class RollingStreamsBenchmark implements Benchmark {
       results.count("callsReceivedByTheModel", model.calls());
       results.put("dollarsSpent", BudgetedModelAccess.spent(RetryingClusterClient.of(cluster)));
       results.print(options);
-      for (boolean inJob : List.of(false, true)) {
-        passed &=
-            load.count(inJob, RollingStreamLoad.StreamOutcome.COMPLETED) > 0
-                && load.count(inJob, RollingStreamLoad.StreamOutcome.BROKEN) == 0
-                && load.count(inJob, RollingStreamLoad.StreamOutcome.UNANSWERED) == 0;
-      }
-      return passed ? 0 : 1;
+      return passed && load.allCompleted() ? 0 : 1;
     }
   }
 

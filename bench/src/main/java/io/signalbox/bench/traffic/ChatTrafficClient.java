@@ -19,7 +19,9 @@ import java.util.concurrent.ConcurrentLinkedDeque;
  * connection whenever none is idle, so it never delays a call.
  */
 public final class ChatTrafficClient implements AutoCloseable {
-  private static final int TIMEOUT_MILLIS = 30_000;
+  /** This exceeds the time for which a call waits for the database. */
+  private static final int TIMEOUT_MILLIS = 90_000;
+
   private static final int MAX_REASON_LENGTH = 200;
 
   /** Servers close idle connections, and a call must not fail because of that. */

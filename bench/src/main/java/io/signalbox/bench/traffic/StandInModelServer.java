@@ -16,6 +16,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.DoubleAdder;
 
 /**
  * A model on loopback that speaks the Chat Completions API. It answers a plain request at once, and
@@ -50,6 +51,7 @@ public final class StandInModelServer implements AutoCloseable {
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final ScheduledExecutorService ticker = Executors.newSingleThreadScheduledExecutor();
   private final AtomicLong calls = new AtomicLong();
+  private final DoubleAdder billedMicros = new DoubleAdder();
   private volatile TokenPace pace = TokenPace.AGENT;
 
   private StandInModelServer() throws IOException {}
@@ -73,6 +75,11 @@ public final class StandInModelServer implements AutoCloseable {
   /** Returns the number of calls received so far. */
   public long calls() {
     return calls.get();
+  }
+
+  /** Returns the price of those calls in millionths of a US dollar, at the rates of gpt-4o. */
+  public long billedMicros() {
+    return Math.round(billedMicros.sum());
   }
 
   private void accept() {
@@ -102,6 +109,8 @@ public final class StandInModelServer implements AutoCloseable {
           continue;
         }
         calls.incrementAndGet();
+        billedMicros.add(
+            2.5 * promptTokens(request.bytes) + 10 * (request.streams ? pace.tokens() : 1));
         if (request.streams) {
           stream(out, request.bytes, pace);
         } else {
@@ -197,8 +206,12 @@ public final class StandInModelServer implements AutoCloseable {
     }
   }
 
+  private static int promptTokens(int requestBytes) {
+    return requestBytes / 4;
+  }
+
   private static String usage(int requestBytes, int tokens) {
-    int prompt = requestBytes / 4;
+    int prompt = promptTokens(requestBytes);
     return ",\"usage\":{\"prompt_tokens\":"
         + prompt
         + ",\"completion_tokens\":"

@@ -104,14 +104,19 @@ public final class ClusterFormation {
   }
 
   /** Joins an existing cluster or forms a new one. */
-  public static void join(ActorSystem<?> system, ClusterSettings settings, NodeRegistry.ConnectionSource database) {
+  public static void join(
+      ActorSystem<?> system, ClusterSettings settings, NodeRegistry.ConnectionSource database) {
     Cluster cluster = Cluster.get(system);
     if (!settings.seeds().isEmpty()) {
       List<Address> seeds =
           settings.seeds().stream().map(seed -> address(system.name(), seed)).toList();
       if (seeds.getFirst().equals(cluster.selfMember().address())) {
- Thread.ofVirtual().name("joining").start(() -> new FirstSeedJoiner(seeds, database).join(system));
- } else { cluster.manager().tell(new JoinSeedNodes(seeds)); }
+        Thread.ofVirtual()
+            .name("joining")
+            .start(() -> new FirstSeedJoiner(seeds, database).join(system));
+      } else {
+        cluster.manager().tell(new JoinSeedNodes(seeds));
+      }
     } else if (settings.discovery().method() == DiscoverySettings.Method.NONE) {
       cluster.manager().tell(Join.create(cluster.selfMember().address()));
     } else {

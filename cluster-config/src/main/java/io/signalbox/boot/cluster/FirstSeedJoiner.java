@@ -1,20 +1,20 @@
 package io.signalbox.boot.cluster;
 
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.AddressFromURIString;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
-import java.util.concurrent.Future;
-import org.apache.pekko.cluster.typed.JoinSeedNodes;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Future;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.JoinSeedNodes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.sql.SQLException;
-import java.util.Set;
-import io.signalbox.runtime.storage.Sql;
-import org.apache.pekko.actor.Address;
-import org.apache.pekko.cluster.typed.Cluster;
 
 /**
  * Joins the first seed to its cluster. Pekko lets that node found a cluster whenever the others are
@@ -49,19 +49,26 @@ record FirstSeedJoiner(List<Address> seeds, NodeRegistry.ConnectionSource databa
         Cluster.get(system).manager().tell(new JoinSeedNodes(contacts));
         asked = contacts;
       }
-    } while (!Blocking.awaitDone(stopped, POLL_INTERVAL) && ClusterFormation.members(system).isEmpty());
+    } while (!Blocking.awaitDone(stopped, POLL_INTERVAL)
+        && ClusterFormation.members(system).isEmpty());
   }
 
   /** Returns the nodes to ask. Only a list that begins with this node lets it found a cluster. */
   List<Address> findContacts() {
     try (Connection connection = database.open()) {
-      List<Address> working = Sql.query(connection, SELECT_WORKING,
-          row -> AddressFromURIString.parse(row.getString("address")),
-          seeds.getFirst().toString(), seeds.stream().map(Address::toString).toList());
+      List<Address> working =
+          Sql.query(
+              connection,
+              SELECT_WORKING,
+              row -> AddressFromURIString.parse(row.getString("address")),
+              seeds.getFirst().toString(),
+              seeds.stream().map(Address::toString).toList());
       return working.isEmpty() ? seeds : working;
     } catch (SQLException e) {
       log.debug("Could not read the working nodes.", e);
-      return NO_REGISTRY.contains(String.valueOf(e.getSQLState())) ? seeds : seeds.subList(1, seeds.size());
+      return NO_REGISTRY.contains(String.valueOf(e.getSQLState()))
+          ? seeds
+          : seeds.subList(1, seeds.size());
     }
   }
 }

@@ -1,10 +1,10 @@
 package io.signalbox.boot.telemetry;
 
-import java.time.Duration;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,7 +31,11 @@ public final class NodeMetrics {
           .withoutTags();
 
   private static final Gauge VIEW_AGE =
-      Kamon.gauge("signalbox.views.age", "Age of the first journal row that the views have not processed yet", MeasurementUnit.time().seconds()).withoutTags();
+      Kamon.gauge(
+              "signalbox.views.age",
+              "Age of the first journal row that the views have not processed yet",
+              MeasurementUnit.time().seconds())
+          .withoutTags();
   private static final Gauge UNSETTLED =
       Kamon.gauge(
               "signalbox.runs.unsettled",
@@ -100,7 +104,7 @@ public final class NodeMetrics {
 
   /** Records the cluster-wide backlog that the views report. */
   public static void recordBacklog(long rows, long unsettled, Duration age) {
- var _ = VIEW_AGE.update(age.toMillis() / 1e3);
+    var _ = VIEW_AGE.update(age.toMillis() / 1e3);
     var _ = UNSETTLED.update((double) unsettled);
     var _ = VIEW_LAG.update((double) rows);
   }

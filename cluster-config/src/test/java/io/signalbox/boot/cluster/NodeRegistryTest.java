@@ -1,8 +1,5 @@
 package io.signalbox.boot.cluster;
 
-import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.AddressFromURIString;
-import java.sql.SQLException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,12 +7,15 @@ import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.postgres.RetryPause;
 import java.io.IOException;
 import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.AddressFromURIString;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -113,13 +113,21 @@ class NodeRegistryTest {
   @Test
   void theFirstSeedFoundsNoClusterWhileAnotherNodeWorksOrMayWork() throws Exception {
     Address other = AddressFromURIString.parse("pekko://signalbox@127.0.0.1:2");
-    List<Address> seeds = List.of(AddressFromURIString.parse("pekko://signalbox@127.0.0.1:1"), other);
-    FirstSeedJoiner joiner = new FirstSeedJoiner(seeds, () -> DriverManager.getConnection(DATABASE.url(), DATABASE.user(), DATABASE.password()));
+    List<Address> seeds =
+        List.of(AddressFromURIString.parse("pekko://signalbox@127.0.0.1:1"), other);
+    FirstSeedJoiner joiner =
+        new FirstSeedJoiner(
+            seeds,
+            () ->
+                DriverManager.getConnection(DATABASE.url(), DATABASE.user(), DATABASE.password()));
     assertThat(joiner.findContacts()).isEqualTo(seeds);
     try (var _ = enter(other.toString(), other.toString())) {
       assertThat(joiner.findContacts()).containsExactly(other);
     }
-    NodeRegistry.ConnectionSource away = () -> { throw new SQLException("The connection was refused.", "08001"); };
+    NodeRegistry.ConnectionSource away =
+        () -> {
+          throw new SQLException("The connection was refused.", "08001");
+        };
     assertThat(new FirstSeedJoiner(seeds, away).findContacts()).containsExactly(other);
   }
 

@@ -1,6 +1,5 @@
 package io.signalbox.boot.views;
 
-import io.signalbox.runtime.storage.Sql;
 import static io.signalbox.boot.views.TestJournalWriter.begin;
 import static io.signalbox.boot.views.TestJournalWriter.turn;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +14,7 @@ import io.signalbox.protocol.view.AffectedRun;
 import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -69,9 +69,12 @@ class JournalReaderTest {
       other.setAutoCommit(false);
       Sql.execute(other, "select pg_current_xact_id()");
       TestJournalWriter.write(own, "t|later", 1, begin());
-      Sql.update(own, "update event_journal set write_timestamp = extract(epoch from now() - interval '1 hour') * 1000");
+      Sql.update(
+          own,
+          "update event_journal set write_timestamp = extract(epoch from now() - interval '1 hour') * 1000");
       own.commit();
-      assertThat(((Reply.Backlog) views.ask(ViewQuery.GetLag::new)).age().toMinutes()).isBetween(59L, 70L);
+      assertThat(((Reply.Backlog) views.ask(ViewQuery.GetLag::new)).age().toMinutes())
+          .isBetween(59L, 70L);
       views.reader();
       views.caughtUp();
       assertThat(views.ids("t")).containsExactly("later");

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Replaces three nodes of an earlier release with nodes of this build, one at a time and under
- * load. The property {@code signalbox.upgrade.from} lists the releases, separated by commas. Each
- * is a commit or the folder of a built checkout.
+ * load, which includes model calls under a budget. The property {@code signalbox.upgrade.from}
+ * lists the releases, separated by commas. Each is a commit or the folder of a built checkout.
  */
 @Tag("long")
 class UpgradeJourney {

@@ -1,6 +1,5 @@
 package io.signalbox.http.admission;
 
-import java.util.function.LongSupplier;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.ErrorCode;
 import java.lang.management.ManagementFactory;
@@ -12,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import kamon.Kamon;
 import kamon.metric.Metric;
@@ -22,8 +22,8 @@ import scala.concurrent.ExecutionContext;
 /**
  * Admission control for HTTP requests. While the node keeps up, every request starts immediately.
  * When work queues up inside the node, requests are admitted at the rate it can sustain, with a
- * fair share for each tenant and team, and the rest wait in bounded queues. Excess requests get a 503 with
- * Retry-After before memory runs out.
+ * fair share for each tenant and team, and the rest wait in bounded queues. Excess requests get a
+ * 503 with Retry-After before memory runs out.
  */
 public final class AdmissionController {
   private static final Duration TICK = Duration.ofMillis(10);
@@ -51,7 +51,7 @@ public final class AdmissionController {
   private final Executor dispatcher;
   private final Supplier<Duration> journalLatency;
   private final BooleanSupplier heapFull;
- private final LongSupplier nanoTime;
+  private final LongSupplier nanoTime;
   private final DoubleSupplier cpuLoad = new CpuLoadMonitor();
   private final FairShareQueues<Waiter> queues;
 
@@ -59,7 +59,7 @@ public final class AdmissionController {
   private final long[] delays = new long[TICKS_PER_WINDOW];
   private AdmissionRate rate = AdmissionRate.UNLIMITED;
   private int tick;
- private int nextSample;
+  private int nextSample;
   private int admitted;
   private double perSecond;
   private int heapFullWindows;
@@ -86,9 +86,10 @@ public final class AdmissionController {
       AdmissionSettings settings,
       Executor dispatcher,
       Supplier<Duration> journalLatency,
-      BooleanSupplier heapFull, LongSupplier nanoTime) {
- this.nanoTime = nanoTime;
- this.lastDistributionNanos = nanoTime.getAsLong();
+      BooleanSupplier heapFull,
+      LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    this.lastDistributionNanos = nanoTime.getAsLong();
     this.settings = settings;
     this.dispatcher = dispatcher;
     this.journalLatency = journalLatency;
@@ -109,7 +110,8 @@ public final class AdmissionController {
             settings,
             dispatcher::execute,
             journalLatency,
-            new HeapPressureMonitor(settings.heap()), System::nanoTime);
+            new HeapPressureMonitor(settings.heap()),
+            System::nanoTime);
     // The timer's own thread submits the task, so the measured time is the wait for a dispatcher
     // thread. Model calls also wait for the carrier of a virtual thread.
     Executor probe =
@@ -145,8 +147,8 @@ public final class AdmissionController {
   public CompletionStage<Done> admit(AdmissionParty party, Kind kind) {
     synchronized (queues) {
       modelCallLead += kind == Kind.MODEL_CALL ? 1 : -1;
- boolean isLimited = kind == Kind.MODEL_CALL ? isShortOfCpu : !rate.isUnlimited();
- if (kind == Kind.URGENT || (!isLimited && heapFullWindows == 0)) {
+      boolean isLimited = kind == Kind.MODEL_CALL ? isShortOfCpu : !rate.isUnlimited();
+      if (kind == Kind.URGENT || (!isLimited && heapFullWindows == 0)) {
         queues.recordAdmission(party);
         admitted++;
         return Admitted.IMMEDIATELY;
@@ -192,7 +194,7 @@ public final class AdmissionController {
     DISPATCHER_DELAY.withoutTags().record(nanos);
     synchronized (queues) {
       delays[nextSample] = nanos;
- nextSample = (nextSample + 1) % delays.length;
+      nextSample = (nextSample + 1) % delays.length;
     }
   }
 
@@ -207,8 +209,9 @@ public final class AdmissionController {
       double share = rate.perSecond() * Math.min(1, (now - lastDistributionNanos) / 1e9);
       lastDistributionNanos = now;
       // A few waiting requests are no excess, however slow the machine is.
- boolean isCrowded = queues.waiting() > settings.minRate();
- overdue = queues.removeExpired(it -> now - it.enqueuedNanos() > timeout(it, isCrowded).toNanos());
+      boolean isCrowded = queues.waiting() > settings.minRate();
+      overdue =
+          queues.removeExpired(it -> now - it.enqueuedNanos() > timeout(it, isCrowded).toNanos());
       next = rate.isUnlimited() ? queues.releaseAll() : queues.distribute(share);
       admitted += next.size();
     }
@@ -223,7 +226,9 @@ public final class AdmissionController {
   }
 
   private Duration timeout(Waiter waiter, boolean isCrowded) {
-    return isCrowded && waiter.kind() == Kind.MODEL_CALL ? settings.modelCalls().queueTimeout() : settings.queueTimeout();
+    return isCrowded && waiter.kind() == Kind.MODEL_CALL
+        ? settings.modelCalls().queueTimeout()
+        : settings.queueTimeout();
   }
 
   private Duration toleratedDelay() {
@@ -250,8 +255,8 @@ public final class AdmissionController {
         rate.adjust(
             new AdmissionRate.Window(overdue, load, perSecond, waiting > 0), settings.minRate());
     isShortOfCpu = !rate.isUnlimited() && (isShortOfCpu || threadsAreLate || load > 1);
- modelCallLead *= 0.8;
- queues.decay(IDLE_WINDOWS);
+    modelCallLead *= 0.8;
+    queues.decay(IDLE_WINDOWS);
     checkMemory();
   }
 

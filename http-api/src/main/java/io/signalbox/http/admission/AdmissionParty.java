@@ -1,7 +1,7 @@
 package io.signalbox.http.admission;
 
-import io.signalbox.protocol.access.Principal;
 import io.signalbox.http.core.RequestOwner;
+import io.signalbox.protocol.access.Principal;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**

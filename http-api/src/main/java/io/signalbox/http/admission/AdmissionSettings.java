@@ -27,7 +27,8 @@ public record AdmissionSettings(
     int maxQueued,
     Duration queueTimeout,
     double heap,
-    double longRequestShare, ModelCalls modelCalls) {
+    double longRequestShare,
+    ModelCalls modelCalls) {
   /** The stricter limits for model calls that need no run. */
   public record ModelCalls(Duration delay, Duration queueTimeout) {}
 
@@ -41,11 +42,21 @@ public record AdmissionSettings(
           "burst",
           "max-queued",
           "queue-timeout",
-          "model-delay", "model-queue-timeout", "heap",
+          "model-delay",
+          "model-queue-timeout",
+          "heap",
           "long-request-share");
 
   public AdmissionSettings {
-    for (Duration it : new Duration[] {delay, singleTenantDelay, journalDelay, queueTimeout, modelCalls.delay(), modelCalls.queueTimeout()}) {
+    for (Duration it :
+        new Duration[] {
+          delay,
+          singleTenantDelay,
+          journalDelay,
+          queueTimeout,
+          modelCalls.delay(),
+          modelCalls.queueTimeout()
+        }) {
       require(it.isPositive(), "every duration must be positive");
     }
     require(
@@ -73,7 +84,9 @@ public record AdmissionSettings(
         config.getInt("max-queued"),
         config.getDuration("queue-timeout"),
         config.getDouble("heap"),
-        config.getDouble("long-request-share"), new ModelCalls(config.getDuration("model-delay"), config.getDuration("model-queue-timeout")));
+        config.getDouble("long-request-share"),
+        new ModelCalls(
+            config.getDuration("model-delay"), config.getDuration("model-queue-timeout")));
   }
 
   private static void require(boolean condition, String message) {

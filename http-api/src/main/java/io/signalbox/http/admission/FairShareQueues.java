@@ -1,23 +1,23 @@
 package io.signalbox.http.admission;
 
-import java.util.Collection;
-import java.util.function.ToDoubleFunction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.DoubleSummaryStatistics;
-import java.util.function.ObjDoubleConsumer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ObjDoubleConsumer;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 
 /**
  * Decides which request starts next under overload. Permits are distributed evenly among active
- * tenants, and each tenant's permits among its teams. Unused permits go to the others (max-min fairness). A team that stays below its
- * share therefore never waits, however much the others request. This class uses no clock and is not
- * thread-safe.
+ * tenants, and each tenant's permits among its teams. Unused permits go to the others (max-min
+ * fairness). A team that stays below its share therefore never waits, however much the others
+ * request. This class uses no clock and is not thread-safe.
  *
  * @param <T> the type of a waiting item
  */
@@ -62,7 +62,9 @@ final class FairShareQueues<T> {
 
   private Collection<List<PartyQueue<T>>> byTenant() {
     Map<String, List<PartyQueue<T>>> tenants = new HashMap<>();
-    queues.forEach((party, queue) -> tenants.computeIfAbsent(party.tenant(), _ -> new ArrayList<>()).add(queue));
+    queues.forEach(
+        (party, queue) ->
+            tenants.computeIfAbsent(party.tenant(), _ -> new ArrayList<>()).add(queue));
     return tenants.values();
   }
 
@@ -84,7 +86,10 @@ final class FairShareQueues<T> {
 
   /** Returns whether any tenant's demand is less than half of an even share. */
   boolean isDemandUneven() {
-    DoubleSummaryStatistics demand = byTenant().stream().mapToDouble(teams -> teams.stream().mapToDouble(FairShareQueues::demand).sum()).summaryStatistics();
+    DoubleSummaryStatistics demand =
+        byTenant().stream()
+            .mapToDouble(teams -> teams.stream().mapToDouble(FairShareQueues::demand).sum())
+            .summaryStatistics();
     return 2 * demand.getMin() < demand.getAverage();
   }
 
@@ -123,12 +128,21 @@ final class FairShareQueues<T> {
    * Distributes permits and returns the items that may start now, in round-robin order of parties.
    */
   List<T> distribute(double permits) {
-    divide(permits, byTenant(), teams -> teams.stream().mapToDouble(this::missingPermits).sum(),
-        (teams, ofTenant) -> divide(ofTenant, teams, this::missingPermits, (queue, share) -> queue.permits += share));
+    divide(
+        permits,
+        byTenant(),
+        teams -> teams.stream().mapToDouble(this::missingPermits).sum(),
+        (teams, ofTenant) ->
+            divide(
+                ofTenant, teams, this::missingPermits, (queue, share) -> queue.permits += share));
     return dequeueReady();
   }
 
-  private static <R> void divide(double permits, Collection<R> receivers, ToDoubleFunction<R> need, ObjDoubleConsumer<R> give) {
+  private static <R> void divide(
+      double permits,
+      Collection<R> receivers,
+      ToDoubleFunction<R> need,
+      ObjDoubleConsumer<R> give) {
     double remaining = permits;
     List<R> byNeed = receivers.stream().sorted(Comparator.comparingDouble(need)).toList();
     for (int i = 0; i < byNeed.size(); i++) {

@@ -1,11 +1,9 @@
 package io.signalbox.http.admission;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.signalbox.http.core.ApiResponse;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
-import com.google.common.collect.Multiset;
-import com.google.common.collect.HashMultiset;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -21,7 +19,7 @@ public final class LongLivedConnectionLimiter {
 
   private final int maxPerTenant;
   private final Multiset<String> openByTenant = HashMultiset.create();
- private final Multiset<AdmissionParty> openByParty = HashMultiset.create();
+  private final Multiset<AdmissionParty> openByParty = HashMultiset.create();
 
   public LongLivedConnectionLimiter(int maxPerTenant) {
     this.maxPerTenant = maxPerTenant;
@@ -29,13 +27,14 @@ public final class LongLivedConnectionLimiter {
 
   /** Runs long-lasting work and counts one connection against the tenant until it completes. */
   public <T> CompletionStage<T> withConnection(String tenant, Supplier<CompletionStage<T>> work) {
- return hold(new AdmissionParty(tenant, ""), work);
- }
+    return hold(new AdmissionParty(tenant, ""), work);
+  }
 
- private <T> CompletionStage<T> hold(AdmissionParty party, Supplier<CompletionStage<T>> work) {
- int maxOfParty = party.team().isEmpty() ? maxPerTenant : maxPerTenant - maxPerTenant / 10;
- synchronized (openByTenant) {
-      if (openByTenant.count(party.tenant()) >= maxPerTenant || openByParty.count(party) >= maxOfParty) {
+  private <T> CompletionStage<T> hold(AdmissionParty party, Supplier<CompletionStage<T>> work) {
+    int maxOfParty = party.team().isEmpty() ? maxPerTenant : maxPerTenant - maxPerTenant / 10;
+    synchronized (openByTenant) {
+      if (openByTenant.count(party.tenant()) >= maxPerTenant
+          || openByParty.count(party) >= maxOfParty) {
         throw AdmissionController.reject(
             "Too many streams and long polls are open. Close one or retry later.", RETRY_AFTER);
       }
@@ -56,11 +55,12 @@ public final class LongLivedConnectionLimiter {
   public CompletionStage<ApiResponse> withStream(
       String tenant, Supplier<CompletionStage<ApiResponse>> work) {
     return withStream(new AdmissionParty(tenant, ""), work);
- }
+  }
 
- /** Counts a team's stream. A team leaves a tenth of its tenant's connections to the others. */
- public CompletionStage<ApiResponse> withStream(AdmissionParty party, Supplier<CompletionStage<ApiResponse>> work) {
- return hold(party, () -> work.get().thenApply(response -> trackStream(party, response)));
+  /** Counts a team's stream. A team leaves a tenth of its tenant's connections to the others. */
+  public CompletionStage<ApiResponse> withStream(
+      AdmissionParty party, Supplier<CompletionStage<ApiResponse>> work) {
+    return hold(party, () -> work.get().thenApply(response -> trackStream(party, response)));
   }
 
   /**
@@ -86,7 +86,7 @@ public final class LongLivedConnectionLimiter {
   private void adjustCount(AdmissionParty party, int delta) {
     synchronized (openByTenant) {
       openByTenant.setCount(party.tenant(), openByTenant.count(party.tenant()) + delta);
- openByParty.setCount(party, openByParty.count(party) + delta);
+      openByParty.setCount(party, openByParty.count(party) + delta);
     }
   }
 }

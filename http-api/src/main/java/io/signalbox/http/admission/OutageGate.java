@@ -1,12 +1,12 @@
 package io.signalbox.http.admission;
 
-import io.signalbox.protocol.support.concurrent.Blocking;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import java.util.Optional;
-import java.util.function.Supplier;
 import com.google.common.base.Suppliers;
 import io.signalbox.protocol.outage.DatabaseOutage;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
 
 /**
@@ -16,16 +16,19 @@ import org.apache.pekko.http.javadsl.model.AttributeKey;
  */
 public final class OutageGate {
   /** The attribute under which a client's model request carries its gate. */
-  public static final AttributeKey<OutageGate> KEY = AttributeKey.create("outage-gate", OutageGate.class);
+  public static final AttributeKey<OutageGate> KEY =
+      AttributeKey.create("outage-gate", OutageGate.class);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
- private final DatabaseOutage outage;
+  private final DatabaseOutage outage;
   private final Runnable verifyCaller;
   private boolean isVerified;
- private boolean mayContinue;
+  private boolean mayContinue;
 
-  /** Creates a gate whose {@code verifyCaller} throws if the caller has left or has lost any access. */
+  /**
+   * Creates a gate whose {@code verifyCaller} throws if the caller has left or has lost any access.
+   */
   public OutageGate(DatabaseOutage outage, boolean isVerified, Runnable verifyCaller) {
     this.outage = outage;
     this.isVerified = isVerified;
@@ -39,7 +42,7 @@ public final class OutageGate {
    */
   public void pass(boolean continues) {
     mayContinue = continues;
- if (continues && outage.allowsContinuing()) {
+    if (continues && outage.allowsContinuing()) {
       return;
     }
     if (outage.isAway()) {
@@ -54,7 +57,8 @@ public final class OutageGate {
 
   /** Makes a lookup that a continuing call does without. Any other call waits for it. */
   public <T> Optional<T> findUnlessContinuing(Supplier<Optional<T>> lookup) {
-    Supplier<CompletableFuture<Optional<T>>> started = Suppliers.memoize(() -> Blocking.runOnVirtualThread(() -> outage.retry(lookup)));
+    Supplier<CompletableFuture<Optional<T>>> started =
+        Suppliers.memoize(() -> Blocking.runOnVirtualThread(() -> outage.retry(lookup)));
     while (!(mayContinue && outage.allowsContinuing())) {
       if (Blocking.awaitDone(started.get(), POLL_INTERVAL)) {
         return Blocking.join(started.get());

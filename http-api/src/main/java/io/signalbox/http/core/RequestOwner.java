@@ -45,8 +45,14 @@ public final class RequestOwner {
   /** Returns the caller's own team that the request names, or else the one that pays by default. */
   public static Optional<String> teamOf(HttpRequest request, Principal principal) {
     Membership membership = principal.membership();
-    return membership.namedTeam()
-        .or(() -> request.getHeader(TEAM_HEADER).map(HttpHeader::value).filter(membership.teams()::contains))
+    return membership
+        .namedTeam()
+        .or(
+            () ->
+                request
+                    .getHeader(TEAM_HEADER)
+                    .map(HttpHeader::value)
+                    .filter(membership.teams()::contains))
         .or(membership::payingTeam);
   }
 

@@ -1,12 +1,11 @@
 package io.signalbox.http.llm;
 
-import io.signalbox.http.admission.AdmissionParty;
-import io.signalbox.protocol.outage.DatabaseOutage;
-import io.signalbox.http.admission.OutageGate;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.admission.AdmissionParty;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
+import io.signalbox.http.admission.OutageGate;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ClientConnections;
@@ -25,6 +24,7 @@ import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.model.ChatFormat;
+import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.thread.ThreadStore;
@@ -79,19 +79,29 @@ public final class ModelRequestService {
   /** Answers a request. The parser runs on a virtual thread. */
   CompletionStage<ApiResponse> serve(ApiCall call, Supplier<ModelEndpointRequest> parser) {
     return streamLimiter.withStream(
-        AdmissionParty.of(call.request(), call.caller()), () -> exchanges.serve(() -> admitWhenAvailable(call, parser.get())));
+        AdmissionParty.of(call.request(), call.caller()),
+        () -> exchanges.serve(() -> admitWhenAvailable(call, parser.get())));
   }
 
   /** Admission sends and stores nothing, so it can be repeated until the database is back. */
-  private ModelExchangeService.Admission admitWhenAvailable(ApiCall call, ModelEndpointRequest sent) {
+  private ModelExchangeService.Admission admitWhenAvailable(
+      ApiCall call, ModelEndpointRequest sent) {
     DatabaseOutage outage = DatabaseOutage.of(system);
     String model = sent.request().model();
-    boolean needsRun = JobService.isJobRequest(call) || call.seed().isPresent() || model.startsWith(AdmittedRequest.AGENT_PREFIX);
-    boolean continues = !needsRun && outage.settings().choosesContinue(call.tenant(), authorizer.rules(call).findRoute(model));
-    return outage.retry(() -> {
-      call.request().getAttribute(OutageGate.KEY).ifPresent(it -> it.pass(continues));
-      return admit(call, sent);
-    });
+    boolean needsRun =
+        JobService.isJobRequest(call)
+            || call.seed().isPresent()
+            || model.startsWith(AdmittedRequest.AGENT_PREFIX);
+    boolean continues =
+        !needsRun
+            && outage
+                .settings()
+                .choosesContinue(call.tenant(), authorizer.rules(call).findRoute(model));
+    return outage.retry(
+        () -> {
+          call.request().getAttribute(OutageGate.KEY).ifPresent(it -> it.pass(continues));
+          return admit(call, sent);
+        });
   }
 
   /** Sends a request of any API to the given model, and returns the whole reply. */

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.admission.AdmissionController.Kind;
+import io.signalbox.http.core.ProblemException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class AdmissionControllerTest {
- private static final AdmissionParty ACME = new AdmissionParty("acme", "");
+  private static final AdmissionParty ACME = new AdmissionParty("acme", "");
 
   private final AtomicBoolean full = new AtomicBoolean();
   private final AdmissionController admission =
@@ -20,7 +20,8 @@ class AdmissionControllerTest {
           AdmissionSettings.from(ConfigFactory.load().getConfig("signalbox.http.admission")),
           Runnable::run,
           () -> Duration.ZERO,
-          full::get, System::nanoTime);
+          full::get,
+          System::nanoTime);
 
   @BeforeEach
   void memoryRunsShort() {

@@ -1,26 +1,31 @@
 package io.signalbox.http.admission;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import com.typesafe.config.ConfigFactory;
-import java.time.Duration;
-import java.util.function.Function;
-import java.util.concurrent.Future;
-import java.util.List;
-import io.signalbox.http.core.ProblemException;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigFactory;
+import io.signalbox.http.core.ProblemException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 class ModelOverloadTest {
   private final AtomicLong nanos = new AtomicLong();
   private Duration journalDelay = Duration.ZERO;
-  private final AdmissionController admission = new AdmissionController(
+  private final AdmissionController admission =
+      new AdmissionController(
           AdmissionSettings.from(ConfigFactory.load().getConfig("signalbox.http.admission")),
-          Runnable::run, () -> journalDelay, () -> false, nanos::get);
+          Runnable::run,
+          () -> journalDelay,
+          () -> false,
+          nanos::get);
 
   @Test
   void aFloodIsAnsweredWithinASecondAndAnotherTeamDoesNotWait() {
@@ -30,7 +35,9 @@ class ModelOverloadTest {
       assertThat(send("search", 1).getFirst()).isCompleted();
       passATenthOfASecond(Duration.ofMillis(100));
     }
-    assertThat(flood.subList(0, 3_300)).allMatch(Future::isDone).anyMatch(CompletableFuture::isCompletedExceptionally);
+    assertThat(flood.subList(0, 3_300))
+        .allMatch(Future::isDone)
+        .anyMatch(CompletableFuture::isCompletedExceptionally);
   }
 
   @Test
@@ -54,14 +61,21 @@ class ModelOverloadTest {
   @Test
   void aTeamLeavesConnectionsToTheOthers() {
     LongLivedConnectionLimiter limiter = new LongLivedConnectionLimiter(10);
-    Function<String, CompletionStage<?>> open = team -> limiter.withStream(new AdmissionParty("acme", team), CompletableFuture::new);
+    Function<String, CompletionStage<?>> open =
+        team -> limiter.withStream(new AdmissionParty("acme", team), CompletableFuture::new);
     assertThat(Stream.generate(() -> open.apply("flood")).limit(9)).hasSize(9);
     assertThatThrownBy(() -> open.apply("flood")).isInstanceOf(ProblemException.class);
     assertThat(open.apply("search")).isNotDone();
   }
 
   private List<CompletableFuture<?>> send(String team, int calls) {
-    return Stream.<CompletableFuture<?>>generate(() -> admission.admit(new AdmissionParty("acme", team), AdmissionController.Kind.MODEL_CALL).toCompletableFuture()).limit(calls).toList();
+    return Stream.<CompletableFuture<?>>generate(
+            () ->
+                admission
+                    .admit(new AdmissionParty("acme", team), AdmissionController.Kind.MODEL_CALL)
+                    .toCompletableFuture())
+        .limit(calls)
+        .toList();
   }
 
   private void passATenthOfASecond(Duration threadDelay) {

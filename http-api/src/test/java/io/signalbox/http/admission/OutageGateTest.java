@@ -1,21 +1,24 @@
 package io.signalbox.http.admission;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.signalbox.protocol.outage.DatabaseOutage;
+import io.signalbox.protocol.outage.OutageSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import io.signalbox.protocol.outage.OutageSettings;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class OutageGateTest {
   private final AtomicLong seconds = new AtomicLong();
   private final AtomicInteger verifications = new AtomicInteger();
-  private final DatabaseOutage outage = new DatabaseOutage(
-      new OutageSettings(Duration.ofMinutes(1), Duration.ofMinutes(15), List.of(), false), () -> seconds.get() * 1_000_000_000);
+  private final DatabaseOutage outage =
+      new DatabaseOutage(
+          new OutageSettings(Duration.ofMinutes(1), Duration.ofMinutes(15), List.of(), false),
+          () -> seconds.get() * 1_000_000_000);
   private final OutageGate gate = new OutageGate(outage, true, verifications::incrementAndGet);
 
   @Test
@@ -44,10 +47,14 @@ class OutageGateTest {
 
   @Test
   void waitingEndsAfterTheLongestWait() {
-    assertThatThrownBy(() -> outage.retry(() -> {
-      seconds.addAndGet(30);
-      throw DatabaseOutage.unavailable();
-    })).matches(DatabaseOutage::isUnavailable);
+    assertThatThrownBy(
+            () ->
+                outage.retry(
+                    () -> {
+                      seconds.addAndGet(30);
+                      throw DatabaseOutage.unavailable();
+                    }))
+        .matches(DatabaseOutage::isUnavailable);
     assertThat(seconds).hasValue(60);
   }
 

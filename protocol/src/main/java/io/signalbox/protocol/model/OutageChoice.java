@@ -3,6 +3,7 @@ package io.signalbox.protocol.model;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
+
 /** What a model call does while the database is unavailable. */
 public enum OutageChoice {
   /** The call waits for the database, for a limited time. */

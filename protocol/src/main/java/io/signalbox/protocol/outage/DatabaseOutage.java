@@ -1,14 +1,14 @@
 package io.signalbox.protocol.outage;
 
-import org.apache.pekko.actor.typed.ActorSystem;
-import io.signalbox.protocol.support.concurrent.Blocking;
-import java.time.Duration;
 import io.signalbox.protocol.ErrorCode;
-import java.util.function.LongSupplier;
-import java.util.Optional;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.concurrent.StageFailures;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 

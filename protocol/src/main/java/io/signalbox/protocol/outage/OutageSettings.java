@@ -1,13 +1,14 @@
 package io.signalbox.protocol.outage;
 
-import java.util.Collection;
 import com.typesafe.config.Config;
-import java.time.Duration;
 import io.signalbox.protocol.access.GlobPattern;
-import java.util.List;
 import io.signalbox.protocol.model.ModelRoute;
-import java.util.Optional;
 import io.signalbox.protocol.model.OutageChoice;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
 /**
  * The settings under {@code signalbox.database.outage}.
  *
@@ -16,7 +17,8 @@ import io.signalbox.protocol.model.OutageChoice;
  * @param continueTenants the patterns of the tenants that chose {@code continue}
  * @param staysReady whether a node reports that it is ready while requests wait
  */
-public record OutageSettings(Duration maxWait, Duration continueFor, List<String> continueTenants, boolean staysReady) {
+public record OutageSettings(
+    Duration maxWait, Duration continueFor, List<String> continueTenants, boolean staysReady) {
   private static final String PATH = "signalbox.database.outage";
 
   public OutageSettings {
@@ -33,13 +35,15 @@ public record OutageSettings(Duration maxWait, Duration continueFor, List<String
         ? new OutageSettings(
             config.getDuration(PATH + ".max-wait"),
             config.getDuration(PATH + ".continue-for"),
-            config.getStringList(PATH + ".continue-tenants"), config.getBoolean(PATH + ".stay-ready"))
+            config.getStringList(PATH + ".continue-tenants"),
+            config.getBoolean(PATH + ".stay-ready"))
         : new OutageSettings(Duration.ofMinutes(1), Duration.ZERO, List.of(), false);
   }
 
   /** Returns whether the tenant or any of its routes chose {@code continue}. */
   public boolean anyChoosesContinue(String tenant, Collection<ModelRoute> routes) {
-    return choosesContinue(tenant, Optional.empty()) || routes.stream().anyMatch(it -> choosesContinue(tenant, Optional.of(it)));
+    return choosesContinue(tenant, Optional.empty())
+        || routes.stream().anyMatch(it -> choosesContinue(tenant, Optional.of(it)));
   }
 
   /** Returns whether {@code continue} applies. A route's own choice overrides its tenant's. */

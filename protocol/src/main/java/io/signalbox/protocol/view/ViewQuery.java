@@ -1,6 +1,5 @@
 package io.signalbox.protocol.view;
 
-import java.time.Duration;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
@@ -10,6 +9,7 @@ import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Usage;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.signalbox.runtime.access;
 
-import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.access.AccessServices;
 import io.signalbox.protocol.access.KeyRevoked;
+import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.runtime.catalog.TenantRulesCache;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
@@ -78,30 +78,42 @@ public record AccessAssembly(
   private LastKnownCredentials startKnownCredentials(ActorSystem<?> system, DatabaseOutage outage) {
     LastKnownCredentials known = new LastKnownCredentials();
     KnownKeyRefresher refresher = new KnownKeyRefresher(verifier, known);
-    Runnable refresh = () -> {
-      if (!outage.isAway()) {
-        refresher.refreshIfDue(tenantRules.continuingTenants(outage.settings()), clock.instant());
-      }
-    };
-    var _ = system.scheduler().scheduleWithFixedDelay(KEY_CHECK_INTERVAL, KEY_CHECK_INTERVAL, refresh, system.executionContext());
+    Runnable refresh =
+        () -> {
+          if (!outage.isAway()) {
+            refresher.refreshIfDue(
+                tenantRules.continuingTenants(outage.settings()), clock.instant());
+          }
+        };
+    var _ =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(
+                KEY_CHECK_INTERVAL, KEY_CHECK_INTERVAL, refresh, system.executionContext());
     return known;
   }
 
-  private CredentialCache startCache(ActorSystem<?> system, String name, LastKnownCredentials known) {
+  private CredentialCache startCache(
+      ActorSystem<?> system, String name, LastKnownCredentials known) {
     ActorRef<Topic.Command<KeyRevoked>> topic =
         system.systemActorOf(
             Topic.create(KeyRevoked.class, CredentialCache.REVOCATIONS),
             name + "-revocations",
             Props.empty());
     CredentialCache cache =
-        new CredentialCache(committed -> {
- // A change that an outage refused must not make every node forget its last known keys.
- if (committed || !DatabaseOutage.of(system).isAway()) { topic.tell(Topic.publish(new KeyRevoked("*"))); } });
+        new CredentialCache(
+            committed -> {
+              // A change that an outage refused must not make every node forget its last known
+              // keys.
+              if (committed || !DatabaseOutage.of(system).isAway()) {
+                topic.tell(Topic.publish(new KeyRevoked("*")));
+              }
+            });
     Behavior<KeyRevoked> listener =
         Behaviors.receiveMessage(
             _ -> {
               known.recordRevocation(clock.instant());
-cache.clear();
+              cache.clear();
               return Behaviors.same();
             });
     topic.tell(Topic.subscribe(system.systemActorOf(listener, name, Props.empty())));

@@ -1,7 +1,5 @@
 package io.signalbox.runtime.access;
 
-import java.util.HashMap;
-import java.util.Map;
 import io.signalbox.protocol.access.ApiKey;
 import io.signalbox.protocol.access.KeyFilter;
 import io.signalbox.protocol.access.Membership;
@@ -16,8 +14,10 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -57,16 +57,22 @@ final class ApiKeyTable {
   }
 
   /** Returns the holders of the valid keys that have one of these hashes or tenants, by hash. */
-  static Map<String, Holder> findHolders(Connection connection, Set<String> hashes, Set<String> tenants, int limit) throws SQLException {
+  static Map<String, Holder> findHolders(
+      Connection connection, Set<String> hashes, Set<String> tenants, int limit)
+      throws SQLException {
     Map<String, Holder> holders = new HashMap<>();
     Sql.forEach(
         connection,
-        HOLDERS + " and (secret_hash = any (?) or tenant = any (?)) order by last_used_at desc nulls last limit ?",
+        HOLDERS
+            + " and (secret_hash = any (?) or tenant = any (?)) order by last_used_at desc nulls last limit ?",
         row -> {
           String hash = row.getString("secret_hash");
-          UnreadableRows.read("api_key", row.getString("id"), () -> readHolder(row)).ifPresent(it -> holders.put(hash, it));
+          UnreadableRows.read("api_key", row.getString("id"), () -> readHolder(row))
+              .ifPresent(it -> holders.put(hash, it));
         },
-        hashes, tenants, limit);
+        hashes,
+        tenants,
+        limit);
     return holders;
   }
 
@@ -83,7 +89,10 @@ final class ApiKeyTable {
             Optional.empty());
     Membership membership =
         Membership.claimed(PersonTable.texts(row, "groups"), Sql.optionalText(row, "team"));
-    return new Holder(principal.with(membership), row.getBoolean("unrecorded"), Sql.optionalInstant(row, "expires_at").orElse(Instant.MAX));
+    return new Holder(
+        principal.with(membership),
+        row.getBoolean("unrecorded"),
+        Sql.optionalInstant(row, "expires_at").orElse(Instant.MAX));
   }
 
   static int recordUse(Connection connection, String hash) throws SQLException {

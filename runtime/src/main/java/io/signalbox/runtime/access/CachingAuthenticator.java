@@ -1,7 +1,5 @@
 package io.signalbox.runtime.access;
 
-import java.time.Duration;
-import java.time.Instant;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.Sha256;
@@ -17,6 +15,8 @@ import io.signalbox.runtime.catalog.TenantRulesCache;
 import io.signalbox.runtime.storage.Database;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +29,8 @@ import java.util.concurrent.CompletionStage;
  */
 record CachingAuthenticator(
     CredentialVerifier verifier,
-    CredentialCache cache, LastKnownCredentials known,
+    CredentialCache cache,
+    LastKnownCredentials known,
     TenantRulesCache tenantRules,
     AccessLimiter limiter,
     InstantSource clock)
@@ -48,7 +49,8 @@ record CachingAuthenticator(
   @Override
   public Optional<Principal> recall(String bearer, Duration outage) {
     String hash = Sha256.hex(bearer);
-    return verifier.administrator(hash)
+    return verifier
+        .administrator(hash)
         .or(() -> known.recall(hash, clock.instant(), outage))
         .filter(it -> tenantRules.current(it.tenant()).version() >= 0)
         .map(it -> PrincipalResolver.resolve(it, tenantRules.current(it.tenant())));
@@ -65,17 +67,19 @@ record CachingAuthenticator(
       return CompletableFuture.completedStage(new Authenticated(admin.get()));
     }
     return usesCache
-        ? cache.get(
-            hash, clock.instant(), () -> limiter.admit(() -> lookUp(bearer, hash)))
+        ? cache.get(hash, clock.instant(), () -> limiter.admit(() -> lookUp(bearer, hash)))
         : verifier.recheckSession(hash);
   }
 
   private CompletionStage<AuthenticationResult> lookUp(String bearer, String hash) {
     Instant began = clock.instant();
-    return verifier.authenticate(bearer, hash).thenApply(verified -> {
-      known.record(hash, verified, began);
-      return verified.result();
-    });
+    return verifier
+        .authenticate(bearer, hash)
+        .thenApply(
+            verified -> {
+              known.record(hash, verified, began);
+              return verified.result();
+            });
   }
 
   private CompletionStage<AuthenticationResult> withPermissions(AuthenticationResult result) {

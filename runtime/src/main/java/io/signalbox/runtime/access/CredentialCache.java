@@ -1,8 +1,5 @@
 package io.signalbox.runtime.access;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
-import java.util.concurrent.Future;
 import com.google.common.cache.CacheBuilder;
 import io.signalbox.protocol.access.AuthenticationResult;
 import java.time.Duration;
@@ -11,11 +8,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * Caches the holder of each credential for about a second, so that not every request queries the
- * database. Concurrent requests share one lookup, and a failure is not cached. A credential in steady use is read again in the background, so its requests never wait.
+ * database. Concurrent requests share one lookup, and a failure is not cached. A credential in
+ * steady use is read again in the background, so its requests never wait.
  */
 final class CredentialCache {
   /** The topic on which nodes learn that cached credentials may be invalid. */
@@ -29,7 +30,8 @@ final class CredentialCache {
       CacheBuilder.newBuilder().maximumSize(MAX_ENTRIES).<String, Lookup>build().asMap();
   private final Consumer<Boolean> announceChange;
 
-  private record Lookup(CompletableFuture<AuthenticationResult> result, Instant started, AtomicBoolean isRenewed) {
+  private record Lookup(
+      CompletableFuture<AuthenticationResult> result, Instant started, AtomicBoolean isRenewed) {
     Lookup(CompletableFuture<AuthenticationResult> result, Instant started) {
       this(result, started, new AtomicBoolean());
     }

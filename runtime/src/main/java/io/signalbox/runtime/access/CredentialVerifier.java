@@ -59,7 +59,14 @@ public record CredentialVerifier(
           .authenticate(bearer)
           .thenApply(this::checkHomeCluster)
           .thenCompose(reply -> admitToken(bearer, reply))
- .thenApply(reply -> new Verified(reply, reply instanceof Authenticated ? TokenIdentity.of(bearer).expires().orElse(Instant.MIN) : Instant.MIN, false));
+          .thenApply(
+              reply ->
+                  new Verified(
+                      reply,
+                      reply instanceof Authenticated
+                          ? TokenIdentity.of(bearer).expires().orElse(Instant.MIN)
+                          : Instant.MIN,
+                      false));
     }
     return database.call(
         connection ->
@@ -77,8 +84,7 @@ public record CredentialVerifier(
     return database.call(connection -> authenticateSession(connection, hash, false));
   }
 
-  private Verified authenticateKey(Connection connection, String hash)
-      throws SQLException {
+  private Verified authenticateKey(Connection connection, String hash) throws SQLException {
     Optional<ApiKeyTable.Holder> holder = ApiKeyTable.findHolder(connection, hash);
     if (holder.filter(ApiKeyTable.Holder::isUseUnrecorded).isPresent()) {
       // Authentication neither waits for this write nor depends on it.
@@ -92,11 +98,14 @@ public record CredentialVerifier(
                     return 0;
                   });
     }
-    return holder.map(this::verified).orElseGet(() -> new Verified(new Unknown(), Instant.MIN, true));
+    return holder
+        .map(this::verified)
+        .orElseGet(() -> new Verified(new Unknown(), Instant.MIN, true));
   }
 
   Verified verified(ApiKeyTable.Holder holder) {
-    return new Verified(checkHomeCluster(new Authenticated(holder.principal())), holder.expires(), true);
+    return new Verified(
+        checkHomeCluster(new Authenticated(holder.principal())), holder.expires(), true);
   }
 
   private AuthenticationResult authenticateSession(

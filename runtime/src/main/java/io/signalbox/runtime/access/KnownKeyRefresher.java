@@ -1,12 +1,12 @@
 package io.signalbox.runtime.access;
 
-import java.util.concurrent.atomic.AtomicBoolean;
+import com.google.common.collect.Maps;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Set;
-import com.google.common.collect.Maps;
 
 /**
  * Keeps the last known API keys current. It also reads all keys of the tenants that chose {@code
@@ -30,20 +30,30 @@ final class KnownKeyRefresher {
 
   /** Starts to read the keys if they are old, a key was revoked or the tenants have changed. */
   void refreshIfDue(Set<String> tenants, Instant now) {
-    boolean isDue = last.at().plus(MAX_AGE).isBefore(now) || known.hasRevocationSince(last.at()) || !last.tenants().equals(tenants);
+    boolean isDue =
+        last.at().plus(MAX_AGE).isBefore(now)
+            || known.hasRevocationSince(last.at())
+            || !last.tenants().equals(tenants);
     if (!isDue || !isReading.compareAndSet(false, true)) {
       return;
     }
-    var _ = verifier.database()
-        .call(it -> ApiKeyTable.findHolders(it, known.keyHashes(), tenants, LastKnownCredentials.MAX_ENTRIES))
-        .whenComplete((holders, failure) -> {
-              if (failure == null) {
-                known.replaceKeys(Maps.transformValues(holders, verifier::verified), now);
-                last = new Reading(now, tenants);
-              } else {
-                LOG.warn("The keys for a database outage were not read: {}", failure.toString());
-              }
-              isReading.set(false);
-            });
+    var _ =
+        verifier
+            .database()
+            .call(
+                it ->
+                    ApiKeyTable.findHolders(
+                        it, known.keyHashes(), tenants, LastKnownCredentials.MAX_ENTRIES))
+            .whenComplete(
+                (holders, failure) -> {
+                  if (failure == null) {
+                    known.replaceKeys(Maps.transformValues(holders, verifier::verified), now);
+                    last = new Reading(now, tenants);
+                  } else {
+                    LOG.warn(
+                        "The keys for a database outage were not read: {}", failure.toString());
+                  }
+                  isReading.set(false);
+                });
   }
 }

@@ -1,15 +1,15 @@
 package io.signalbox.runtime.access;
 
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Maps;
+import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.runtime.access.CredentialVerifier.Verified;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import io.signalbox.protocol.access.Principal;
 import java.util.Set;
-import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
-import io.signalbox.runtime.access.CredentialVerifier.Verified;
-import com.google.common.collect.Maps;
 
 /**
  * Remembers the holders of keys and tokens for a database outage. A credential is recalled only if
@@ -30,7 +30,8 @@ final class LastKnownCredentials {
   void record(String hash, Verified verified, Instant readAt) {
     // Guessed keys must not displace real ones.
     if (verified.result() instanceof Authenticated || byHash.containsKey(hash)) {
-      byHash.merge(hash, new Known(verified, readAt), (old, it) -> old.readAt().isAfter(readAt) ? old : it);
+      byHash.merge(
+          hash, new Known(verified, readAt), (old, it) -> old.readAt().isAfter(readAt) ? old : it);
     }
   }
 

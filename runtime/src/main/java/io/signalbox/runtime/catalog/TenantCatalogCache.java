@@ -115,21 +115,25 @@ final class TenantCatalogCache {
   CompletionStage<Snapshot> load(String tenant, long minRevision) {
     Snapshot current = current(tenant);
     if (current.version() >= Math.max(0, minRevision)) {
-      return isOfThisServer(current) ? CompletableFuture.completedStage(current) : readFromNewServer(tenant, READS_OF_NEW_SERVER);
+      return isOfThisServer(current)
+          ? CompletableFuture.completedStage(current)
+          : readFromNewServer(tenant, READS_OF_NEW_SERVER);
     }
     return readCoalesced(tenant)
-            .thenCompose(
-                it ->
-                    // That read may have started before the change.
-                    it.version() >= minRevision
-                        ? CompletableFuture.completedStage(it)
-                        : readCoalesced(tenant));
+        .thenCompose(
+            it ->
+                // That read may have started before the change.
+                it.version() >= minRevision
+                    ? CompletableFuture.completedStage(it)
+                    : readCoalesced(tenant));
   }
 
   /** The first reads after a restart can fail while the pool replaces its connections. */
   private CompletionStage<Snapshot> readFromNewServer(String tenant, int attempts) {
     CompletionStage<Snapshot> read = readCoalesced(tenant);
-    return attempts == 1 ? read : read.exceptionallyCompose(_ -> readFromNewServer(tenant, attempts - 1));
+    return attempts == 1
+        ? read
+        : read.exceptionallyCompose(_ -> readFromNewServer(tenant, attempts - 1));
   }
 
   /** Shares one read among all concurrent callers. */

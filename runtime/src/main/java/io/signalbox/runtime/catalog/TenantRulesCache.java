@@ -1,11 +1,11 @@
 package io.signalbox.runtime.catalog;
 
-import java.util.stream.Collectors;
-import io.signalbox.protocol.outage.OutageSettings;
-import java.util.Set;
 import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.protocol.connection.TenantConnections;
+import io.signalbox.protocol.outage.OutageSettings;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /** This node's copy of every tenant's rules, which is at most about a second old. */
 public final class TenantRulesCache {

@@ -238,7 +238,11 @@ public final class ViewActor {
             row -> {
               String fault = row.getString("fault");
               return fault == null
-                  ? (Reply) new Reply.Backlog(row.getLong("lag"), row.getLong("unknown"), Duration.ofMillis(row.getLong("age_millis")))
+                  ? (Reply)
+                      new Reply.Backlog(
+                          row.getLong("lag"),
+                          row.getLong("unknown"),
+                          Duration.ofMillis(row.getLong("age_millis")))
                   : busy("The views have stopped: " + fault);
             },
             MAX_COUNTED_LAG)

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads the journal after the views' offset. A row is read only after every transaction of this database that
- * started no later has ended, because only then can no earlier row appear.
+ * Reads the journal after the views' offset. A row is read only after every transaction of this
+ * database that started no later has ended, because only then can no earlier row appear.
  */
 final class ViewOffsetTable {
   // The ordering makes the query use the index. With `exists`, the planner may scan the whole

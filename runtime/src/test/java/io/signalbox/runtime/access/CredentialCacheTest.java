@@ -1,25 +1,27 @@
 package io.signalbox.runtime.access;
 
-import java.util.concurrent.CompletionStage;
-import java.util.Optional;
-import io.signalbox.protocol.access.Principal;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.access.AuthenticationResult;
+import io.signalbox.protocol.access.Principal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 class CredentialCacheTest {
   private static final AuthenticationResult UNKNOWN = new AuthenticationResult.Unknown();
 
-  private static final AuthenticationResult VALID = new AuthenticationResult.Authenticated(new Principal("acme", "service:a", Set.of(), false, Optional.empty(), Optional.empty()));
+  private static final AuthenticationResult VALID =
+      new AuthenticationResult.Authenticated(
+          new Principal("acme", "service:a", Set.of(), false, Optional.empty(), Optional.empty()));
 
-private final CredentialCache cache = new CredentialCache(_ -> {});
+  private final CredentialCache cache = new CredentialCache(_ -> {});
   private final List<CompletableFuture<AuthenticationResult>> lookups = new ArrayList<>();
 
   @Test
@@ -71,8 +73,8 @@ private final CredentialCache cache = new CredentialCache(_ -> {});
     assertThat(request(700)).isNotDone();
   }
 
-  private CompletionStage<AuthenticationResult> request(long millis) { return
-    cache.get(
+  private CompletionStage<AuthenticationResult> request(long millis) {
+    return cache.get(
         "hash",
         Instant.ofEpochMilli(millis),
         () -> {

@@ -1,20 +1,22 @@
 package io.signalbox.runtime.access;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.signalbox.protocol.access.AuthenticationResult;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.runtime.access.CredentialVerifier.Verified;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import io.signalbox.protocol.access.Principal;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.signalbox.runtime.access.CredentialVerifier.Verified;
 
 class LastKnownCredentialsTest {
-  private static final Principal HOLDER = new Principal("acme", "service:a", Set.of(), false, Optional.empty(), Optional.empty());
-  private static final Verified KEY = new Verified(new AuthenticationResult.Authenticated(HOLDER), at(1_000), true);
+  private static final Principal HOLDER =
+      new Principal("acme", "service:a", Set.of(), false, Optional.empty(), Optional.empty());
+  private static final Verified KEY =
+      new Verified(new AuthenticationResult.Authenticated(HOLDER), at(1_000), true);
 
   private final LastKnownCredentials known = new LastKnownCredentials();
 

@@ -66,8 +66,8 @@ public final class HeldReplyTenants {
     this.system = system;
     this.store = store;
     this.notices = Notices.ID.apply(system);
- // The first request may come when the database is away.
- Thread.startVirtualThread(this::refresh);
+    // The first request may come when the database is away.
+    Thread.startVirtualThread(this::refresh);
   }
 
   /** Returns whether the tenant may have a held reply. Only a node's first calls block. */

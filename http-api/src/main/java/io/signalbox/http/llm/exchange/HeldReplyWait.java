@@ -1,7 +1,6 @@
 package io.signalbox.http.llm.exchange;
 
 import io.signalbox.http.admission.OutageGate;
-import java.util.function.Supplier;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.RunEntityClient;
@@ -22,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /**
  * One client's wait for a reply whose local tool calls may be held. It lets the same request join
@@ -62,7 +62,11 @@ final class HeldReplyWait {
       return Optional.empty();
     }
     Supplier<Optional<RunId>> lookup = () -> store.find(call.tenant(), requestKey());
- Optional<RunId> run = call.request().getAttribute(OutageGate.KEY).map(it -> it.findUnlessContinuing(lookup)).orElseGet(lookup);
+    Optional<RunId> run =
+        call.request()
+            .getAttribute(OutageGate.KEY)
+            .map(it -> it.findUnlessContinuing(lookup))
+            .orElseGet(lookup);
     if (run.isPresent() && !canDeliver(runs, run.get())) {
       forget(new HeldReplyStore.Call(run.get(), 0));
       return Optional.empty();

@@ -1,11 +1,11 @@
 package io.signalbox.http.rest.governance;
 
-import io.signalbox.protocol.model.OutageChoice;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.model.ContentRetention;
 import io.signalbox.protocol.model.ModelRoute;
+import io.signalbox.protocol.model.OutageChoice;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,9 +71,10 @@ public record ModelRouteKind() implements ResourceKind<ModelRoute> {
         fields
             .any("content")
             .map(
-                _ ->
-                    ContentRetention.parse(fields.choice("content", List.of("keep", "metadata")))),
- fields.any("onOutage").map(_ -> OutageChoice.parse(fields.choice("onOutage", List.of("wait", "continue")))));
+                _ -> ContentRetention.parse(fields.choice("content", List.of("keep", "metadata")))),
+        fields
+            .any("onOutage")
+            .map(_ -> OutageChoice.parse(fields.choice("onOutage", List.of("wait", "continue")))));
   }
 
   /** Models that have a weight but no order share the first position. */
