@@ -1,16 +1,15 @@
 package io.signalbox.agents;
 
 import io.signalbox.agents.builtin.SharedServiceExecutor;
-import io.signalbox.agents.guardrail.JudgeCallLogger;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
-import io.signalbox.agents.model.call.AgentCallLogger;
 import io.signalbox.agents.model.call.ConfiguredModelDirectory;
 import io.signalbox.agents.model.call.MemoryCallGuard;
-import io.signalbox.agents.model.call.ModelAccounting;
 import io.signalbox.agents.model.call.ModelCallExecutor;
+import io.signalbox.agents.model.call.ModelCallServices;
+import io.signalbox.agents.model.pipeline.ModelPipeline;
+import io.signalbox.agents.model.pipeline.ThreadStoreRecorder;
 import io.signalbox.agents.model.provider.ModelDispatcher;
 import io.signalbox.agents.model.provider.NodeConnectionDirectory;
-import io.signalbox.agents.model.provider.StoredProviderPrices;
 import io.signalbox.agents.model.routing.ModelFallbackRouter;
 import io.signalbox.agents.notify.NotificationDispatcher;
 import io.signalbox.agents.session.SessionDependencies;
@@ -31,7 +30,6 @@ import io.signalbox.agents.tool.mcp.McpSessionClient;
 import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.agents.tool.quota.QuotaAccounting;
 import io.signalbox.agents.tool.quota.QuotaEntityClient;
-import io.signalbox.agents.tool.quota.SystemCallAccounting;
 import io.signalbox.agents.tool.resilience.ToolCircuitBreakers;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.support.CallException;
@@ -53,8 +51,9 @@ import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.QuotaPrefetcher;
+import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
-import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.protocol.thread.ModelCallRecorder;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolHealth;
@@ -62,11 +61,10 @@ import io.signalbox.protocol.transcript.TranscriptAnalyzer;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
@@ -105,6 +103,7 @@ public final class AgentsModule {
    * @param permits the permits held by calls in flight
    * @param whenSettled returns a stage that completes when ended calls are charged to their budgets
    * @param secrets tests whether a secret with the given name exists
+   * @param modelCalls executes a model call without a run on the caller's thread, and never throws
    */
   public record Services(
       InlineExecutor inlineExecutor,
@@ -120,6 +119,7 @@ public final class AgentsModule {
       Predicate<String> secrets,
       DetectorCatalog detectors,
       ModelDirectory models,
+      BiFunction<Perform, ModelCallRecorder, RunCommand.Performed> modelCalls,
       MemoryCallGuard memoryCalls,
       ConnectionDirectory connections) {
     public Services {
@@ -161,41 +161,52 @@ public final class AgentsModule {
       PseudonymStore pseudonyms,
       SharedAgentServices sharedServices,
       TranscriptAnalyzer transcripts) {
-    Function<ModelCallRecord, CompletionStage<?>> callLog =
-        call -> sharedServices.threads().record(List.of(call), Optional.empty());
     QuotaAccounting accounts =
         new QuotaAccounting(
             QuotaEntityClient.sharded(system), settings.quota(), InstantSource.system());
-    SystemCallAccounting systemCalls =
-        new SystemCallAccounting(limits, accounts, InstantSource.system());
     SecretStore secrets = new SecretStore(settings.tools().secrets(), InstantSource.system());
     ModelDispatcher models =
         ModelDispatcher.of(settings.models(), settings.tools().egress(), secrets);
-    StoredProviderPrices prices = models.providers().prices();
+    ModelPipeline pipeline =
+        new ModelPipeline(
+            limits,
+            accounts,
+            models.providers().prices(),
+            new ModelFallbackRouter(InstantSource.system()),
+            new ThreadStoreRecorder(sharedServices.threads(), () -> false),
+            InstantSource.system());
     GuardrailEnforcer guardrails =
         GuardrailEnforcer.create(
             settings.guardrails(),
             new EgressGuard(settings.tools().egress()),
             pseudonyms,
-            new JudgeCallLogger(callLog, prices.pricing(), InstantSource.system()),
-            systemCalls);
+            pipeline);
     ClusterSharding sharding = ClusterSharding.get(system);
 
-    ModelAccounting modelAccounts =
-        new ModelAccounting(
-            limits,
-            accounts,
-            prices,
+    ModelCallServices modelCalls =
+        new ModelCallServices(
+            pipeline,
             settings.estimate(),
-            settings.sessions().modelTimeout(),
-            new ModelFallbackRouter(InstantSource.system()),
-            new AgentCallLogger(callLog, InstantSource.system()),
             sharedServices.replays(),
-            InstantSource.system());
+            settings.sessions().modelTimeout());
+    ModelCallExecutor modelExecutor =
+        new ModelCallExecutor(
+            models,
+            modelCalls,
+            guardrails,
+            sharedServices.threads(),
+            LiveExchanges.of(system),
+            transcripts);
     RunCommandSender runs = BlobOffloadingRunClient.wrap(RunCommandSender.sharded(system), blobs);
     SessionDependencies dependencies =
         new SessionDependencies(
-            settings.sessions(), models, modelAccounts, runs, guardrails, blobs, sharedServices);
+            settings.sessions(),
+            models::generate,
+            modelCalls,
+            runs,
+            guardrails,
+            blobs,
+            sharedServices);
     sharding.init(
         Entity.of(
                 SessionCommand.KEY,
@@ -223,14 +234,7 @@ public final class AgentsModule {
                         builtinOrConnector(
                             new SharedServiceExecutor(sharedServices),
                             new ConnectorExecutor(system, blobs)),
-                        new ModelCallExecutor(
-                                models,
-                                modelAccounts,
-                                guardrails,
-                                sharedServices.threads(),
-                                LiveExchanges.of(system),
-                                transcripts)
-                            ::execute,
+                        modelExecutor::executeForRun,
                         runs,
                         accounts,
                         guardrails,
@@ -254,7 +258,8 @@ public final class AgentsModule {
         secrets::has,
         guardrails.detectors(),
         new ConfiguredModelDirectory(models, limits),
-        new MemoryCallGuard(systemCalls, guardrails, prices.pricing()),
+        modelExecutor::execute,
+        new MemoryCallGuard(pipeline, guardrails),
         new NodeConnectionDirectory(
             settings.models(),
             models.providers(),

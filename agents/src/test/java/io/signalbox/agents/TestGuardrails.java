@@ -1,23 +1,26 @@
 package io.signalbox.agents;
 
 import com.typesafe.config.ConfigFactory;
-import io.signalbox.agents.guardrail.JudgeCallLogger;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
 import io.signalbox.agents.guardrail.enforcement.GuardrailSettings;
+import io.signalbox.agents.model.pipeline.ModelPipeline;
+import io.signalbox.agents.model.provider.ModelPrice;
+import io.signalbox.agents.model.provider.ModelPriceTable;
+import io.signalbox.agents.model.routing.ModelFallbackRouter;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.quota.QuotaAccounting;
-import io.signalbox.agents.tool.quota.QuotaEntityClient;
 import io.signalbox.agents.tool.quota.QuotaTimeouts;
-import io.signalbox.agents.tool.quota.SystemCallAccounting;
 import io.signalbox.protocol.quota.ModelCallRules;
+import io.signalbox.protocol.thread.ModelCallRecord;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /** Creates guardrails with default settings and an in-memory pseudonym store. */
 public final class TestGuardrails {
@@ -32,19 +35,22 @@ public final class TestGuardrails {
         GuardrailSettings.from(guard),
         new EgressGuard(EGRESS),
         new InMemoryPseudonymStore(),
-        new JudgeCallLogger(
-            CompletableFuture::completedStage, (_, _) -> Optional.empty(), InstantSource.system()),
-        accounting(
-            ModelCallRules.NONE,
-            (_, _, _) -> CompletableFuture.failedStage(new TimeoutException())));
+        pipeline(ModelCallRules.NONE, Map.of(), _ -> {}));
   }
 
-  /** Creates the accounting of a tenant with these rules. */
-  public static SystemCallAccounting accounting(ModelCallRules rules, QuotaEntityClient quotas) {
+  /** Creates the pipeline of a tenant with these rules, which must have no budgets. */
+  public static ModelPipeline pipeline(
+      ModelCallRules rules, Map<String, ModelPrice> prices, Consumer<ModelCallRecord> log) {
     Duration timeout = Duration.ofSeconds(5);
-    return new SystemCallAccounting(
+    return new ModelPipeline(
         _ -> CompletableFuture.completedStage(rules),
-        new QuotaAccounting(quotas, new QuotaTimeouts(timeout, timeout, 1), InstantSource.system()),
+        new QuotaAccounting(
+            (_, _, _) -> CompletableFuture.failedStage(new TimeoutException()),
+            new QuotaTimeouts(timeout, timeout, 1),
+            InstantSource.system()),
+        new ModelPriceTable(prices),
+        new ModelFallbackRouter(InstantSource.system()),
+        (attempts, _) -> attempts.forEach(log),
         InstantSource.system());
   }
 }

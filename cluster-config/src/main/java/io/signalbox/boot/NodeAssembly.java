@@ -157,12 +157,10 @@ final class NodeAssembly implements AutoCloseable {
             system,
             database,
             blobs,
-            threads ->
-                extensions.memory(
-                    node, new MemoryContext(threads, pricing, () -> Blocking.await(memoryCalls))),
+            _ -> extensions.memory(node, new MemoryContext(() -> Blocking.await(memoryCalls))),
             pricing,
             AgentsModule.pushNotifier(settings.agents()),
-            tenant -> Blocking.await(memoryCalls).accounting().isFrozen(tenant),
+            tenant -> Blocking.await(memoryCalls).isFrozen(tenant),
             PortableCheckpoints::readBefore);
     boolean hasMemory = !sharedServices.memories().equals(MemoryServices.ABSENT.memories());
     ExtensionEraser eraser =

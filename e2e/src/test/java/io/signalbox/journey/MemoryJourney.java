@@ -18,8 +18,6 @@ import io.signalbox.protocol.memory.MemoryService;
 import io.signalbox.protocol.support.crypto.EntityKeyExchange;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
-import io.signalbox.runtime.thread.EmbeddingCallLogger;
-import io.signalbox.runtime.thread.PostgresThreadStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -375,7 +373,6 @@ class MemoryJourney {
           "/embeddings",
           it -> {
             ObjectNode answer = Json.object();
-            answer.putObject("usage").put("prompt_tokens", 7);
             Json.MAPPER
                 .readTree(it.body())
                 .path("input")
@@ -411,11 +408,6 @@ class MemoryJourney {
                   config.getConfig("signalbox.agents.embeddings"),
                   ToolSettings.from(config, Optional.empty(), List.of()).egress()),
               Optional.empty(),
-              new EmbeddingCallLogger(
-                  new PostgresThreadStore(
-                      new Database(pool, Runnable::run), ContentKeyStore.of(config)),
-                  (_, usage) -> Optional.of(2 * usage.input()),
-                  "other"),
               MemorySettings.from(config.getConfig("signalbox.runtime.memories")));
       Function<String, Long> best =
           query ->
@@ -427,13 +419,6 @@ class MemoryJourney {
                   .id();
       long plum = add("agent:two", "text: a plum");
       assertThat(best.apply("pear")).isEqualTo(plum);
-      assertThat(client.get("/v1/usage?by=key,model").expect(200).json().path("items"))
-          .anySatisfy(
-              it ->
-                  assertThat(
-                          Stream.of("key", "model", "calls", "inputTokens", "costMicros")
-                              .map(name -> it.path(name).asText()))
-                      .containsExactly("system:memory", "openai/other", "1", "7", "14"));
       long pear = add("agent:two", "text: a pear");
       assertThat(best.apply("pear")).isEqualTo(pear);
       Eventually.get(

@@ -85,5 +85,9 @@ class ReplayEmbeddingsJourney {
                 .getFirst()
                 .body())
         .containsPattern("has used \\d+ calls");
+    assertThat(client.get("/v1/usage?by=key,model").expect(200).json().path("items"))
+        .filteredOn(it -> it.path("key").asText().equals("system:memory"))
+        .extracting(it -> it.path("model").asText() + " " + it.path("calls"))
+        .containsExactly("openai/other " + OUTSIDE.received("/embeddings").size());
   }
 }

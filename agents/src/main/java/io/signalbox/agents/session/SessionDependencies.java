@@ -1,17 +1,20 @@
 package io.signalbox.agents.session;
 
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
-import io.signalbox.agents.model.call.ModelAccounting;
-import io.signalbox.agents.model.provider.ModelClient;
+import io.signalbox.agents.model.call.ModelCallServices;
+import io.signalbox.agents.model.provider.ModelRequest;
+import io.signalbox.agents.model.provider.ProviderResult;
 import io.signalbox.agents.tool.RunCommandSender;
+import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
+import java.util.function.Function;
 
 /** The dependencies that all sessions on a node share. */
 public record SessionDependencies(
     SessionSettings settings,
-    ModelClient model,
-    ModelAccounting accounts,
+    Function<ModelRequest, ProviderResult<ModelAnswer>> model,
+    ModelCallServices modelCalls,
     RunCommandSender runs,
     GuardrailEnforcer guardrails,
     BlobStore blobs,
@@ -21,13 +24,13 @@ public record SessionDependencies(
   /** Creates the dependencies with an empty cache of sessions. */
   public SessionDependencies(
       SessionSettings settings,
-      ModelClient model,
-      ModelAccounting accounts,
+      Function<ModelRequest, ProviderResult<ModelAnswer>> model,
+      ModelCallServices modelCalls,
       RunCommandSender runs,
       GuardrailEnforcer guardrails,
       BlobStore blobs,
       SharedAgentServices services) {
-    this(settings, model, accounts, runs, guardrails, blobs, services, new SessionReplayCache());
+    this(settings, model, modelCalls, runs, guardrails, blobs, services, new SessionReplayCache());
   }
 
   ConversationContextLoader contextLoader() {

@@ -55,7 +55,7 @@ final class SessionModelCaller {
     this.dependencies = dependencies;
     this.modelService =
         new SessionModelService(
-            dependencies.model(), dependencies.accounts(), dependencies.settings());
+            dependencies.model(), dependencies.modelCalls(), dependencies.settings());
     this.guardrails = new SessionGuardrails(dependencies.guardrails(), dependencies.blobs());
   }
 

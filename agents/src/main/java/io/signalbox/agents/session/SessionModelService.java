@@ -1,8 +1,9 @@
 package io.signalbox.agents.session;
 
-import io.signalbox.agents.model.call.ModelAccounting;
-import io.signalbox.agents.model.provider.ModelClient;
+import io.signalbox.agents.model.call.HostedModelCall;
+import io.signalbox.agents.model.call.ModelCallServices;
 import io.signalbox.agents.model.provider.ModelRequest;
+import io.signalbox.agents.model.provider.ProviderResult;
 import io.signalbox.agents.trace.SpanContentGate;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import kamon.Kamon;
 import org.slf4j.Logger;
@@ -31,7 +33,10 @@ import org.slf4j.LoggerFactory;
  * Calls models for sessions on virtual threads with a timeout, and computes the delays between
  * retries.
  */
-record SessionModelService(ModelClient model, ModelAccounting accounts, SessionSettings settings) {
+record SessionModelService(
+    Function<ModelRequest, ProviderResult<ModelAnswer>> model,
+    ModelCallServices modelCalls,
+    SessionSettings settings) {
   private static final Logger LOG = LoggerFactory.getLogger(SessionModelService.class);
 
   private static final Duration MAX_LIMIT_DELAY = Duration.ofSeconds(10);
@@ -76,12 +81,8 @@ record SessionModelService(ModelClient model, ModelAccounting accounts, SessionS
               .flatMap(MessageOrigin::trace)
               .map(Traces::parent)
               .orElseGet(Kamon::currentSpan);
-      ModelAnswer answer =
-          accounts.callWithinBudget(
-              key,
-              message,
-              request,
-              it -> Kamon.runWithSpan(parent, false, () -> spans.apply(() -> model.generate(it))));
+      HostedModelCall call = new HostedModelCall(modelCalls, model, key, message, request);
+      ModelAnswer answer = Kamon.runWithSpan(parent, false, () -> spans.apply(call::execute));
       result.complete(finish.apply(request, answer));
     } catch (CancellationException e) {
       result.cancel(false);

@@ -8,7 +8,6 @@ import com.sun.net.httpserver.HttpServer;
 import io.signalbox.agents.TestGuardrails;
 import io.signalbox.agents.guardrail.injection.DetectorUnavailableException;
 import io.signalbox.agents.model.provider.ModelPrice;
-import io.signalbox.agents.model.provider.ModelPriceTable;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.protocol.Json;
@@ -24,14 +23,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,13 +78,8 @@ class JudgeDetectorTest {
         HttpClient.newHttpClient(),
         egress,
         Map.of(),
-        new JudgeCallLogger(
-            call -> CompletableFuture.completedStage(logged.add(call)),
-            new ModelPriceTable(Map.of("own/guard", new ModelPrice(2, 10)))::costMicros,
-            InstantSource.system()),
-        TestGuardrails.accounting(
-            ModelCallRules.NONE,
-            (_, _, _) -> CompletableFuture.failedStage(new TimeoutException())));
+        TestGuardrails.pipeline(
+            ModelCallRules.NONE, Map.of("own/guard", new ModelPrice(2, 10)), logged::add));
   }
 
   @Test

@@ -6,32 +6,26 @@ import com.typesafe.config.ConfigFactory;
 import io.signalbox.agents.InMemoryBlobStore;
 import io.signalbox.agents.TestGuardrails;
 import io.signalbox.agents.UnavailableAgentServices;
-import io.signalbox.agents.model.call.AgentCallLogger;
-import io.signalbox.agents.model.call.ModelAccounting;
+import io.signalbox.agents.model.call.ModelCallServices;
 import io.signalbox.agents.model.call.TokenEstimateSettings;
+import io.signalbox.agents.model.provider.AgentResults;
 import io.signalbox.agents.model.provider.ModelClient;
 import io.signalbox.agents.model.provider.ModelDispatcher;
-import io.signalbox.agents.model.provider.ModelPriceTable;
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.ModelsSettings;
-import io.signalbox.agents.model.routing.ModelFallbackRouter;
 import io.signalbox.agents.tool.egress.EgressSettings;
-import io.signalbox.agents.tool.quota.ModelCallRulesSource;
-import io.signalbox.agents.tool.quota.QuotaAccounting;
-import io.signalbox.agents.tool.quota.QuotaTimeouts;
 import io.signalbox.agents.tool.secrets.TestSecrets;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -55,21 +49,12 @@ final class SessionEntityHarness implements AutoCloseable {
   final TestProbe<RunCommand> run = kit.createTestProbe(RunCommand.class);
   final TestProbe<ShardCommand> shard = kit.createTestProbe(ShardCommand.class);
 
-  /** What holds model calls back; nothing, unless a test says otherwise. */
-  ModelAccounting accounts =
-      new ModelAccounting(
-          ModelCallRulesSource.none(),
-          new QuotaAccounting(
-              (_, _, _) -> CompletableFuture.failedFuture(new IllegalStateException("not asked")),
-              new QuotaTimeouts(Duration.ofSeconds(1), Duration.ofSeconds(1), 1),
-              InstantSource.system()),
-          new ModelPriceTable(Map.of()),
+  private final ModelCallServices modelCalls =
+      new ModelCallServices(
+          TestGuardrails.pipeline(ModelCallRules.NONE, Map.of(), _ -> {}),
           new TokenEstimateSettings(2, 8, 0, 0),
-          Duration.ofSeconds(20),
-          new ModelFallbackRouter(InstantSource.system()),
-          new AgentCallLogger(CompletableFuture::completedStage, InstantSource.system()),
           UnavailableAgentServices.ONE.replays(),
-          InstantSource.system());
+          Duration.ofSeconds(20));
 
   /** What the model was asked. */
   final BlockingQueue<ModelRequest> asked = new LinkedBlockingQueue<>();
@@ -88,12 +73,12 @@ final class SessionEntityHarness implements AutoCloseable {
   EventSourcedBehaviorTestKit<SessionCommand, JournalRow<SessionEventBatch>, SessionState>
       session() {
     var settings = ModelsSettings.from(ConfigFactory.load().getConfig("signalbox.agents.models"));
-    return session(
+    ModelDispatcher models =
         ModelDispatcher.of(
             settings,
             new EgressSettings(List.of("*"), List.of(), false, Set.of()),
-            TestSecrets.none()),
-        SETTINGS);
+            TestSecrets.none());
+    return session(it -> AgentResults.toAnswer(models.generate(it)), SETTINGS);
   }
 
   Behavior<SessionCommand> entity(ModelClient model, SessionSettings settings) {
@@ -101,8 +86,8 @@ final class SessionEntityHarness implements AutoCloseable {
         SESSION,
         new SessionDependencies(
             settings,
-            model,
-            accounts,
+            it -> AgentResults.ofBuiltIn("test", model.generate(it)),
+            modelCalls,
             (_, command) -> run.getRef().tell(command),
             TestGuardrails.standard(),
             new InMemoryBlobStore(),

@@ -105,7 +105,6 @@ public final class MemoryBenchmark implements Benchmark {
                   ConfigFactory.parseMap(Map.of(EntityKeyExchange.KEY_FILE, master.toString()))),
               new RandomEmbeddingModel(),
               Optional.empty(),
-              (_, _) -> {},
               MemorySettings.from(
                   ConfigFactory.defaultReference().getConfig("signalbox.runtime.memories")));
       passed &= verifyErasure(store, database);

@@ -1,8 +1,6 @@
 package io.signalbox.extension;
 
 import io.signalbox.agents.model.call.MemoryCallGuard;
-import io.signalbox.protocol.thread.CallLog;
-import io.signalbox.protocol.thread.ThreadStore;
 import java.util.function.Supplier;
 
 /**
@@ -10,5 +8,4 @@ import java.util.function.Supplier;
  *
  * @param guard blocks until the node has started, so call it only when a call is due
  */
-public record MemoryContext(
-    ThreadStore threads, CallLog.Pricing pricing, Supplier<MemoryCallGuard> guard) {}
+public record MemoryContext(Supplier<MemoryCallGuard> guard) {}

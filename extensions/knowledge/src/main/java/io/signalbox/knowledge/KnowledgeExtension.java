@@ -29,7 +29,6 @@ import io.signalbox.protocol.memory.TextEmbeddingModel;
 import io.signalbox.protocol.support.platform.Installation;
 import io.signalbox.runtime.SharedServicesModule;
 import io.signalbox.runtime.encryption.ContentKeyStore;
-import io.signalbox.runtime.thread.EmbeddingCallLogger;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -65,7 +64,7 @@ public record KnowledgeExtension() implements Extension {
               node.database(),
               knowledge,
               new DocumentDownloader(node.agents().tools(), calls.guard())::download,
-              tenant -> calls.guard().get().accounting().isFrozen(tenant));
+              tenant -> calls.guard().get().isFrozen(tenant));
       SharedServicesModule.scheduleMaintenance(
           node.system(), "knowledge", synchronizer::synchronize);
     }
@@ -99,7 +98,6 @@ public record KnowledgeExtension() implements Extension {
         ContentKeyStore.of(node.system().classicSystem()),
         MemoryCallGuard.guarding(model, calls.guard()),
         encoders.reranker(),
-        new EmbeddingCallLogger(calls.threads(), calls.pricing(), model.model()),
         memorySettings(config));
   }
 

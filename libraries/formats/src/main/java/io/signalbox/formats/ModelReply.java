@@ -29,6 +29,11 @@ public record ModelReply(
     this(id, model, blocks, finish, usage, List.of());
   }
 
+  /** Returns the reply to a request that yields no message, such as one for embeddings. */
+  public static ModelReply withoutContent(String model, TokenUsage usage) {
+    return new ModelReply("", model, List.of(), new Finish(FinishReason.STOP, ""), usage);
+  }
+
   /** Returns a copy with these citations. */
   public ModelReply withCitations(List<Citation> sources) {
     return new ModelReply(id, model, blocks, finish, usage, sources);

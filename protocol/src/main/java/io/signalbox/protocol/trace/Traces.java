@@ -1,5 +1,7 @@
 package io.signalbox.protocol.trace;
 
+import io.signalbox.protocol.Sha256;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import kamon.Kamon;
 import kamon.trace.Identifier;
@@ -17,7 +19,33 @@ public final class Traces {
    */
   public static final String ID = "signalbox.span.id";
 
+  /** Kamon has no lists, so this tag's text is exported as a list of one element. */
+  public static final String FINISH_REASONS = "gen_ai.response.finish_reasons";
+
+  /** Kamon has no fractions, so this tag's text is exported as a number. */
+  public static final String FIRST_CHUNK = "gen_ai.response.time_to_first_chunk";
+
+  private static final String SAMPLE_RATIO = "signalbox.telemetry.sample-ratio";
+
   private Traces() {}
+
+  /**
+   * Drops the trace of a new span unless it is among the configured share, and returns the span.
+   * The choice depends only on the trace's id, so all nodes keep the same traces.
+   */
+  public static Span sample(Span span) {
+    if (sampledId(span).isPresent()
+        && Kamon.config().hasPath(SAMPLE_RATIO)
+        && !isSelected(span.trace().id().string(), Kamon.config().getDouble(SAMPLE_RATIO))) {
+      span.trace().drop();
+    }
+    return span;
+  }
+
+  /** The id is hashed, because the ids of callers and of runs need not be random. */
+  static boolean isSelected(String traceId, double ratio) {
+    return Integer.toUnsignedLong(ByteBuffer.wrap(Sha256.of(traceId)).getInt()) < ratio * 0x1p32;
+  }
 
   /** Returns a remote span to use as a parent. This node makes its own sampling decision. */
   public static Span parent(SpanId id) {

@@ -4,15 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.agents.guardrail.DetectorRegistry;
 import io.signalbox.agents.guardrail.GuardrailEvaluator;
-import io.signalbox.agents.guardrail.JudgeCallLogger;
 import io.signalbox.agents.guardrail.JudgeDetector;
 import io.signalbox.agents.guardrail.Redactor;
 import io.signalbox.agents.guardrail.TopicDetector;
 import io.signalbox.agents.guardrail.injection.InjectionClassifier;
 import io.signalbox.agents.guardrail.injection.InjectionDetector;
 import io.signalbox.agents.guardrail.injection.MiniLmEmbedder;
+import io.signalbox.agents.model.pipeline.ModelPipeline;
 import io.signalbox.agents.tool.egress.EgressGuard;
-import io.signalbox.agents.tool.quota.SystemCallAccounting;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.GuardrailAction;
@@ -74,15 +73,14 @@ public final class GuardrailEnforcer {
       GuardrailSettings settings,
       EgressGuard egress,
       PseudonymStore pseudonyms,
-      JudgeCallLogger judgeCalls,
-      SystemCallAccounting accounting) {
+      ModelPipeline pipeline) {
     var embedder = new MiniLmEmbedder(settings.maxCachedEmbeddings());
     var client = HttpClient.newBuilder().connectTimeout(settings.requestTimeout()).build();
     var detectors =
         DetectorRegistry.builtIn(
             new InjectionDetector(embedder, InjectionClassifier.loadBundled()),
             new TopicDetector(embedder),
-            new JudgeDetector(client, egress, settings.credentials(), judgeCalls, accounting),
+            new JudgeDetector(client, egress, settings.credentials(), pipeline),
             settings.region());
     return new GuardrailEnforcer(
         new GuardrailEvaluator(detectors, settings.maxCharacters(), settings.scanTimeout()),

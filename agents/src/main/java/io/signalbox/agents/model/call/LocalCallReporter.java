@@ -2,6 +2,7 @@ package io.signalbox.agents.model.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.model.provider.ProviderResult;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.formats.codec.LocalCallFormats;
 import io.signalbox.formats.codec.LocalCallHistory;
@@ -20,6 +21,13 @@ import java.util.Optional;
  * @param rewritable whether every exchange that can deliver the reply applies the run's decisions
  */
 record LocalCallReporter(ModelCallContext context, boolean rewritable) {
+  /** The outcome of a response that cannot be {@link #align aligned}. */
+  static final Outcome.Failed CONTRADICTION =
+      CallException.error(
+          "communication",
+          502,
+          "The provider's stream contradicts itself about its tool calls, so they cannot be"
+              + " checked. Send the request again, or send it without streaming.");
 
   /**
    * Returns the outcome with the report. A workflow's own model call has no client, so it has no
@@ -39,25 +47,13 @@ record LocalCallReporter(ModelCallContext context, boolean rewritable) {
     return outcome;
   }
 
-  /** Returns the result with bytes from which the client can read only the reported calls. */
-  ModelCallResult align(ModelCallResult result) {
-    if (!hasClient()
-        || !(result instanceof ModelCallResult.Answered answered)
-        || answered.remainder().isEmpty()) {
-      return result;
-    }
-    return ReplyAligner.align(context.request(), answered.body(), answered.remainder().get())
-        .<ModelCallResult>map(answered::withRemainder)
-        .orElseGet(
-            () ->
-                new ModelCallResult.Failed(
-                    CallException.error(
-                        "communication",
-                        502,
-                        "The provider's stream contradicts itself about its tool calls, so they cannot be"
-                            + " checked. Send the request again, or send it without streaming."),
-                    answered.headers(),
-                    Optional.empty()));
+  /** Returns the response with bytes from which the client can read only the reported calls. */
+  Optional<ProviderResult.Answered<ObjectNode>> align(
+      ProviderResult.Answered<ObjectNode> response) {
+    return !hasClient() || response.remainder().isEmpty()
+        ? Optional.of(response)
+        : ReplyAligner.align(context.request(), response.body(), response.remainder().get())
+            .map(it -> response.withBody(response.body(), Optional.of(it)));
   }
 
   private boolean hasClient() {

@@ -3,31 +3,38 @@ package io.signalbox.agents.model.call;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
 import io.signalbox.agents.guardrail.enforcement.GuardrailRefusals;
+import io.signalbox.agents.model.pipeline.ModelCaller;
+import io.signalbox.agents.model.pipeline.ModelPipeline;
 import io.signalbox.agents.model.provider.RemoteEmbedder;
-import io.signalbox.agents.tool.quota.SystemCallAccounting;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.Guardrail;
-import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.memory.TextEmbeddingModel;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
-import io.signalbox.protocol.thread.CallLog;
-import java.nio.charset.StandardCharsets;
+import io.signalbox.protocol.quota.LimitExceeded;
+import io.signalbox.protocol.quota.QuotaAmounts;
+import io.signalbox.protocol.quota.QuotaCommand.End;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.thread.ModelCallRecord;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import org.slf4j.Logger;
@@ -37,10 +44,14 @@ import org.slf4j.LoggerFactory;
  * Applies a tenant's freezes, budgets and guardrails to the calls that memory and knowledge make.
  * Methods block, and refuse with {@link RefusalException}.
  */
-public record MemoryCallGuard(
-    SystemCallAccounting accounting, GuardrailEnforcer guardrails, CallLog.Pricing pricing) {
+public record MemoryCallGuard(ModelPipeline pipeline, GuardrailEnforcer guardrails) {
   private static final Logger LOG = LoggerFactory.getLogger(MemoryCallGuard.class);
-  private static final String CALLER = TextEmbeddingModel.RemoteCall.SYSTEM.principal();
+
+  /** Pays for the texts that have no owner, and for all while teams are not separated. */
+  private static final String CALLER = "system:memory";
+
+  private static final Duration DOWNLOAD_LEASE = Duration.ofMinutes(5);
+  private static final Duration RETRY_AFTER = Duration.ofSeconds(10);
   private static final String AGENT_SCOPE = "agent:";
 
   /** Returns a model that embeds the texts of a scope under the rules of its tenant. */
@@ -68,17 +79,15 @@ public record MemoryCallGuard(
       }
 
       @Override
-      public List<float[]> of(MemoryScope scope, List<String> texts, Consumer<RemoteCall> calls) {
-        return texts.isEmpty()
-            ? List.of()
-            : guard.get().embed(model, scope, isReplay, texts, calls);
+      public List<float[]> of(MemoryScope scope, List<String> texts) {
+        return texts.isEmpty() ? List.of() : guard.get().embed(model, scope, isReplay, texts);
       }
     };
   }
 
   /** Downloads a knowledge document, which counts as one call. */
   public <T> T fetch(String tenant, Supplier<T> download) {
-    accounting.requireUnfrozen(tenant, Optional.empty());
+    requireUnfrozen(tenant, Optional.empty());
     Map<String, String> path =
         Map.of(
             Budget.KEY,
@@ -87,22 +96,53 @@ public record MemoryCallGuard(
             MessageOrigin.SYSTEM_NAMESPACE,
             Budget.TOOL,
             "call:http");
-    try (var reservation = accounting.reserve(SystemCallAccounting.bill(tenant, path, 0, 0))) {
-      T document = download.get();
-      reservation.used(0, 0);
-      return document;
+    Bill bill = new Bill(tenant, UUID.randomUUID().toString(), path, new QuotaAmounts(1, 0, 0, 1));
+    if (!pipeline.rules(tenant).limits().hasBudgetFor(bill)) {
+      return download.get();
+    }
+    Instant startedAt = pipeline.clock().instant();
+    Optional<Outcome.Failed> refusal =
+        pipeline.quotas().reserve(bill, startedAt.plus(DOWNLOAD_LEASE));
+    if (refusal.isPresent()) {
+      Outcome.Failed it = refusal.get();
+      throw overBudget(it.detail(), it.limited(), it.retryAfter()).withCode(it.errorCode());
+    }
+    try {
+      return download.get();
+    } finally {
+      long millis = pipeline.clock().millis() - startedAt.toEpochMilli();
+      pipeline.quotas().settle(bill, End.DONE, Optional.of(new QuotaAmounts(1, 0, 0, millis)));
+    }
+  }
+
+  static RefusalException overBudget(
+      String detail, Optional<LimitExceeded> limit, Optional<Duration> retryAfter) {
+    return new RefusalException(
+        limit.isPresent() && !limit.get().waits()
+            ? new Refusal.NotAllowed(detail, limit.get().rule())
+            : new Refusal.TooBusy(detail, retryAfter.orElse(RETRY_AFTER)));
+  }
+
+  /** Returns whether everything of the tenant is frozen. */
+  public boolean isFrozen(String tenant) {
+    return pipeline.rules(tenant).limits().findFreeze(Freeze.EVERYTHING, "").isPresent();
+  }
+
+  /** Refuses if everything is frozen, or the namespace is. */
+  private void requireUnfrozen(String tenant, Optional<String> namespace) {
+    Optional<Freeze> freeze =
+        pipeline.rules(tenant).limits().findFreeze(Freeze.NAMESPACE, namespace.orElse(""));
+    if (freeze.isPresent()) {
+      throw new RefusalException(new Refusal.TooBusy(freeze.get().describeRefusal(), RETRY_AFTER))
+          .withCode(ErrorCode.FROZEN);
     }
   }
 
   private List<float[]> embed(
-      TextEmbeddingModel model,
-      MemoryScope scope,
-      boolean isReplay,
-      List<String> texts,
-      Consumer<TextEmbeddingModel.RemoteCall> calls) {
-    accounting.requireUnfrozen(scope.tenant(), scope.namespace());
-    if (!model.isRemote()) {
-      return model.of(texts, calls);
+      TextEmbeddingModel model, MemoryScope scope, boolean isReplay, List<String> texts) {
+    requireUnfrozen(scope.tenant(), scope.namespace());
+    if (!(model instanceof RemoteEmbedder remote)) {
+      return model.of(texts);
     }
     Guardrail.Location where =
         new Guardrail.Location(
@@ -122,15 +162,15 @@ public record MemoryCallGuard(
             .toList();
     List<float[]> vectors = new ArrayList<>();
     for (List<String> batch : batches) {
-      accounting.requireUnfrozen(scope.tenant(), scope.namespace());
-      vectors.addAll(embedWithinBudget(model, scope.tenant(), where, batch, calls));
+      requireUnfrozen(scope.tenant(), scope.namespace());
+      vectors.addAll(embedBatch(remote, scope.tenant(), where, batch));
     }
     return vectors;
   }
 
   /** A person's scope names no team, so the first of the teams that list the person pays. */
   private Optional<Owner> findPayer(MemoryScope scope) {
-    Teams teams = accounting.rules(scope.tenant()).teams();
+    Teams teams = pipeline.rules(scope.tenant()).teams();
     return scope
         .findOwner()
         .filter(_ -> teams.separated())
@@ -144,7 +184,7 @@ public record MemoryCallGuard(
 
   private List<String> inspect(MemoryScope scope, Guardrail.Location where, List<String> texts) {
     List<Guardrail> rules =
-        accounting.rules(scope.tenant()).guardrails().values().stream()
+        pipeline.rules(scope.tenant()).guardrails().values().stream()
             .filter(it -> it.matches(where))
             .sorted(Comparator.comparing(Guardrail::name))
             .toList();
@@ -168,41 +208,22 @@ public record MemoryCallGuard(
     return inspection.content().valueStream().map(JsonNode::asText).toList();
   }
 
-  private List<float[]> embedWithinBudget(
-      TextEmbeddingModel model,
-      String tenant,
-      Guardrail.Location where,
-      List<String> texts,
-      Consumer<TextEmbeddingModel.RemoteCall> calls) {
-    String name = TextEmbeddingModel.qualify(model.model());
-    Map<String, String> path = new HashMap<>(Map.of(Budget.KEY, CALLER, Budget.MODEL, name));
-    path.put(Budget.NAMESPACE, where.namespace());
-    if (!where.agent().isEmpty()) {
-      path.put(Budget.AGENT, where.agent());
-    }
-    Owner payer = where.payer().orElse(TextEmbeddingModel.RemoteCall.SYSTEM);
-    // A token has at least one byte.
-    long most = texts.stream().mapToLong(it -> it.getBytes(StandardCharsets.UTF_8).length).sum();
-    CallLog.Pricing prices = pricing.forTenant(tenant);
-    Optional<Long> cost = prices.costMicros(name, TokenUsage.of(most, 0));
-    Bill bill =
-        SystemCallAccounting.bill(tenant, path, most, cost.orElse(0L))
-            .withReplay(where.replay())
-            .paidBy(payer);
-    try (var reservation =
-        accounting.reserve(cost.isPresent() ? bill : bill.withUnpricedModel(name))) {
-      return model.of(
-          texts,
-          call -> {
-            long tokens = call.inputTokens() > 0 ? call.inputTokens() : most;
-            if (call.status() == 200) {
-              reservation.used(
-                  tokens, prices.costMicros(name, TokenUsage.of(tokens, 0)).orElse(0L));
-            } else if (call.status() < 500) {
-              reservation.refund();
-            }
-            calls.accept(call.paidBy(payer));
-          });
-    }
+  private List<float[]> embedBatch(
+      RemoteEmbedder model, String tenant, Guardrail.Location where, List<String> texts) {
+    ModelCallRecord.Origin origin =
+        new ModelCallRecord.Origin(
+            tenant,
+            Optional.empty(),
+            where.payer().orElse(Owner.of(CALLER)),
+            where.namespace(),
+            Optional.empty(),
+            model.model(),
+            Map.of());
+    ModelCaller caller =
+        ModelCaller.system(CALLER, origin, ModelApi.EMBEDDINGS, where, pipeline.clock().instant());
+    return pipeline.execute(
+        new MemoryEmbeddingCall(caller, model, pipeline.prices().forTenant(tenant), texts),
+        pipeline.rules(tenant).limits(),
+        pipeline.callLog());
   }
 }

@@ -1,11 +1,16 @@
 package io.signalbox.agents.model.call;
 
+import io.signalbox.agents.model.pipeline.ModelCaller;
+import io.signalbox.formats.wire.ResponseIdentity;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.llm.exchange.ExchangeChannel;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ModelCallReference;
+import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -33,6 +38,29 @@ record ModelCallContext(
   /** Returns whether a guardrail must see the whole response before the client gets any of it. */
   boolean inspectsOutput() {
     return call.guards().filter(it -> it.inspects(GuardrailStage.OUTPUT)).isPresent();
+  }
+
+  /** Returns the identity of a response that the gateway writes. */
+  ResponseIdentity identity(Instant now) {
+    return new ResponseIdentity(
+        reference.map(ModelCallReference::exchange).orElse(call.key()), request.model(), now);
+  }
+
+  ModelCaller caller() {
+    return new ModelCaller(
+        new ModelCallRecord.Origin(
+            tenant(),
+            Optional.of(call.run().id()),
+            origin.owner(),
+            origin.namespaces().getFirst(),
+            Optional.empty(),
+            request.model(),
+            reference.map(ModelCallReference::tags).orElse(Map.of())),
+        request.api(),
+        reference.map(ModelCallReference::stored),
+        ModelCaller.BudgetScopes.of(origin, Optional.empty()),
+        call.key() + "/" + call.attempt(),
+        call.leaseUntil());
   }
 
   ModelCallContext withRequest(ClientRequest other) {

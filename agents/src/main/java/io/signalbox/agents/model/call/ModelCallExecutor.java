@@ -1,8 +1,8 @@
 package io.signalbox.agents.model.call;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.agents.guardrail.enforcement.GuardedCallExecutor;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
+import io.signalbox.agents.model.pipeline.ModelPipeline;
 import io.signalbox.agents.model.provider.ModelDispatcher;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
@@ -11,7 +11,6 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.MessageOrigin;
-import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.exchange.ExchangeChannel;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
@@ -23,7 +22,7 @@ import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
-import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.thread.ModelCallRecorder;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.protocol.thread.ThreadStore;
 import io.signalbox.protocol.trace.Traces;
@@ -38,54 +37,58 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes {@code call: model}. It obtains the request, applies the guardrails, has the route's
- * models answer, records the call, and hands the response to the waiting client. Call it on a
- * virtual thread.
+ * Executes the model calls of clients and workflows. It obtains the request, takes it through the
+ * pipeline, and turns every failure into an outcome. Call it on a virtual thread.
  */
 public final class ModelCallExecutor {
   private static final Logger LOG = LoggerFactory.getLogger(ModelCallExecutor.class);
 
-  private final ModelDispatcher models;
-  private final ModelAccounting modelAccounts;
-  private final ModelGuardrails guardrails;
+  private final ModelPipeline pipeline;
   private final ThreadStore threads;
   private final LiveExchanges exchanges;
-  private final TranscriptAnalyzer transcripts;
-  private final PlanningCallCache plans;
-  private final ModelResponseCache cache = new ModelResponseCache();
+  private final ClientModelCall.Shared shared;
 
   public ModelCallExecutor(
       ModelDispatcher models,
-      ModelAccounting modelAccounts,
+      ModelCallServices services,
       GuardrailEnforcer guardrails,
       ThreadStore threads,
       LiveExchanges exchanges,
       TranscriptAnalyzer transcripts) {
-    this.transcripts = transcripts;
-    this.models = models;
-    this.modelAccounts = modelAccounts;
-    this.guardrails = new ModelGuardrails(guardrails);
+    this.pipeline = services.pipeline();
     this.threads = threads;
     this.exchanges = exchanges;
-    this.plans = new PlanningCallCache(modelAccounts.clock(), it -> executeSafely(it).outcome());
+    this.shared =
+        new ClientModelCall.Shared(
+            services,
+            models,
+            new ModelGuardrails(guardrails),
+            new ModelResponseCache(),
+            threads,
+            exchanges,
+            transcripts,
+            new PlanningCallCache(
+                pipeline.clock(), it -> execute(it, pipeline.callLog()).outcome()));
   }
 
-  /** Executes the call and reports its outcome. Every failure becomes an outcome. */
-  public void execute(Perform call, Consumer<RunCommand.Performed> report) {
-    exchanges.whileCalling(
-        () ->
-            report.accept(
-                Kamon.runWithSpan(
-                    call.trace().map(Traces::parent).orElseGet(Kamon::currentSpan),
-                    false,
-                    () -> executeSafely(call))));
+  /** Executes a call that a run has journalled, and reports its outcome. */
+  public void executeForRun(Perform call, Consumer<RunCommand.Performed> report) {
+    exchanges.whileCalling(() -> report.accept(execute(call, pipeline.callLog())));
   }
 
-  private RunCommand.Performed executeSafely(Perform call) {
+  /** Executes a call, and never throws. The recorder gets all its attempts at once, at the end. */
+  public RunCommand.Performed execute(Perform call, ModelCallRecorder recorder) {
+    return Kamon.runWithSpan(
+        call.trace().map(Traces::parent).orElseGet(Kamon::currentSpan),
+        false,
+        () -> executeSafely(call, recorder));
+  }
+
+  private RunCommand.Performed executeSafely(Perform call, ModelCallRecorder recorder) {
     Outcome outcome;
     try {
       releaseLostAttempt(call);
-      return execute(open(call));
+      return executeOpened(open(call), recorder);
     } catch (CallException e) {
       outcome = e.outcome();
     } catch (RefusalException e) {
@@ -115,7 +118,7 @@ public final class ModelCallExecutor {
   /** An executor that died could not settle, so its attempt still occupies concurrency limits. */
   private void releaseLostAttempt(Perform call) {
     if (call.doubted()) {
-      modelAccounts.quotas().abandon(call.run().tenant(), call.key() + "/" + (call.attempt() - 1));
+      pipeline.quotas().abandon(call.run().tenant(), call.key() + "/" + (call.attempt() - 1));
     }
   }
 
@@ -189,72 +192,12 @@ public final class ModelCallExecutor {
         Map.of());
   }
 
-  private RunCommand.Performed execute(ModelCallContext context) {
-    Perform call = context.call();
-    ModelCallRules rules = Blocking.await(modelAccounts.rules().of(call.run().tenant()));
-    ModelCallReport report = new ModelCallReport(context, threads, modelAccounts.clock());
-    ModelGuardrails.Checked<ClientRequest> input = guardrails.checkRequest(context);
-    if (input.refusal().isPresent()) {
-      return performed(call, report.failed(input.refusal().get(), List.of()), input.report());
+  private RunCommand.Performed executeOpened(ModelCallContext context, ModelCallRecorder recorder) {
+    ModelCallRules rules = pipeline.rules(context.tenant());
+    ModelGuardrails.Checked<ClientRequest> input = shared.guardrails().checkRequest(context);
+    try (ModelCallReport report = new ModelCallReport(context, recorder, pipeline.clock())) {
+      return pipeline.execute(
+          new ClientModelCall(shared, rules, context, input, report), rules.limits(), report);
     }
-    ModelCallAttempts attempts =
-        new ModelCallAttempts(
-            context.withRequest(input.content()),
-            models,
-            modelAccounts,
-            rules,
-            rules.limits().mayLimit(call.run().id(), context.origin().root())
-                ? heldInputTokens(context)
-                : 0);
-    ReplyTaintReporter taint =
-        new ReplyTaintReporter(
-            context.withRequest(input.content()), transcripts, threads, plans.plannerFor(context));
-    ModelCallResult result = attempts.run(cache);
-    if (rules.governsLocalCalls()) {
-      result = localCalls(context).align(result);
-    }
-    if (!(result instanceof ModelCallResult.Answered answered)) {
-      return performed(
-          call, report.failed((ModelCallResult.Failed) result, attempts.log()), input.report());
-    }
-    ModelGuardrails.Checked<ObjectNode> output = guardrails.checkResponse(context, answered.body());
-    // A stream may have events that the inspected body lacks, so the client gets it made anew.
-    boolean isUnchanged =
-        output.content() == answered.body()
-            && !(context.request().stream() && ModelGuardrails.readsResponse(context));
-    Outcome outcome =
-        output.refusal().isPresent()
-            ? report.failed(output.refusal().get(), attempts.log())
-            : localCalls(context)
-                .addTo(
-                    report.succeeded(
-                        isUnchanged ? answered : answered.withBody(output.content()),
-                        attempts.log(),
-                        output.report()),
-                    output.content(),
-                    rules.hasLocalRules());
-    return performed(
-        call,
-        taint.addTo(outcome, answered.reply()),
-        GuardedCallExecutor.mergeReports(input.report(), output.report()));
-  }
-
-  private LocalCallReporter localCalls(ModelCallContext context) {
-    return new LocalCallReporter(
-        context, context.reference().filter(exchanges::appliesDecisions).isPresent());
-  }
-
-  private long heldInputTokens(ModelCallContext context) {
-    return HeldInputEstimator.tokens(
-        context.request(),
-        id ->
-            threads
-                .findByClientId(context.tenant(), context.origin().owner(), id)
-                .map(ThreadStore.PastCall::call));
-  }
-
-  private static RunCommand.Performed performed(
-      Perform call, Outcome outcome, Optional<GuardrailReport> findings) {
-    return new RunCommand.Performed(call.key(), call.attempt(), outcome, findings);
   }
 }

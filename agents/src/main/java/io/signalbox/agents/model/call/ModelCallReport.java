@@ -3,6 +3,7 @@ package io.signalbox.agents.model.call;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.model.pipeline.ModelCaller;
 import io.signalbox.agents.model.provider.ProviderResult;
 import io.signalbox.formats.ContentBlock;
 import io.signalbox.formats.ModelReply;
@@ -13,14 +14,13 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.exchange.ExchangeResult;
 import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.llm.wire.ProviderFailure;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.support.concurrent.Blocking;
-import io.signalbox.protocol.support.crypto.TimeOrderedIds;
 import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.protocol.thread.ModelCallRecorder;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.protocol.thread.ThreadStore;
 import java.time.Duration;
@@ -35,57 +35,93 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Concludes a model call: it writes the call log, stores the response, hands the response to the
- * waiting client, and returns the outcome for the journal. Methods block.
+ * Concludes a client's or a workflow's model call. It collects the attempts, has them recorded
+ * together with the response, and hands the response to the waiting client. Methods block.
  */
-record ModelCallReport(ModelCallContext context, ThreadStore threads, InstantSource clock) {
+final class ModelCallReport implements ModelCallRecorder, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ModelCallReport.class);
   private static final String METADATA_FIELD = "signalbox";
 
-  /** Concludes a call that a guardrail stopped. */
-  Outcome failed(Outcome.Failed refusal, List<ModelCallAttempts.LoggedAttempt> attempts) {
-    return failed(new ModelCallResult.Failed(refusal, Map.of(), Optional.empty()), attempts);
+  private final ModelCallContext context;
+  private final ModelCaller caller;
+  private final ModelCallRecorder recorder;
+  private final InstantSource clock;
+  private final List<ModelCallRecord> attempts = new ArrayList<>();
+
+  ModelCallReport(ModelCallContext context, ModelCallRecorder recorder, InstantSource clock) {
+    this.context = context;
+    this.caller = context.caller();
+    this.recorder = recorder;
+    this.clock = clock;
   }
 
-  Outcome failed(ModelCallResult.Failed result, List<ModelCallAttempts.LoggedAttempt> attempts) {
-    Outcome.Failed outcome = result.outcome();
+  ModelCaller caller() {
+    return caller;
+  }
+
+  @Override
+  public void started(AttemptStart attempt) {
+    recorder.started(attempt);
+  }
+
+  @Override
+  public void ended(List<ModelCallRecord> ended, Optional<ThreadStore.Response> response) {
+    attempts.addAll(ended);
+  }
+
+  /**
+   * Records the attempts of a call that an exception ended, because they may have been paid for.
+   */
+  @Override
+  public void close() {
+    if (!attempts.isEmpty()) {
+      record(Optional.empty());
+    }
+  }
+
+  /** Concludes a call that the gateway stopped. */
+  Outcome refused(Outcome.Failed refusal) {
+    return failed(refusal, Map.of(), Optional.empty());
+  }
+
+  Outcome failed(
+      Outcome.Failed outcome, Map<String, String> headers, Optional<ProviderFailure> details) {
+    endWith(outcome.status(), outcome.errorCode().asField());
     try {
-      record(
-          endingWith(attempts, outcome.status(), outcome.errorCode().asField()), Optional.empty());
+      record(Optional.empty());
     } catch (RefusalException e) {
       // The caller needs the cause of the failure more than it needs this one.
       LOG.warn("The call log lacks the failed call {}: {}", context.call().key(), e.getMessage());
     }
-    finish(
-        new ExchangeResult("", result.headers(), ByteString.emptyByteString(), result.details()));
+    finish(new ExchangeResult("", headers, ByteString.emptyByteString(), details));
     return outcome;
   }
 
   /**
-   * Concludes an answered call.
+   * Concludes an answered call, and returns the result for the journal.
    *
    * @param findings what guardrails found in the response, which is then to be read again
    */
-  Outcome succeeded(
-      ModelCallResult.Answered result,
-      List<ModelCallAttempts.LoggedAttempt> attempts,
+  ObjectNode succeeded(
+      ProviderResult.Answered<ObjectNode> result,
+      Map<String, String> headers,
+      JsonNode metadata,
       Optional<GuardrailReport> findings) {
-    List<ModelCallAttempts.LoggedAttempt> logged = endingWith(attempts, 200, Optional.empty());
+    endWith(200, Optional.empty());
     if (context.reference().isEmpty()) {
-      record(logged, Optional.empty());
+      record(Optional.empty());
       ObjectNode body = result.remainder().map(it -> RawJson.scan(it).tree()).orElse(result.body());
-      return new Outcome.Succeeded(body.set(METADATA_FIELD, result.metadata()), result.usage());
+      return body.set(METADATA_FIELD, metadata);
     }
     ModelCallReference reference = context.reference().get();
     ClientRequest request = context.request();
-    String id = TimeOrderedIds.generate(clock.millis());
+    String id = attempts.getLast().id();
     byte[] document = document(result);
     boolean isHeld =
         findings.filter(it -> it.verdict() == GuardrailReport.Verdict.HELD).isPresent();
 
     // The response is committed first, because the outcome that refers to it is final.
     record(
-        logged,
         Optional.of(
             new ThreadStore.Response(
                 id,
@@ -96,10 +132,10 @@ record ModelCallReport(ModelCallContext context, ThreadStore threads, InstantSou
     finish(
         new ExchangeResult(
             isHeld ? "" : id,
-            result.headers(),
+            headers,
             isHeld
                 ? ByteString.emptyByteString()
-                : ByteString.fromArrayUnsafe(remainder(result, document)),
+                : ByteString.fromArrayUnsafe(remainder(result, document, metadata)),
             Optional.empty()));
     ModelReply reply =
         findings.isPresent()
@@ -107,10 +143,10 @@ record ModelCallReport(ModelCallContext context, ThreadStore threads, InstantSou
             : result.reply();
     ObjectNode summary =
         summary(reply, reference.delivery() == ModelCallReference.Delivery.JOB)
-            .set(METADATA_FIELD, result.metadata());
+            .set(METADATA_FIELD, metadata);
     var stored =
         new ModelCallReference.StoredResponse(request.api(), reference.stored().thread(), id);
-    return new Outcome.Succeeded(stored.addTo(summary), result.usage());
+    return stored.addTo(summary);
   }
 
   /** A stream that began before the provider answered has the id of its exchange. */
@@ -125,7 +161,7 @@ record ModelCallReport(ModelCallContext context, ThreadStore threads, InstantSou
   }
 
   /** Returns the response body to store. */
-  private byte[] document(ModelCallResult.Answered result) {
+  private byte[] document(ProviderResult.Answered<ObjectNode> result) {
     ClientRequest request = context.request();
     if (request.api() == ModelApi.RESPONSES) {
       return RawJson.serialize(ClientCodecs.of(request.api()).withoutEcho(result.body()));
@@ -136,11 +172,12 @@ record ModelCallReport(ModelCallContext context, ThreadStore threads, InstantSou
         .orElseGet(() -> RawJson.serialize(result.body()));
   }
 
-  private byte[] remainder(ModelCallResult.Answered result, byte[] document) {
+  private byte[] remainder(
+      ProviderResult.Answered<ObjectNode> result, byte[] document, JsonNode metadata) {
     ClientRequest request = context.request();
     boolean showsMetadata = request.api() == ModelApi.CHAT || request.api() == ModelApi.EMBEDDINGS;
     return showsMetadata && !request.stream()
-        ? RawJson.scan(document).with(METADATA_FIELD, result.metadata()).bytes()
+        ? RawJson.scan(document).with(METADATA_FIELD, metadata).bytes()
         : result.remainder().orElseGet(() -> ClientResponses.render(request, result.body()));
   }
 
@@ -171,70 +208,40 @@ record ModelCallReport(ModelCallContext context, ThreadStore threads, InstantSou
     context.channel().ifPresent(it -> it.finish(result));
   }
 
-  /** Adds an entry for the gateway's own answer, unless a model's attempt decided the call. */
-  private List<ModelCallAttempts.LoggedAttempt> endingWith(
-      List<ModelCallAttempts.LoggedAttempt> attempts, int status, Optional<String> errorCode) {
-    if (!attempts.isEmpty() && (status == 200) == (attempts.getLast().result().status() == 200)) {
-      return attempts;
-    }
+  /** Adds an entry for an answer that no model gave. */
+  void addOwnAnswer(String model, int status, Optional<String> errorCode) {
     ModelCallRecord.Result result =
         new ModelCallRecord.Result(
             status, errorCode, clock.instant(), Duration.ZERO, Optional.empty(), false);
-    if (attempts.isEmpty()) {
-      return List.of(
-          new ModelCallAttempts.LoggedAttempt(context.request().model(), result, Optional.empty()));
-    }
-    ModelCallAttempts.LoggedAttempt last = attempts.getLast();
-    ModelCallRecord.Result made = last.result();
-    List<ModelCallAttempts.LoggedAttempt> changed = new ArrayList<>(attempts);
-    changed.set(
-        changed.size() - 1,
-        new ModelCallAttempts.LoggedAttempt(
-            last.model(),
-            new ModelCallRecord.Result(
-                status,
-                errorCode,
-                made.startedAt(),
-                made.latency(),
-                made.firstToken(),
-                made.passthrough()),
-            last.consumption()));
-    return changed;
+    attempts.add(caller.entry(model, result, ProviderResult.Consumption.NONE));
   }
 
-  private void record(
-      List<ModelCallAttempts.LoggedAttempt> attempts, Optional<ThreadStore.Response> response) {
-    if (context.countsTokens()) {
-      return;
+  /** Makes the last entry show whether the call succeeded, which the gateway may have decided. */
+  private void endWith(int status, Optional<String> errorCode) {
+    if (attempts.isEmpty()) {
+      addOwnAnswer(context.request().model(), status, errorCode);
+    } else if ((status == 200) != (attempts.getLast().result().status() == 200)) {
+      ModelCallRecord last = attempts.removeLast();
+      ModelCallRecord.Result made = last.result();
+      attempts.add(
+          caller.entry(
+              last.model(),
+              new ModelCallRecord.Result(
+                  status,
+                  errorCode,
+                  made.startedAt(),
+                  made.latency(),
+                  made.firstToken(),
+                  made.passthrough()),
+              new ProviderResult.Consumption(last.usage(), last.costMicros())));
     }
-    ModelCallRecord.Origin origin =
-        new ModelCallRecord.Origin(
-            context.tenant(),
-            Optional.of(context.call().run().id()),
-            context.origin().owner(),
-            context.origin().namespaces().getFirst(),
-            Optional.empty(),
-            context.request().model(),
-            context.reference().map(ModelCallReference::tags).orElse(Map.of()));
-    List<ModelCallRecord> records = new ArrayList<>();
-    for (ModelCallAttempts.LoggedAttempt it : attempts) {
-      boolean isLast = records.size() == attempts.size() - 1;
-      records.add(
-          new ModelCallRecord(
-              response
-                  .filter(_ -> isLast)
-                  .map(ThreadStore.Response::id)
-                  .orElseGet(() -> TimeOrderedIds.generate(it.result().startedAt().toEpochMilli())),
-              origin,
-              context.reference().map(ModelCallReference::stored),
-              context.request().api(),
-              it.model(),
-              it.result(),
-              it.consumption().map(ProviderResult.Consumption::tokens).orElse(TokenUsage.NONE),
-              it.consumption()
-                  .map(ProviderResult.Consumption::costMicros)
-                  .orElse(Optional.of(0L))));
+  }
+
+  private void record(Optional<ThreadStore.Response> response) {
+    List<ModelCallRecord> all = List.copyOf(attempts);
+    attempts.clear();
+    if (!context.countsTokens()) {
+      recorder.ended(all, response);
     }
-    Blocking.await(threads.record(records, response));
   }
 }

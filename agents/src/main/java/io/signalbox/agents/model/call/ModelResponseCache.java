@@ -3,22 +3,19 @@ package io.signalbox.agents.model.call;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.signalbox.agents.model.provider.ProviderResult;
 import io.signalbox.agents.model.routing.ModelFallbackRouter;
-import io.signalbox.formats.codec.ClientResponses;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.model.ModelRoute;
-import io.signalbox.protocol.run.Usage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Caches responses to identical requests of one owner, for routes that enable caching. Entries are
@@ -27,7 +24,7 @@ import java.util.function.Supplier;
 final class ModelResponseCache {
   private static final int MAX_BYTES = 32 << 20;
 
-  private record Key(
+  record Key(
       String tenant,
       Owner owner,
       String caller,
@@ -45,16 +42,14 @@ final class ModelResponseCache {
           .<Key, Entry>weigher((_, it) -> it.response().bytes().length + 256)
           .build();
 
-  ModelCallResult getOrCall(
-      ModelFallbackRouter.RoutingRequest routing,
-      Owner owner,
-      ClientRequest request,
-      Supplier<ModelCallResult> modelCall) {
+  /** Returns the key of a request, if its route has a cache. */
+  static Optional<Key> keyOf(
+      ModelFallbackRouter.RoutingRequest routing, Owner owner, ClientRequest request) {
     ModelRoute route = routing.route();
     if (route.cache().isEmpty()) {
-      return modelCall.get();
+      return Optional.empty();
     }
-    Key key =
+    return Optional.of(
         new Key(
             routing.tenant(),
             owner,
@@ -62,30 +57,25 @@ final class ModelResponseCache {
             route,
             request.api(),
             request.headers(),
-            JsonDigest.of(request.body().tree().remove(List.of("stream", "stream_options"))));
-    Entry cached = entries.getIfPresent(key);
-    if (cached != null
-        && cached.expiresAt().isAfter(Instant.now())
-        && isSameRevision(cached, route)) {
-      ObjectNode body = cached.response().tree();
-      return new ModelCallResult.Answered(
-          body,
-          ClientResponses.decode(request.api(), body),
-          Optional.empty(),
-          Map.of(),
-          Json.object().put("cached", true),
-          Usage.NONE);
-    }
-    ModelCallResult result = modelCall.get();
-    if (result instanceof ModelCallResult.Answered it) {
-      RawJson response =
-          it.remainder()
-              .filter(_ -> !request.stream())
-              .map(RawJson::scan)
-              .orElseGet(() -> RawJson.of(it.body()));
-      entries.put(key, new Entry(response, Instant.now().plus(route.cache().get()), route));
-    }
-    return result;
+            JsonDigest.of(request.body().tree().remove(List.of("stream", "stream_options")))));
+  }
+
+  Optional<ObjectNode> find(Key key) {
+    return Optional.ofNullable(entries.getIfPresent(key))
+        .filter(it -> it.expiresAt().isAfter(Instant.now()) && isSameRevision(it, key.route()))
+        .map(it -> it.response().tree());
+  }
+
+  void put(Key key, ClientRequest request, ProviderResult.Answered<ObjectNode> answer) {
+    RawJson response =
+        answer
+            .remainder()
+            .filter(_ -> !request.stream())
+            .map(RawJson::scan)
+            .orElseGet(() -> RawJson.of(answer.body()));
+    entries.put(
+        key,
+        new Entry(response, Instant.now().plus(key.route().cache().orElseThrow()), key.route()));
   }
 
   /** An erasure changes the revision of its tenant's catalog, whose routes are then read again. */

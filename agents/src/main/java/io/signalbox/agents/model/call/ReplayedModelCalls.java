@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.formats.ModelReply;
 import io.signalbox.formats.codec.ClientResponses;
-import io.signalbox.formats.wire.ResponseIdentity;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
@@ -20,16 +19,10 @@ import io.signalbox.protocol.recording.ReplayStore;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.Usage;
-import io.signalbox.protocol.thread.ModelCallRecord;
-import io.signalbox.protocol.thread.ModelCallReference;
-import io.signalbox.replay.RecordedReplyWriter;
 import io.signalbox.replay.RecordedToolMatcher;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Answers the model calls of replays from their recordings. Methods block. */
 record ReplayedModelCalls(ReplayStore replays) {
@@ -89,13 +82,11 @@ record ReplayedModelCalls(ReplayStore replays) {
             .withCode(ErrorCode.MODEL_FAILED);
   }
 
-  /**
-   * Returns the result of a replay's call, or nothing if a model is to be asked.
-   *
-   * @param log receives the entry of a recorded reply for the call log
-   */
-  Optional<ModelCallResult> answer(
-      ModelCallContext context, Instant now, Consumer<ModelCallAttempts.LoggedAttempt> log) {
+  /** Returns the result of a replay's call, or nothing if a model is to be asked. */
+  <R> Optional<R> answer(
+      ModelCallContext context,
+      Function<RecordedReply, R> replied,
+      Function<Outcome.Failed, R> failed) {
     Optional<ReplayMode.ModelTarget> replay = context.origin().replay();
     if (replay.isEmpty()) {
       return Optional.empty();
@@ -107,39 +98,18 @@ record ReplayedModelCalls(ReplayStore replays) {
               request.api(),
               request.body(),
               () -> replays.find(replayId).filter(it -> it.options().liveReads()).isPresent())
-          .map(it -> failed(RecordedToolMatcher.notRecorded(it)));
+          .map(it -> failed.apply(RecordedToolMatcher.notRecorded(it)));
     }
     Optional<RecordedReply> found = replays.findReply(replayId, context.call().key(), request);
     if (found.isEmpty() || found.get().step().response().isEmpty()) {
       return Optional.of(
-          failed(
+          failed.apply(
               found.flatMap(it -> it.step().outcome()).orElse(null)
                       instanceof Outcome.Failed recorded
                   ? recorded
                   : RecordedToolMatcher.notRecorded(MISSING)));
     }
-    String id = context.reference().map(ModelCallReference::exchange).orElse(context.call().key());
-    ObjectNode body =
-        RecordedReplyWriter.write(
-            found.get(), request, new ResponseIdentity(id, request.model(), now));
-    log.accept(
-        new ModelCallAttempts.LoggedAttempt(
-            RecordedReply.MODEL,
-            new ModelCallRecord.Result(
-                200, Optional.empty(), now, Duration.ZERO, Optional.empty(), false),
-            Optional.empty()));
-    return Optional.of(
-        new ModelCallResult.Answered(
-            body,
-            ClientResponses.decode(request.api(), body),
-            Optional.empty(),
-            Map.of(),
-            Json.object().set(RecordedReply.FIELD, Json.tree(found.get().match())),
-            Usage.NONE));
-  }
-
-  private static ModelCallResult failed(Outcome.Failed outcome) {
-    return new ModelCallResult.Failed(outcome, Map.of(), Optional.empty());
+    return found.map(replied);
   }
 
   /** Returns the reply as one of the gateway's agents gets it. It costs nothing. */

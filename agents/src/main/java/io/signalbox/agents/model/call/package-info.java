@@ -1,6 +1,5 @@
 /**
- * Model calls that runs make directly, for workflows, jobs and clients of the OpenAI-compatible
- * API.
+ * The model calls of clients, workflows, hosted agents and memory, as the pipeline executes them.
  */
 @NullMarked
 package io.signalbox.agents.model.call;

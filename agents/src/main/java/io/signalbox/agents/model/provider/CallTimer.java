@@ -15,9 +15,10 @@ final class CallTimer {
 
   private final Duration silence;
   private final ModelTimeouts timeouts;
+  private final long startedAt = System.nanoTime();
   private final long deadline;
   private boolean streaming;
-  private boolean hasTokens;
+  private Optional<Duration> firstToken = Optional.empty();
   private long lastTokenAt;
 
   CallTimer(Duration silence, ModelTimeouts timeouts) {
@@ -40,8 +41,15 @@ final class CallTimer {
 
   /** Notes that tokens have arrived and have been passed on. */
   void tokensArrived() {
-    hasTokens = true;
     lastTokenAt = System.nanoTime();
+    if (firstToken.isEmpty()) {
+      firstToken = Optional.of(Duration.ofNanos(lastTokenAt - startedAt));
+    }
+  }
+
+  /** Returns how long the first tokens took to arrive. */
+  Optional<Duration> firstToken() {
+    return firstToken;
   }
 
   /** Returns the time by which the next bytes must arrive. */
@@ -63,7 +71,7 @@ final class CallTimer {
     if (isPastDeadline()) {
       return "did not finish its answer before the deadline of the call";
     }
-    return (hasTokens ? "stopped sending tokens for " : "did not answer within ")
+    return (firstToken.isPresent() ? "stopped sending tokens for " : "did not answer within ")
         + tokenLimit().orElse(silence);
   }
 
@@ -71,7 +79,7 @@ final class CallTimer {
     if (!streaming) {
       return Optional.empty();
     }
-    return hasTokens ? timeouts.betweenTokens() : timeouts.firstToken();
+    return firstToken.isPresent() ? timeouts.betweenTokens() : timeouts.firstToken();
   }
 
   private static long nanos(Duration wait) {

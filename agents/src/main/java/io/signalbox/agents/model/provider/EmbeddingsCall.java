@@ -35,7 +35,7 @@ final class EmbeddingsCall {
     this.request = call.request().body();
   }
 
-  ProviderResult execute() {
+  ProviderResult<ObjectNode> execute() {
     ProviderCallException failure;
     try {
       return toResult(receive());
@@ -44,7 +44,7 @@ final class EmbeddingsCall {
     } catch (IOException | RuntimeException e) {
       failure = connection.explain(e, this::estimate);
     }
-    return provider.toResult(operation.model(), failure, connection.responseHeaders());
+    return provider.toResult(operation.model(), failure, connection.contact());
   }
 
   private byte[] receive() throws IOException, ProviderCallException {
@@ -71,7 +71,7 @@ final class EmbeddingsCall {
     }
   }
 
-  private ProviderResult toResult(byte[] bytes) throws ProviderCallException {
+  private ProviderResult<ObjectNode> toResult(byte[] bytes) throws ProviderCallException {
     EmbeddingsResponse response =
         EmbeddingsResponse.parse(bytes)
             .orElseThrow(
@@ -106,14 +106,13 @@ final class EmbeddingsCall {
                         new ModelAnswer.Failed(
                             502, provider.name() + " did not return one embedding for each input"),
                         tokens));
-    return new ProviderResult.Answered(
+    return new ProviderResult.Answered<>(
         envelope,
-        new ModelReply(
-            "", model, List.of(), new ModelReply.Finish(ModelReply.FinishReason.STOP, ""), tokens),
+        ModelReply.withoutContent(model, tokens),
         Optional.of(written),
         true,
         provider.price(operation.model(), tokens),
-        connection.responseHeaders());
+        connection.contact());
   }
 
   /** A list of numbers is one input that is given as tokens. */

@@ -17,7 +17,6 @@ import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,10 +46,10 @@ final class ForwardedCall implements ProviderRequester {
     this.live =
         call.live()
             .filter(_ -> request.stream())
-            .map(it -> new LiveOutput(it, this::responseHeaders));
+            .map(it -> new LiveOutput(it, () -> contact().headers()));
   }
 
-  ProviderResult execute() {
+  ProviderResult<ObjectNode> execute() {
     try {
       ReceivedResponse response = new ProviderInvocation(connection, this).execute(operation());
       TokenUsage tokens = UsageEstimator.ofReply(response.reply(), this::inputTokens);
@@ -60,10 +59,9 @@ final class ForwardedCall implements ProviderRequester {
         throw connection.explain(e, () -> tokens);
       }
     } catch (ProviderCallException e) {
-      return provider.toResult(model, e, responseHeaders());
+      return provider.toResult(model, e, contact());
     } catch (RuntimeException e) {
-      return provider.toResult(
-          model, connection.explain(e, () -> TokenUsage.NONE), responseHeaders());
+      return provider.toResult(model, connection.explain(e, () -> TokenUsage.NONE), contact());
     }
   }
 
@@ -164,7 +162,7 @@ final class ForwardedCall implements ProviderRequester {
     return PromptProfile.of(request.body().without("stream").without("stream_options")).tokens();
   }
 
-  private ProviderResult toResult(ReceivedResponse response, TokenUsage tokens) {
+  private ProviderResult<ObjectNode> toResult(ReceivedResponse response, TokenUsage tokens) {
     ModelReply reply = response.reply().withUsage(tokens);
     boolean passthrough = response.api() == request.api();
     boolean isChat = request.api() == ModelApi.CHAT;
@@ -184,17 +182,14 @@ final class ForwardedCall implements ProviderRequester {
           case TranslatingRelay it -> Optional.of(it.finish(reply));
           default -> response.bytes().filter(_ -> passthrough && !isChat && !request.stream());
         };
-    return new ProviderResult.Answered(
-        body, reply, remainder, passthrough, provider.price(model, tokens), responseHeaders());
+    return new ProviderResult.Answered<>(
+        body, reply, remainder, passthrough, provider.price(model, tokens), contact());
   }
 
-  private Map<String, String> responseHeaders() {
+  private ProviderContact contact() {
     List<String> dropped = losses.names();
-    if (dropped.isEmpty()) {
-      return connection.responseHeaders();
-    }
-    Map<String, String> headers = new HashMap<>(connection.responseHeaders());
-    headers.put("Signalbox-Dropped", String.join(", ", dropped));
-    return Map.copyOf(headers);
+    return dropped.isEmpty()
+        ? connection.contact()
+        : connection.contact().withHeader("Signalbox-Dropped", String.join(", ", dropped));
   }
 }

@@ -1,6 +1,6 @@
 package io.signalbox.agents.model.provider;
 
-import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Sets;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.secrets.SecretStore;
@@ -8,7 +8,6 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.model.ModelNames;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,10 +21,9 @@ import java.util.function.Supplier;
  * limit. Calls block, so they run on virtual threads. Interrupting the thread cancels the call and
  * closes the provider's connection.
  */
-public final class ModelDispatcher implements ModelClient {
+public final class ModelDispatcher {
   private final Map<String, ModelClient> builtIn;
   private final ProviderResolver providers;
-  private final ModelPriceTable prices;
   private final ModelCallLimiter limiter;
   private final RefusedFileCache refusedFiles = new RefusedFileCache();
 
@@ -34,14 +32,9 @@ public final class ModelDispatcher implements ModelClient {
    *
    * @param builtIn the models that only agents can use, by the provider's name
    */
-  ModelDispatcher(
-      Map<String, ModelClient> builtIn,
-      ProviderResolver providers,
-      ModelPriceTable prices,
-      int maxInFlight) {
+  ModelDispatcher(Map<String, ModelClient> builtIn, ProviderResolver providers, int maxInFlight) {
     this.builtIn = Map.copyOf(builtIn);
     this.providers = providers;
-    this.prices = prices;
     this.limiter = new ModelCallLimiter(maxInFlight);
   }
 
@@ -55,7 +48,6 @@ public final class ModelDispatcher implements ModelClient {
     return new ModelDispatcher(
         Map.of("scripted", new ScriptedModel(), "a2a", new A2aProxyModel()),
         providers,
-        settings.prices(),
         settings.maxInFlight());
   }
 
@@ -77,32 +69,15 @@ public final class ModelDispatcher implements ModelClient {
   }
 
   /** Has the model answer a client's request, in any API. It never throws. */
-  public ProviderResult forward(ProviderCall call) {
+  public ProviderResult<ObjectNode> forward(ProviderCall call) {
     return dispatch(
-        call,
-        (provider, model) -> {
-          boolean isEmbeddings = call.request().api() == ModelApi.EMBEDDINGS;
-          long startedAt = System.nanoTime();
-          ProviderResult result =
-              withPermit(
-                  call,
-                  () ->
-                      isEmbeddings
-                          ? new EmbeddingsCall(provider, model, call).execute()
-                          : new ForwardedCall(provider, model, call).execute());
-          Duration duration = Duration.ofNanos(System.nanoTime() - startedAt);
-          ModelAnswer summary = summarize(result);
-          // Callers can send any model name, and each name would create a new time series.
-          ModelCallMetrics.recordCall(
-              provider.name(),
-              prices.byModel().containsKey(call.model()) ? model : "other",
-              duration,
-              summary);
-          ModelCallSpans.start(
-                  isEmbeddings ? "embeddings" : "chat", provider.name(), model, duration, summary)
-              .finish();
-          return result;
-        });
+        call.tenant(),
+        call.model(),
+        (provider, model) ->
+            call.request().api() == ModelApi.EMBEDDINGS
+                ? new EmbeddingsCall(provider, model, call).execute()
+                : new ForwardedCall(provider, model, call).execute(),
+        () -> notFound(call));
   }
 
   /**
@@ -110,87 +85,85 @@ public final class ModelDispatcher implements ModelClient {
    * If the provider does not speak the client's API, the count is an estimate and has the header
    * {@code Signalbox-Estimated}. It never throws.
    */
-  public ProviderResult countTokens(ProviderCall call) {
+  public ProviderResult<ObjectNode> countTokens(ProviderCall call) {
     return dispatch(
-        call,
-        (provider, model) -> withPermit(call, () -> TokenCountCall.execute(provider, model, call)));
+        call.tenant(),
+        call.model(),
+        (provider, model) -> TokenCountCall.execute(provider, model, call),
+        () -> notFound(call));
   }
 
-  private ProviderResult dispatch(
-      ProviderCall call, BiFunction<ProviderEndpoint, String, ProviderResult> action) {
-    String name = call.model();
+  /** Has the model continue an agent's message. */
+  public ProviderResult<ModelAnswer> generate(ModelRequest request) {
+    return dispatch(
+        request.tenant(),
+        request.agent().model(),
+        (provider, _) -> new AgentRequester(provider, request, refusedFiles).execute(),
+        () -> generateBuiltIn(request));
+  }
+
+  private <T> ProviderResult<T> dispatch(
+      String tenant,
+      String name,
+      BiFunction<ProviderEndpoint, String, ProviderResult<T>> action,
+      Supplier<ProviderResult<T>> withoutProvider) {
     ProviderEndpoint provider;
     try {
-      provider = providers.find(call.tenant(), providerName(name)).orElse(null);
+      provider = providers.find(tenant, providerName(name)).orElse(null);
     } catch (ProviderCallException e) {
-      return unsent(e.failure());
+      return ProviderResult.unsent(e.failure());
     }
-    if (provider == null) {
-      return unsent(
-          new ModelAnswer.Failed(
-              404,
-              "The model \"%s\" was not found. Write provider/model, where the provider is one of %s."
-                  .formatted(name, new TreeSet<>(providers.names(call.tenant())))));
-    }
-    return action.apply(provider, name.substring(provider.name().length() + 1));
+    return provider == null
+        ? withoutProvider.get()
+        : withPermit(
+            tenant,
+            ProviderContact.of(provider.kind(), provider.address()),
+            () -> action.apply(provider, name.substring(provider.name().length() + 1)));
   }
 
-  private ProviderResult withPermit(ProviderCall call, Supplier<ProviderResult> action) {
+  private <T> ProviderResult<T> withPermit(
+      String tenant, ProviderContact contact, Supplier<ProviderResult<T>> action) {
     try {
-      return limiter.run(call.tenant(), action, ModelDispatcher::unsent);
+      return limiter.run(tenant, action, it -> new ProviderResult.Failed<>(it, contact));
     } catch (CancellationException _) {
-      return unsent(
-          new ModelAnswer.Failed(ProviderConnection.CANCELLED, "The model call was cancelled."));
+      return new ProviderResult.Failed<>(
+          new ModelAnswer.Failed(ProviderConnection.CANCELLED, "The model call was cancelled."),
+          contact);
     }
   }
 
-  private static ProviderResult unsent(ModelAnswer.Failed failure) {
-    return new ProviderResult.Failed(failure, Optional.empty(), Optional.empty(), Map.of());
+  private ProviderResult<ObjectNode> notFound(ProviderCall call) {
+    return ProviderResult.unsent(
+        new ModelAnswer.Failed(
+            404,
+            "The model \"%s\" was not found. Write provider/model, where the provider is one of %s."
+                .formatted(call.model(), new TreeSet<>(providers.names(call.tenant())))));
   }
 
-  private static ModelAnswer summarize(ProviderResult result) {
-    return switch (result) {
-      case ProviderResult.Answered it ->
-          new ModelAnswer.Text("", MissingNode.getInstance(), it.consumed().toUsage());
-      case ProviderResult.Failed it -> it.failure();
-    };
+  private ProviderResult<ModelAnswer> generateBuiltIn(ModelRequest request) {
+    String name = request.agent().model();
+    String kind = providerName(name);
+    ModelClient client = builtIn.get(kind);
+    if (client == null) {
+      return ProviderResult.unsent(
+          new ModelAnswer.Failed(
+                  422,
+                  "'%s' names no model. Write provider/model, where the provider is one of %s."
+                      .formatted(
+                          name,
+                          new TreeSet<>(
+                              Sets.union(builtIn.keySet(), providers.names(request.tenant())))))
+              .withCode(ErrorCode.MODEL_NOT_FOUND));
+    }
+    return withPermit(
+        request.tenant(),
+        ProviderContact.of(kind, Optional.empty()),
+        () -> AgentResults.ofBuiltIn(kind, client.generate(request)));
   }
 
   /** Returns the provider in {@code provider/model}, or an empty string if a part is missing. */
   private static String providerName(String name) {
     int slash = name.indexOf('/');
     return slash < 0 || slash == name.length() - 1 ? "" : name.substring(0, slash);
-  }
-
-  @Override
-  public ModelAnswer generate(ModelRequest request) {
-    String name = request.agent().model();
-    String providerName = providerName(name);
-    ProviderEndpoint provider;
-    try {
-      provider = providers.find(request.tenant(), providerName).orElse(null);
-    } catch (ProviderCallException e) {
-      return e.failure();
-    }
-    ModelClient client =
-        provider == null
-            ? builtIn.get(providerName)
-            : it -> new AgentCall(provider, it, refusedFiles).execute();
-    if (client == null) {
-      return new ModelAnswer.Failed(
-              422,
-              "'%s' names no model. Write provider/model, where the provider is one of %s."
-                  .formatted(
-                      name,
-                      new TreeSet<>(
-                          Sets.union(builtIn.keySet(), providers.names(request.tenant())))))
-          .withCode(ErrorCode.MODEL_NOT_FOUND);
-    }
-    long startedAt = System.nanoTime();
-    ModelAnswer answer = limiter.run(request.tenant(), () -> client.generate(request), it -> it);
-    Duration duration = Duration.ofNanos(System.nanoTime() - startedAt);
-    ModelCallMetrics.recordCall(providerName, request.model(), duration, answer);
-    ModelCallSpans.recordAgentCall(providerName, request, duration, answer);
-    return answer;
   }
 }

@@ -49,6 +49,11 @@ public record ModelPriceTable(Map<String, ModelPrice> byModel, Map<String, Strin
     return candidates(model).findFirst();
   }
 
+  /** Returns whether a price is listed under exactly this name. */
+  public boolean lists(String model) {
+    return byModel.containsKey(model) || ShippedModelPrices.BY_MODEL.containsKey(model);
+  }
+
   /** Returns the cost of a call in millionths of a dollar, or nothing if the model has no price. */
   public Optional<Long> costMicros(String model, TokenUsage usage) {
     return find(model).map(it -> it.costMicros(usage));

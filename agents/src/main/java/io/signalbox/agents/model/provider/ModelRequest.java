@@ -2,6 +2,7 @@ package io.signalbox.agents.model.provider;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.AgentModelOptions;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -64,6 +65,14 @@ public record ModelRequest(
   /** Returns the model's name without its provider. */
   public String model() {
     return agent.model().substring(agent.model().indexOf('/') + 1);
+  }
+
+  boolean separatesReasoning() {
+    return agent
+        .abilities()
+        .modelOptions()
+        .flatMap(AgentModelOptions::separateReasoning)
+        .orElse(true);
   }
 
   /** Returns this request for one model of a route. */

@@ -63,9 +63,10 @@ final class ProviderConnection {
     return failures;
   }
 
-  /** Returns the headers of the latest response that the client gets. */
-  Map<String, String> responseHeaders() {
-    return responseHeaders;
+  /** Describes the latest response. */
+  ProviderContact contact() {
+    return new ProviderContact(
+        provider.kind(), provider.address(), responseHeaders, timer.firstToken());
   }
 
   /**

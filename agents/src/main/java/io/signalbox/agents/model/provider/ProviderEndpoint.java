@@ -11,7 +11,7 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.wire.RawJson;
-import java.util.Map;
+import java.net.URI;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -23,11 +23,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 record ProviderEndpoint(
     String name,
+    String kind,
     ProviderConfig config,
     ProviderHttpClient transport,
     ModelPriceTable prices,
     long maxAnswerBytes,
     AtomicBoolean isLlamaCpp) {
+
+  Optional<URI> address() {
+    return Optional.of(config.settings().baseUrl());
+  }
 
   ProviderCodec codec(ModelApi api, String model) {
     return config.adapter().codec(api, model);
@@ -47,11 +52,11 @@ record ProviderEndpoint(
   }
 
   /** Returns the result of a failed call, with the cost of what it consumed. */
-  ProviderResult.Failed toResult(
-      String model, ProviderCallException e, Map<String, String> headers) {
+  <T> ProviderResult.Failed<T> toResult(
+      String model, ProviderCallException e, ProviderContact contact) {
     Optional<ProviderResult.Consumption> consumption = e.tokens().map(it -> price(model, it));
     ModelAnswer.Failed failure = e.failure();
-    return new ProviderResult.Failed(
+    return new ProviderResult.Failed<>(
         new ModelAnswer.Failed(
             failure.status(),
             failure.detail(),
@@ -61,6 +66,6 @@ record ProviderEndpoint(
             failure.code()),
         e.details(),
         consumption,
-        headers);
+        contact);
   }
 }

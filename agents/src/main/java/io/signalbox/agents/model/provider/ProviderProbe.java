@@ -69,9 +69,9 @@ record ProviderProbe(
             new ModelTimeouts(Optional.empty(), Optional.empty(), Optional.of(now.plus(timeout))),
             Optional.empty());
     return switch (new ForwardedCall(provider, model, call).execute()) {
-      case ProviderResult.Answered _ ->
+      case ProviderResult.Answered<ObjectNode> _ ->
           new Finding(true, "The model " + model + " answered.", List.of(model));
-      case ProviderResult.Failed it -> explainCall(it.failure());
+      case ProviderResult.Failed<ObjectNode> it -> explainCall(it.failure());
     };
   }
 

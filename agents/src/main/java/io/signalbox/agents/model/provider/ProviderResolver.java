@@ -62,7 +62,15 @@ public final class ProviderResolver {
     settings
         .providers()
         .forEach(
-            (name, it) -> fromSettings.put(name, endpoint(name, it, trusting, settings.prices())));
+            (name, it) ->
+                fromSettings.put(
+                    name,
+                    endpoint(
+                        name,
+                        settings.configured().getOrDefault(name, name),
+                        it,
+                        trusting,
+                        settings.prices())));
   }
 
   private static ProviderHttpClient transport(ModelsSettings settings, EgressSettings egress) {
@@ -146,7 +154,8 @@ public final class ProviderResolver {
                             .formatted(stored.kind(), stored.name())));
     requireOrigin(stored, connections, config);
     ProviderEndpoint endpoint =
-        endpoint(stored.name(), config, untrustedTransport.get(), prices.of(connections));
+        endpoint(
+            stored.name(), stored.kind(), config, untrustedTransport.get(), prices.of(connections));
     built.put(id, new Built(stored, endpoint));
     return endpoint;
   }
@@ -185,9 +194,13 @@ public final class ProviderResolver {
   }
 
   private ProviderEndpoint endpoint(
-      String name, ProviderConfig config, ProviderHttpClient transport, ModelPriceTable table) {
+      String name,
+      String kind,
+      ProviderConfig config,
+      ProviderHttpClient transport,
+      ModelPriceTable table) {
     return new ProviderEndpoint(
-        name, config, transport, table, settings.maxAnswerBytes(), new AtomicBoolean());
+        name, kind, config, transport, table, settings.maxAnswerBytes(), new AtomicBoolean());
   }
 
   private static ProviderCallException failure(int status, ErrorCode code, String detail) {

@@ -1,6 +1,5 @@
 package io.signalbox.agents.model.provider;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.formats.ModelReply;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.TokenUsage;
@@ -9,16 +8,46 @@ import io.signalbox.protocol.run.Usage;
 import java.util.Map;
 import java.util.Optional;
 
-/** The result of a {@link ProviderCall}. */
-public sealed interface ProviderResult {
+/**
+ * The result of one attempt with one model.
+ *
+ * @param <T> the form in which the caller gets a response
+ */
+public sealed interface ProviderResult<T> {
+
   /** Returns what the attempt consumed, if the provider may bill it. */
   Optional<Consumption> consumption();
 
-  /**
-   * Returns the response headers for the client: the provider's request id and rate limits, and
-   * {@code Signalbox-Dropped} if a translation left something out.
-   */
-  Map<String, String> headers();
+  ProviderContact contact();
+
+  /** Returns the response headers for the client. */
+  default Map<String, String> headers() {
+    return contact().headers();
+  }
+
+  /** Returns the failure, unless the model answered. */
+  default Optional<ModelAnswer.Failed> findFailure() {
+    return this instanceof Failed<T> it ? Optional.of(it.failure()) : Optional.empty();
+  }
+
+  /** Returns the HTTP status of the attempt. */
+  default int status() {
+    return this instanceof Failed<T> it ? it.failure().status() : 200;
+  }
+
+  /** Returns the same attempt with another ending. What it consumed is still charged. */
+  default Failed<T> failedWith(ModelAnswer.Failed failure) {
+    return new Failed<>(
+        failure,
+        this instanceof Failed<T> it ? it.details() : Optional.empty(),
+        consumption(),
+        contact());
+  }
+
+  /** Returns the result of an attempt that reached no provider. */
+  static <T> Failed<T> unsent(ModelAnswer.Failed failure) {
+    return new Failed<>(failure, ProviderContact.NONE);
+  }
 
   /**
    * The tokens and cost of an attempt. They are estimated if the provider reported none.
@@ -26,6 +55,8 @@ public sealed interface ProviderResult {
    * @param costMicros absent if the model has no price
    */
   record Consumption(TokenUsage tokens, Optional<Long> costMicros) {
+    public static final Consumption NONE = new Consumption(TokenUsage.NONE, Optional.of(0L));
+
     /** Returns the form that runs and budgets count. */
     public Usage toUsage() {
       return new Usage(1, tokens.input(), tokens.output(), costMicros.orElse(0L));
@@ -35,21 +66,32 @@ public sealed interface ProviderResult {
   /**
    * The model answered.
    *
-   * @param body the whole response in the client's API
+   * @param body the whole response in the caller's form
    * @param reply the response in the neutral model; it has no blocks for embeddings
    * @param remainder the bytes that the client has yet to get: the held events of a stream, or the
    *     provider's own bytes of a whole response; absent if they are to be made from {@code body},
    *     which is possible only if nothing was sent live
    * @param passthrough whether the provider spoke the client's API
    */
-  record Answered(
-      ObjectNode body,
+  record Answered<T>(
+      T body,
       ModelReply reply,
       Optional<byte[]> remainder,
       boolean passthrough,
       Consumption consumed,
-      Map<String, String> headers)
-      implements ProviderResult {
+      ProviderContact contact)
+      implements ProviderResult<T> {
+
+    /** Creates a response that the gateway has read or written itself. */
+    public Answered(T body, ModelReply reply, Consumption consumed, ProviderContact contact) {
+      this(body, reply, Optional.empty(), false, consumed, contact);
+    }
+
+    /** Returns a copy with another body, or other bytes for it. */
+    public Answered<T> withBody(T other, Optional<byte[]> bytes) {
+      return new Answered<>(other, reply, bytes, passthrough, consumed, contact);
+    }
+
     @Override
     public Optional<Consumption> consumption() {
       return Optional.of(consumed);
@@ -60,13 +102,19 @@ public sealed interface ProviderResult {
    * The attempt failed. If its thread was interrupted, the status is 499 and the thread's interrupt
    * status is set.
    *
-   * @param failure its usage equals {@code consumption}
+   * @param failure it has the usage too, unless a session is to retry the call
    * @param details absent if the failure is not a provider's error response
    */
-  record Failed(
+  record Failed<T>(
       ModelAnswer.Failed failure,
       Optional<ProviderFailure> details,
       Optional<Consumption> consumption,
-      Map<String, String> headers)
-      implements ProviderResult {}
+      ProviderContact contact)
+      implements ProviderResult<T> {
+
+    /** Creates a failure that costs nothing. */
+    public Failed(ModelAnswer.Failed failure, ProviderContact contact) {
+      this(failure, Optional.empty(), Optional.empty(), contact);
+    }
+  }
 }

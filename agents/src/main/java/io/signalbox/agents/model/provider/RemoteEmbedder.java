@@ -8,24 +8,25 @@ import io.signalbox.agents.model.provider.descriptor.ProviderSettings;
 import io.signalbox.agents.model.provider.transport.ProviderError;
 import io.signalbox.agents.model.provider.transport.ProviderHttpClient;
 import io.signalbox.agents.model.provider.transport.ProviderJson;
+import io.signalbox.agents.model.provider.transport.RequestNotSentException;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.formats.ModelReply;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.memory.TextEmbeddingModel;
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 
 /** Computes embeddings with any server that implements OpenAI's {@code POST /embeddings}. */
 public final class RemoteEmbedder implements TextEmbeddingModel {
@@ -61,25 +62,34 @@ public final class RemoteEmbedder implements TextEmbeddingModel {
   }
 
   @Override
-  public boolean isRemote() {
-    return true;
-  }
-
-  @Override
   public List<float[]> of(List<String> texts) {
-    return of(texts, _ -> {});
-  }
-
-  @Override
-  public List<float[]> of(List<String> texts, Consumer<RemoteCall> calls) {
     return texts.stream()
         .gather(Gatherers.windowFixed(BATCH_SIZE))
-        .flatMap(batch -> embedBatch(batch, calls))
+        .flatMap(batch -> vectors(send(batch, new ModelPriceTable(Map.of()))).stream())
         .toList();
   }
 
-  private Stream<float[]> embedBatch(List<String> texts, Consumer<RemoteCall> calls) {
-    Instant startedAt = InstantSource.system().instant();
+  /**
+   * Returns {@code provider/model}. The server speaks OpenAI's API, so that is the default
+   * provider.
+   */
+  public String qualifiedModel() {
+    return model.contains("/") ? model : "openai/" + model;
+  }
+
+  /** Returns the vectors, or throws a {@link RefusalException} that says whether to retry. */
+  public static List<float[]> vectors(ProviderResult<List<float[]>> result) {
+    return switch (result) {
+      case ProviderResult.Answered<List<float[]>> it -> it.body();
+      case ProviderResult.Failed<List<float[]>> it ->
+          throw it.status() == 429 || it.status() >= 500
+              ? RefusalException.busy(it.failure().detail())
+              : RefusalException.conflict(it.failure().detail());
+    };
+  }
+
+  /** Sends one request with at most {@link #BATCH_SIZE} texts. */
+  public ProviderResult<List<float[]>> send(List<String> texts, ModelPriceTable prices) {
     try {
       var response =
           transport.send(
@@ -88,32 +98,70 @@ public final class RemoteEmbedder implements TextEmbeddingModel {
               headers,
               Json.object().put("model", model).set("input", Json.tree(texts)).toString(),
               provider.timeout());
-      JsonNode body =
-          response.status() == 200 ? ProviderJson.parse(response.body()) : Json.object();
-      calls.accept(
-          new RemoteCall(
-              response.status(),
-              body.at("/usage/prompt_tokens").asLong(body.at("/usage/total_tokens").asLong()),
-              startedAt,
-              Duration.between(startedAt, InstantSource.system().instant())));
-      JsonNode data = body.path("data");
-      if (data.size() != texts.size()
-          || !data.valueStream().allMatch(it -> it.at("/embedding/0").isNumber())) {
-        String reason =
-            "The embedding server answered %d: %s"
-                .formatted(
-                    response.status(),
-                    ProviderError.extractMessage(
-                        new ProviderFailures(model, headers).mask(response.body())));
-        throw response.status() == 429 || response.status() >= 500
-            ? RefusalException.busy(reason)
-            : RefusalException.conflict(reason);
-      }
-      return data.valueStream()
-          .sorted(Comparator.comparingInt(it -> it.path("index").asInt()))
-          .map(it -> Json.MAPPER.convertValue(it.get("embedding"), float[].class));
+      return response.status() == 200
+          ? read(response.body(), texts, prices)
+          : new ProviderResult.Failed<>(
+              new ModelAnswer.Failed(
+                  response.status(), explain(response.status(), response.body())),
+              contact());
     } catch (IOException | CallException e) {
-      throw RefusalException.busy("The embedding server cannot be reached: " + e.getMessage());
+      // A server that got the request may bill it.
+      boolean isSent = e instanceof IOException && !(e instanceof RequestNotSentException);
+      return new ProviderResult.Failed<>(
+          new ModelAnswer.Failed(503, "The embedding server cannot be reached: " + e.getMessage()),
+          Optional.empty(),
+          isSent ? Optional.of(price(0, texts, prices)) : Optional.empty(),
+          contact());
     }
+  }
+
+  private ProviderResult<List<float[]>> read(
+      String response, List<String> texts, ModelPriceTable prices) {
+    JsonNode body = ProviderJson.parse(response);
+    ProviderResult.Consumption consumed =
+        price(
+            body.at("/usage/prompt_tokens").asLong(body.at("/usage/total_tokens").asLong()),
+            texts,
+            prices);
+    JsonNode data = body.path("data");
+    if (data.size() != texts.size()
+        || !data.valueStream().allMatch(it -> it.at("/embedding/0").isNumber())) {
+      return new ProviderResult.Failed<>(
+          new ModelAnswer.Failed(422, explain(200, response)),
+          Optional.empty(),
+          Optional.of(consumed),
+          contact());
+    }
+    List<float[]> vectors =
+        data.valueStream()
+            .sorted(Comparator.comparingInt(it -> it.path("index").asInt()))
+            .map(it -> Json.MAPPER.convertValue(it.get("embedding"), float[].class))
+            .toList();
+    ModelReply reply = ModelReply.withoutContent(body.path("model").asText(), consumed.tokens());
+    return new ProviderResult.Answered<>(
+        vectors, reply, Optional.empty(), true, consumed, contact());
+  }
+
+  private ProviderResult.Consumption price(
+      long reported, List<String> texts, ModelPriceTable prices) {
+    TokenUsage tokens =
+        TokenUsage.of(reported > 0 ? reported : PromptProfile.tokens(bytes(texts)), 0);
+    return new ProviderResult.Consumption(tokens, prices.costMicros(qualifiedModel(), tokens));
+  }
+
+  /** Returns the size of the texts, which no token count exceeds. */
+  public static long bytes(List<String> texts) {
+    return texts.stream().mapToLong(it -> it.getBytes(StandardCharsets.UTF_8).length).sum();
+  }
+
+  private String explain(int status, String response) {
+    return "The embedding server answered %d: %s"
+        .formatted(
+            status,
+            ProviderError.extractMessage(new ProviderFailures(model, headers).mask(response)));
+  }
+
+  private ProviderContact contact() {
+    return ProviderContact.of("openai", Optional.of(provider.baseUrl()));
   }
 }

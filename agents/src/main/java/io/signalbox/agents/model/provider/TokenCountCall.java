@@ -11,26 +11,17 @@ import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
 import java.io.IOException;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Counts the tokens of a request: at a provider of the client's API, or else by an estimate. */
 final class TokenCountCall {
-  private static final ModelReply NO_REPLY =
-      new ModelReply(
-          "",
-          "",
-          List.of(),
-          new ModelReply.Finish(ModelReply.FinishReason.STOP, ""),
-          TokenUsage.NONE);
-  private static final ProviderResult.Consumption FREE =
-      new ProviderResult.Consumption(TokenUsage.NONE, Optional.of(0L));
+  private static final ModelReply NO_REPLY = ModelReply.withoutContent("", TokenUsage.NONE);
   private static final int MAX_RESPONSE_BYTES = 65_536;
 
   private TokenCountCall() {}
 
-  static ProviderResult execute(ProviderEndpoint provider, String model, ProviderCall call) {
+  static ProviderResult<ObjectNode> execute(
+      ProviderEndpoint provider, String model, ProviderCall call) {
     ClientRequest request = call.request();
     // A run's input can ask to count in any API. In the others, the model would answer and bill.
     boolean canCount = request.api() == ModelApi.ANTHROPIC || request.api() == ModelApi.GEMINI;
@@ -46,8 +37,13 @@ final class TokenCountCall {
       byte[] bytes = exchange.readAll(new byte[0], MAX_RESPONSE_BYTES, connection.timer()::until);
       return ProviderJson.parse(bytes, 0, bytes.length) instanceof ObjectNode body
               && body.path(countField(request)).isNumber()
-          ? new ProviderResult.Answered(
-              body, NO_REPLY, Optional.of(bytes), true, FREE, connection.responseHeaders())
+          ? new ProviderResult.Answered<>(
+              body,
+              NO_REPLY,
+              Optional.of(bytes),
+              true,
+              ProviderResult.Consumption.NONE,
+              connection.contact())
           : estimate(request);
     } catch (ProviderCallException e) {
       // Many compatible servers lack the endpoint. One that has it names the unknown model.
@@ -58,20 +54,20 @@ final class TokenCountCall {
     } catch (IOException | RuntimeException e) {
       failure = connection.explain(e, () -> TokenUsage.NONE);
     }
-    return new ProviderResult.Failed(
-        failure.failure(), failure.details(), Optional.empty(), connection.responseHeaders());
+    return new ProviderResult.Failed<>(
+        failure.failure(), failure.details(), Optional.empty(), connection.contact());
   }
 
-  private static ProviderResult estimate(ClientRequest request) {
+  private static ProviderResult<ObjectNode> estimate(ClientRequest request) {
     ObjectNode body =
         Json.object().put(countField(request), PromptProfile.of(request.body()).tokens());
-    return new ProviderResult.Answered(
+    return new ProviderResult.Answered<>(
         body,
         NO_REPLY,
         Optional.of(RawJson.serialize(body)),
         false,
-        FREE,
-        Map.of("Signalbox-Estimated", "true"));
+        ProviderResult.Consumption.NONE,
+        ProviderContact.NONE.withHeader("Signalbox-Estimated", "true"));
   }
 
   private static String countField(ClientRequest request) {

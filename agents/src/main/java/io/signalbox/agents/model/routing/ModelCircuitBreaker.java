@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.routing;
 
+import io.signalbox.agents.model.provider.ProviderResult;
 import io.signalbox.agents.resilience.CircuitBreaker;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -25,23 +26,24 @@ final class ModelCircuitBreaker {
   }
 
   /** Makes the call if the circuit admits it, and otherwise returns the reason as a failure. */
-  ModelAnswer execute(ModelRoute.Target target, InstantSource clock, Supplier<ModelAnswer> call) {
+  <T> ProviderResult<T> execute(
+      ModelRoute.Target target, InstantSource clock, Supplier<ProviderResult<T>> call) {
     Instant now = clock.instant();
     return switch (breaker.acquire(now, target.maxInFlight().orElse(Integer.MAX_VALUE))) {
       case CircuitBreaker.Open(Instant openUntil) ->
           skipped(
-                  status,
-                  "skipped because its circuit is open until " + openUntil,
-                  Duration.between(now, openUntil))
-              .withCode(ErrorCode.CIRCUIT_OPEN);
+              status,
+              "skipped because its circuit is open until " + openUntil,
+              Duration.between(now, openUntil),
+              ErrorCode.CIRCUIT_OPEN);
       case CircuitBreaker.Saturated(int inFlight) ->
           skipped(
-                  429,
-                  "skipped because it has " + inFlight + " calls in flight",
-                  Duration.ofSeconds(1))
-              .withCode(ErrorCode.OVERLOADED);
+              429,
+              "skipped because it has " + inFlight + " calls in flight",
+              Duration.ofSeconds(1),
+              ErrorCode.OVERLOADED);
       case CircuitBreaker.Permit permit -> {
-        ModelAnswer answer;
+        ProviderResult<T> answer;
         try {
           answer = call.get();
         } catch (RuntimeException | Error e) {
@@ -54,22 +56,24 @@ final class ModelCircuitBreaker {
     };
   }
 
-  private static ModelAnswer.Failed skipped(int status, String reason, Duration retryAfter) {
-    return new ModelAnswer.Failed(status, reason, Optional.of(retryAfter));
+  private static <T> ProviderResult<T> skipped(
+      int status, String reason, Duration retryAfter, ErrorCode code) {
+    return ProviderResult.unsent(
+        new ModelAnswer.Failed(status, reason, Optional.of(retryAfter)).withCode(code));
   }
 
   /**
    * Records an answer. Failures caused by one caller's request or budget do not count against the
    * model.
    */
-  private void recordAnswer(CircuitBreaker.Permit permit, ModelAnswer answer, Instant now) {
-    if (!(answer instanceof ModelAnswer.Failed failed)) {
+  private void recordAnswer(CircuitBreaker.Permit permit, ProviderResult<?> answer, Instant now) {
+    if (!(answer instanceof ProviderResult.Failed<?> failed)) {
       permit.succeed(now);
-    } else if (ModelFallbackRouter.isTransient(failed)
+    } else if (ModelFallbackRouter.isTransient(failed.failure())
         || failed.status() == 401
         || failed.status() == 404) {
       status = failed.status() == 429 ? 429 : 503;
-      permit.fail(now, failed.retryAfter().orElse(Duration.ZERO));
+      permit.fail(now, failed.failure().retryAfter().orElse(Duration.ZERO));
     } else {
       permit.release(now);
     }

@@ -45,7 +45,10 @@ class AzureModelTest extends ChatContract {
         .willAnswer(200, token.formatted("two"))
         .willAnswer(200, textBody());
     ModelDispatcher models = models(Duration.ofSeconds(10));
-    assertThat(List.of(models.generate(request()), models.generate(request())))
+    assertThat(
+            List.of(
+                ProviderCalls.generate(models, request()),
+                ProviderCalls.generate(models, request())))
         .hasOnlyElementsOfType(ModelAnswer.Text.class);
     assertThat(server.got.element().body().asText())
         .contains("grant_type=client_credentials", "client_secret=a%26b");
@@ -65,7 +68,8 @@ class AzureModelTest extends ChatContract {
         "azure { api-key = \"\", entra { authority = \"%s\", tenant = t, client-id = app, client-secret = secret } }"
             .formatted(server.at(""));
     server.willAnswer(429, "{}");
-    var failure = (ModelAnswer.Failed) models(Duration.ofSeconds(10)).generate(request());
+    var failure =
+        (ModelAnswer.Failed) ProviderCalls.generate(models(Duration.ofSeconds(10)), request());
     assertThat(failure.status()).isEqualTo(503);
     assertThat(failure.retryable()).isTrue();
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.model.identity.StandInCloud;
 import io.signalbox.agents.model.provider.descriptor.ProviderConfig;
 import io.signalbox.agents.model.provider.descriptor.ProviderRegistry;
@@ -101,7 +102,7 @@ class CloudProvidersTest {
 
   @Test
   void withoutCredentialsNothingIsSentOrBilled() {
-    ProviderResult.Failed result =
+    ProviderResult.Failed<ObjectNode> result =
         ProviderCalls.failed(
             models("bedrock { identity = cloud, base-url = URL }", "AWS_PROFILE=absent")
                 .forward(ProviderCalls.call("bedrock/m", ModelApi.CHAT, CHAT)));
@@ -169,7 +170,7 @@ class CloudProvidersTest {
   void aGeminiClientsRequestAndStreamPassThroughVertexUnchanged() throws InterruptedException {
     server.willAnswer(200, "data: " + GEMINI_REPLY + "\r\n\r\n");
     RawJson body = RawJson.of(json("{" + CONTENTS + ",'future':1}"));
-    ProviderResult result =
+    ProviderResult<ObjectNode> result =
         vertex()
             .forward(
                 ProviderCalls.call(
@@ -211,7 +212,7 @@ class CloudProvidersTest {
     for (var model :
         Map.of("gemini-3-flash", GEMINI_REPLY, "claude-sonnet-4-5", CLAUDE_REPLY).entrySet()) {
       server.willAnswer(200, model.getValue());
-      ProviderResult result =
+      ProviderResult<ObjectNode> result =
           models.forward(ProviderCalls.call("vertex/" + model.getKey(), ModelApi.CHAT, CHAT));
       assertThat(ProviderCalls.answered(result).body().at("/choices/0/message/content").asText())
           .isEqualTo("Hello");

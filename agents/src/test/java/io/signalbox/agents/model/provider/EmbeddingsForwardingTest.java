@@ -6,6 +6,7 @@ import static io.signalbox.agents.model.provider.ProviderCalls.remainder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.TokenUsage;
 import org.junit.jupiter.api.AfterEach;
@@ -26,14 +27,14 @@ class EmbeddingsForwardingTest {
     server.close();
   }
 
-  private ProviderResult embed(String provider, String request, String response) {
+  private ProviderResult<ObjectNode> embed(String provider, String request, String response) {
     server.willAnswer(200, response.replace('\'', '"'));
     return ProviderCalls.dispatcher(
             "%s { base-url = \"%s\", api-key = k }".formatted(provider, server.at("")))
         .forward(ProviderCalls.call(provider + "/m", ModelApi.EMBEDDINGS, request));
   }
 
-  private static JsonNode received(ProviderResult result) {
+  private static JsonNode received(ProviderResult<ObjectNode> result) {
     return ModelRequestFixtures.json(remainder(result));
   }
 
@@ -42,7 +43,7 @@ class EmbeddingsForwardingTest {
     String response =
         "{'object':'list', 'data':[{'object':'embedding','index':0,'embedding':'%s'}],'model':'m','usage':{'prompt_tokens':2,'total_tokens':2}}"
             .formatted(PACKED);
-    ProviderResult result = embed("openai", BASE64_REQUEST, response);
+    ProviderResult<ObjectNode> result = embed("openai", BASE64_REQUEST, response);
     assertThat(server.got.element().body().path("encoding_format").asText()).isEqualTo("base64");
     assertThat(remainder(result)).isEqualTo(response.replace('\'', '"'));
     assertThat(answered(result).consumed().tokens()).isEqualTo(TokenUsage.of(2, 0));
@@ -67,7 +68,7 @@ class EmbeddingsForwardingTest {
 
   @Test
   void base64IsDecodedForAClientThatWantsNumbers() {
-    ProviderResult result =
+    ProviderResult<ObjectNode> result =
         embed("ollama", "{'input':[7,8,9]}", "{'data':[{'embedding':'" + PACKED + "'}]}");
     assertThat(server.got.element().path()).isEqualTo("/v1/embeddings");
     assertThat(received(result).at("/data/0/embedding")).hasToString("[1.0,-0.5]");
@@ -76,7 +77,8 @@ class EmbeddingsForwardingTest {
   @Test
   void aServerThatRefusesBase64IsAskedForNumbers() {
     server.willAnswer(400, "{\"error\":\"encoding_format must be float\"}");
-    ProviderResult result = embed("openai", BASE64_REQUEST, "{'data':[{'embedding':[1,-0.5]}]}");
+    ProviderResult<ObjectNode> result =
+        embed("openai", BASE64_REQUEST, "{'data':[{'embedding':[1,-0.5]}]}");
     assertThat(received(result).at("/data/0/embedding").asText()).isEqualTo(PACKED);
   }
 

@@ -3,6 +3,7 @@ package io.signalbox.agents.model.provider;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.model.provider.ModelRequest.ToolUse;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.Attachment;
@@ -64,7 +65,7 @@ abstract class HttpProviderContract extends ModelContract {
   }
 
   ModelAnswer ask(Duration timeout, ModelRequest request) {
-    return models(timeout).generate(request);
+    return ProviderCalls.generate(models(timeout), request);
   }
 
   ModelRequest request() {
@@ -240,7 +241,7 @@ abstract class HttpProviderContract extends ModelContract {
   }
 
   JsonNode completed(String request) {
-    ProviderResult.Answered answer =
+    ProviderResult.Answered<ObjectNode> answer =
         ProviderCalls.answered(
             models(Duration.ofSeconds(10))
                 .forward(ProviderCalls.call(provider() + "/some-model", ModelApi.CHAT, request)));
@@ -301,7 +302,10 @@ abstract class HttpProviderContract extends ModelContract {
 
     List<Boolean> dropped =
         Stream.of("s", "s", "other")
-            .map(it -> (ModelAnswer.Text) models.generate(withFiles(request(), it, image)))
+            .map(
+                it ->
+                    (ModelAnswer.Text)
+                        ProviderCalls.generate(models, withFiles(request(), it, image)))
             .map(it -> it.metadata().path("dropped").asText().contains("attachments"))
             .toList();
 

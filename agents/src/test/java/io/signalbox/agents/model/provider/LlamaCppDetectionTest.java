@@ -2,6 +2,7 @@ package io.signalbox.agents.model.provider;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.llm.ModelApi;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +55,7 @@ class LlamaCppDetectionTest {
         "providers.llama { base-url = \"%s/v1\"\n%s }".formatted(server.at(""), more));
   }
 
-  private static ProviderResult.Answered ask(ModelDispatcher models) {
+  private static ProviderResult.Answered<ObjectNode> ask(ModelDispatcher models) {
     return ProviderCalls.answered(
         models.forward(ProviderCalls.call("llama/m", ModelApi.RESPONSES, "{'input':'Go'}")));
   }

@@ -42,10 +42,10 @@ class ModelDispatcherTest {
   void egressRulesApplyToProviders() {
     var answer =
         (ModelAnswer.Failed)
-            models("a-key")
-                .generate(
-                    ModelRequestFixtures.request(
-                        ModelRequestFixtures.agent("openai/m", Optional.empty())));
+            ProviderCalls.generate(
+                models("a-key"),
+                ModelRequestFixtures.request(
+                    ModelRequestFixtures.agent("openai/m", Optional.empty())));
     assertThat(answer.status()).isEqualTo(403);
     assertThat(answer.detail())
         .contains("egress: nothing was sent: api.openai.com is not among")
@@ -55,7 +55,8 @@ class ModelDispatcherTest {
 
   private static ModelAnswer.Failed refused(String model) {
     return (ModelAnswer.Failed)
-        MODELS.generate(
+        ProviderCalls.generate(
+            MODELS,
             ModelRequestFixtures.request(ModelRequestFixtures.agent(model, Optional.empty())));
   }
 
@@ -97,17 +98,13 @@ class ModelDispatcherTest {
           return new ModelAnswer.Failed(500, "over");
         };
     ModelDispatcher models =
-        new ModelDispatcher(
-            Map.of("slow", slow),
-            ProviderCalls.dispatcher("").providers(),
-            new ModelPriceTable(Map.of()),
-            2);
+        new ModelDispatcher(Map.of("slow", slow), ProviderCalls.dispatcher("").providers(), 2);
     List<Thread> calls = new ArrayList<>();
     for (String tenant : List.of("many", "many", "many", "many", "many", "few")) {
       ModelRequest request =
           ModelRequestFixtures.request(
               tenant, ModelRequestFixtures.agent("slow/m", Optional.empty()), 1, List.of());
-      Thread call = Thread.ofVirtual().start(() -> models.generate(request));
+      Thread call = Thread.ofVirtual().start(() -> ProviderCalls.generate(models, request));
       calls.add(call);
       while (!call.getState().name().endsWith("WAITING")) {
         Thread.onSpinWait();

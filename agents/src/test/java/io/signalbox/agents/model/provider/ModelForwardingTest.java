@@ -11,6 +11,7 @@ import static io.signalbox.agents.model.provider.ProviderStreams.words;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.formats.ReasoningSignature;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
@@ -72,7 +73,7 @@ class ModelForwardingTest {
             .formatted(server.at(""), settings));
   }
 
-  private ProviderResult forward(String model, ModelApi api, String json) {
+  private ProviderResult<ObjectNode> forward(String model, ModelApi api, String json) {
     return models()
         .forward(
             ProviderCalls.call(
@@ -99,7 +100,7 @@ class ModelForwardingTest {
             ProviderCalls.request(ModelApi.ANTHROPIC, body.formatted("alias")).body(),
             headers);
 
-    ProviderResult result =
+    ProviderResult<ObjectNode> result =
         models()
             .forward(
                 ProviderCalls.call("anthropic/m", request, ModelTimeouts.NONE, Optional.empty()));
@@ -126,7 +127,7 @@ class ModelForwardingTest {
   void theUsageChunkReachesOnlyAClientThatAskedForIt() {
     String stream = ROLE + words("Hi") + STOP + USAGE + DONE;
     server.willAnswer(200, stream).willAnswer(200, stream);
-    ProviderResult unasked = forward("openai/m", ModelApi.CHAT, CHAT_STREAM);
+    ProviderResult<ObjectNode> unasked = forward("openai/m", ModelApi.CHAT, CHAT_STREAM);
     assertThat(server.got.element().body().at("/stream_options/include_usage").asBoolean())
         .isTrue();
     assertThat(client.all() + remainder(unasked)).isEqualTo(stream.replace(USAGE, ""));
@@ -144,7 +145,7 @@ class ModelForwardingTest {
         ROLE
             + ProviderStreams.chunk("{'content':[{'type':'text','text':'Hi'}]}", "null")
             + ProviderStreams.chunk("{'tool_calls':[{'function':{'name':'look'}}]}", "'stop'"));
-    ProviderResult result = forward("openai/m", ModelApi.CHAT, CHAT_STREAM);
+    ProviderResult<ObjectNode> result = forward("openai/m", ModelApi.CHAT, CHAT_STREAM);
     assertThat(client.all()).contains("\"content\":\"Hi\"");
     assertThat(remainder(result))
         .contains(answered(result).reply().toolCalls().getFirst().id(), "\"tool_calls\"}")
@@ -154,7 +155,8 @@ class ModelForwardingTest {
   @Test
   void aTranslationReportsWhatItLeftOut() {
     server.willAnswer(200, MESSAGE);
-    ProviderResult result = forward("anthropic/m", ModelApi.CHAT, "{'seed':1," + MESSAGES + "}");
+    ProviderResult<ObjectNode> result =
+        forward("anthropic/m", ModelApi.CHAT, "{'seed':1," + MESSAGES + "}");
     assertThat(result.headers()).containsEntry("Signalbox-Dropped", "seed");
     assertThat(answered(result).passthrough()).isFalse();
     assertThat(answered(result).body().at("/usage/prompt_tokens").asInt())
@@ -197,7 +199,7 @@ class ModelForwardingTest {
   @ValueSource(ints = {404, 405, 501})
   void aServerWithoutResponsesIsAskedForAChatCompletion(int status) {
     server.willAnswer(status, "").willAnswer(200, COMPLETION);
-    ProviderResult.Answered result =
+    ProviderResult.Answered<ObjectNode> result =
         answered(forward("openai/m", ModelApi.RESPONSES, "{'input':'Go'}"));
     assertThat(paths()).containsExactly("/v1/responses", "/v1/chat/completions");
     assertThat(result.body().at("/output/0/content/0/text").asText()).isEqualTo("fine");
@@ -208,7 +210,7 @@ class ModelForwardingTest {
   void aPreviousResponseIsNeverTranslated() {
     server.willAnswer(404, "");
     for (String model : List.of("openai/m", "anthropic/m")) {
-      ProviderResult.Failed result =
+      ProviderResult.Failed<ObjectNode> result =
           failed(forward(model, ModelApi.RESPONSES, "{'input':'Go','previous_response_id':'r'}"));
       assertThat(result.failure().status()).isEqualTo(400);
       assertThat(result.failure().detail()).contains("previous_response_id");
@@ -225,7 +227,7 @@ class ModelForwardingTest {
       })
   void aRequestThatBelongsInResponsesGoesThereWithItsOptions(String words) {
     server.willAnswer(400, "{\"error\":{\"message\":\"" + words + "\"}}").willAnswer(200, RESPONSE);
-    ProviderResult result =
+    ProviderResult<ObjectNode> result =
         forward(
             "openai/gpt-5.6",
             ModelApi.ANTHROPIC,
@@ -251,7 +253,7 @@ class ModelForwardingTest {
     server
         .willAnswer(400, quoted("{'error':'m does not support thinking'}"))
         .willAnswer(200, quoted("{'message':{'content':'fine'},'done':true}"));
-    ProviderResult result =
+    ProviderResult<ObjectNode> result =
         forward("ollama/m", ModelApi.CHAT, "{'reasoning_effort':'low'," + MESSAGES + "}");
     assertThat(answered(result).headers())
         .containsEntry("Signalbox-Dropped", "reasoning_effort, thinking");
@@ -309,7 +311,7 @@ class ModelForwardingTest {
     assertThat(remainder(forward("openai/m", ModelApi.RESPONSES, "{'stream':true,'input':'Go'}")))
         .contains("response.completed");
     assertThat(client.all()).contains("response.output_text.delta").doesNotContain("choices");
-    for (ProviderResult rebuilt :
+    for (ProviderResult<ObjectNode> rebuilt :
         List.of(
             forward("anthropic/m", ModelApi.ANTHROPIC, CHAT_STREAM),
             forward("gemini/m", ModelApi.GEMINI, CONTENTS))) {
@@ -326,7 +328,7 @@ class ModelForwardingTest {
           .isEqualTo("fine");
     }
     server.willAnswer(200, "error: no");
-    ProviderResult.Failed garbage = failed(forward("openai/m", ModelApi.CHAT, CHAT));
+    ProviderResult.Failed<ObjectNode> garbage = failed(forward("openai/m", ModelApi.CHAT, CHAT));
     assertThat(garbage.failure().detail()).endsWith("cannot be parsed: error: no");
     assertThat(garbage.consumption()).isEmpty();
   }
@@ -339,7 +341,7 @@ class ModelForwardingTest {
         .willAnswer(200, ROLE + words("word ".repeat(100)).repeat(300) + STOP + DONE)
         .willAnswer(200, COMPLETION.replace("fine", "word ".repeat(30_000)));
 
-    ProviderResult.Answered held =
+    ProviderResult.Answered<ObjectNode> held =
         answered(models().forward(ProviderCalls.call("openai/m", ModelApi.CHAT, CHAT_STREAM)));
     assertThat(held.reply().text()).hasSize(75_000);
     assertThat(held.remainder()).as("more than 1 MiB of frames").isEmpty();
@@ -353,7 +355,7 @@ class ModelForwardingTest {
 
   @Test
   void aTokenCountNeverReachesAnEndpointAtWhichTheModelWouldAnswer() {
-    ProviderResult count =
+    ProviderResult<ObjectNode> count =
         models().countTokens(ProviderCalls.call("openai/m", ModelApi.CHAT, CHAT));
 
     assertThat(paths()).isEmpty();
@@ -367,10 +369,10 @@ class ModelForwardingTest {
         .willAnswer(200, "{\"totalTokens\":8}")
         .willAnswer(404, "")
         .willAnswer(401, "{}");
-    Function<String, ProviderResult> count =
+    Function<String, ProviderResult<ObjectNode>> count =
         it -> models().countTokens(ProviderCalls.call(it, ModelApi.ANTHROPIC, CHAT));
 
-    ProviderResult exact = count.apply("anthropic/m");
+    ProviderResult<ObjectNode> exact = count.apply("anthropic/m");
     assertThat(remainder(exact)).isEqualTo("{\"input_tokens\": 9}");
     assertThat(exact.headers()).isEmpty();
     answered(
@@ -381,7 +383,7 @@ class ModelForwardingTest {
     assertThat(paths())
         .containsExactly("/v1/messages/count_tokens", "/v1beta/models/m:countTokens");
     assertThat(List.copyOf(server.got).getLast().text()).contains("\"models/m\"");
-    for (ProviderResult estimated :
+    for (ProviderResult<ObjectNode> estimated :
         List.of(count.apply("openai/m"), count.apply("anthropic/claude"))) {
       assertThat(estimated.headers()).containsEntry("Signalbox-Estimated", "true");
       assertThat(answered(estimated).body().path("input_tokens").asInt()).isPositive();

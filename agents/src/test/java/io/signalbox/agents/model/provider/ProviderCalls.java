@@ -2,12 +2,14 @@ package io.signalbox.agents.model.provider;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.secrets.TestSecrets;
 import io.signalbox.formats.wire.ResponseIdentity;
+import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
@@ -69,17 +71,21 @@ final class ProviderCalls {
         live);
   }
 
-  static ProviderResult.Answered answered(ProviderResult result) {
+  static ModelAnswer generate(ModelDispatcher models, ModelRequest request) {
+    return AgentResults.toAnswer(models.generate(request));
+  }
+
+  static ProviderResult.Answered<ObjectNode> answered(ProviderResult<ObjectNode> result) {
     assertThat(result).isInstanceOf(ProviderResult.Answered.class);
-    return (ProviderResult.Answered) result;
+    return (ProviderResult.Answered<ObjectNode>) result;
   }
 
-  static ProviderResult.Failed failed(ProviderResult result) {
+  static ProviderResult.Failed<ObjectNode> failed(ProviderResult<ObjectNode> result) {
     assertThat(result).isInstanceOf(ProviderResult.Failed.class);
-    return (ProviderResult.Failed) result;
+    return (ProviderResult.Failed<ObjectNode>) result;
   }
 
-  static String remainder(ProviderResult result) {
+  static String remainder(ProviderResult<ObjectNode> result) {
     return new String(answered(result).remainder().orElseThrow(), StandardCharsets.UTF_8);
   }
 

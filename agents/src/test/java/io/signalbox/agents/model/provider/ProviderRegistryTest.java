@@ -3,6 +3,7 @@ package io.signalbox.agents.model.provider;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import io.signalbox.agents.model.provider.descriptor.ProviderAdapter;
 import io.signalbox.agents.model.provider.descriptor.ProviderConfig;
@@ -98,7 +99,7 @@ class ProviderRegistryTest {
               DENY_ALL,
               TestSecrets.none());
       var client = new ProviderCalls.RecordingClient();
-      ProviderResult result =
+      ProviderResult<ObjectNode> result =
           models.forward(
               ProviderCalls.call(
                   "example/small",

@@ -2,6 +2,7 @@ package io.signalbox.agents.model.provider;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.secrets.SecretStore;
@@ -82,7 +83,8 @@ class StoredProvidersTest {
         new EgressGuard(egress));
   }
 
-  private static ProviderResult ask(ModelDispatcher models, String tenant, String model) {
+  private static ProviderResult<ObjectNode> ask(
+      ModelDispatcher models, String tenant, String model) {
     ProviderCall call =
         ProviderCalls.call(
             model, ModelApi.CHAT, "{'messages': [{'role': 'user', 'content': 'hi'}]}");
@@ -91,7 +93,7 @@ class StoredProvidersTest {
             tenant, model, call.request(), call.identity(), call.timeouts(), call.live()));
   }
 
-  private static ModelAnswer.Failed failure(ProviderResult result) {
+  private static ModelAnswer.Failed failure(ProviderResult<ObjectNode> result) {
     return ProviderCalls.failed(result).failure();
   }
 

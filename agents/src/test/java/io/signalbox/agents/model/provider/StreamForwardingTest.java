@@ -17,6 +17,7 @@ import static io.signalbox.agents.model.provider.ProviderStreams.textDelta;
 import static io.signalbox.agents.model.provider.ProviderStreams.words;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.model.provider.ModelRequest.ToolUse;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
@@ -72,21 +73,22 @@ class StreamForwardingTest {
     return task;
   }
 
-  private ProviderResult forward(String provider, ModelApi api) {
+  private ProviderResult<ObjectNode> forward(String provider, ModelApi api) {
     return models.forward(
         ProviderCalls.call(
             provider + "/m", ProviderCalls.request(api, STREAM), timeouts, Optional.of(client)));
   }
 
-  private Future<ProviderResult> open(String provider, ModelApi api) throws IOException {
-    Future<ProviderResult> result = start(() -> forward(provider, api));
+  private Future<ProviderResult<ObjectNode>> open(String provider, ModelApi api)
+      throws IOException {
+    Future<ProviderResult<ObjectNode>> result = start(() -> forward(provider, api));
     server.accept().beginStream();
     return result;
   }
 
   @Test
   void textPassesAtOnceAndEverythingFromAToolCallOnIsHeld() throws Exception {
-    Future<ProviderResult> result = open("anthropic", ModelApi.ANTHROPIC);
+    Future<ProviderResult<ObjectNode>> result = open("anthropic", ModelApi.ANTHROPIC);
     server.send(MESSAGE_START).send(textDelta("Hi"));
     assertThat(client.next()).isEqualTo(MESSAGE_START + textDelta("Hi"));
     assertThat(client.opened).containsExactly(Map.of("x-request-id", "req-1"));
@@ -104,7 +106,7 @@ class StreamForwardingTest {
 
   @Test
   void aTranslatedStreamHoldsItsToolCallsToo() throws Exception {
-    Future<ProviderResult> result = open("anthropic", ModelApi.CHAT);
+    Future<ProviderResult<ObjectNode>> result = open("anthropic", ModelApi.CHAT);
     server.send(MESSAGE_START + textDelta("Hi"));
     assertThat(client.next()).contains("chat.completion.chunk", "Hi");
     server.send(TOOL_USE).send(textDelta("later")).send(MESSAGE_END).endStream();
@@ -118,10 +120,10 @@ class StreamForwardingTest {
 
   @Test
   void anErrorBeforeAnyOutputLeavesTheClientsStreamUnopened() throws Exception {
-    Future<ProviderResult> result = open("anthropic", ModelApi.ANTHROPIC);
+    Future<ProviderResult<ObjectNode>> result = open("anthropic", ModelApi.ANTHROPIC);
     server.send(MESSAGE_START).send(OVERLOADED);
 
-    ProviderResult.Failed failure = failed(result.get());
+    ProviderResult.Failed<ObjectNode> failure = failed(result.get());
     assertThat(failure.failure().status()).isEqualTo(529);
     assertThat(failure.details().orElseThrow().body().orElseThrow().at("/error/type").asText())
         .isEqualTo("overloaded_error");
@@ -131,7 +133,7 @@ class StreamForwardingTest {
 
   @Test
   void aPingOpensTheClientsStream() throws Exception {
-    Future<ProviderResult> result = open("anthropic", ModelApi.ANTHROPIC);
+    Future<ProviderResult<ObjectNode>> result = open("anthropic", ModelApi.ANTHROPIC);
     server.send(MESSAGE_START).send(PING);
     assertThat(client.next()).isEqualTo(MESSAGE_START + PING);
     server.send(MESSAGE_END).endStream();
@@ -140,10 +142,10 @@ class StreamForwardingTest {
 
   @Test
   void aStreamThatEndsEarlyIsAFailureWithEstimatedUsage() throws Exception {
-    Future<ProviderResult> result = open("openai", ModelApi.CHAT);
+    Future<ProviderResult<ObjectNode>> result = open("openai", ModelApi.CHAT);
     server.send(ROLE + words("x".repeat(400))).endStream();
 
-    ProviderResult.Failed failure = failed(result.get());
+    ProviderResult.Failed<ObjectNode> failure = failed(result.get());
     assertThat(failure.failure().status()).isEqualTo(502);
     assertThat(failure.failure().usage().outputTokens()).isEqualTo(100);
     assertThat(failure.consumption().orElseThrow().tokens().input()).isPositive();
@@ -151,7 +153,7 @@ class StreamForwardingTest {
 
   @Test
   void anErrorFieldOfLlamaCppFailsTheCallAlthoughDoneFollows() throws Exception {
-    Future<ProviderResult> result = open("openai", ModelApi.CHAT);
+    Future<ProviderResult<ObjectNode>> result = open("openai", ModelApi.CHAT);
     String error = "error: {\"code\":500,\"message\":\"The slot failed.\"}\n\n";
     server.send(ROLE + words("Transfer 12") + error + DONE);
 
@@ -161,7 +163,7 @@ class StreamForwardingTest {
 
   @Test
   void anErrorFieldBeforeAnyOutputKeepsItsStatus() throws Exception {
-    Future<ProviderResult> result = open("openai", ModelApi.CHAT);
+    Future<ProviderResult<ObjectNode>> result = open("openai", ModelApi.CHAT);
     server.send("error: {\"code\":400,\"message\":\"The prompt is too long.\"}\n\n" + DONE);
 
     assertThat(failed(result.get()).failure().status()).isEqualTo(400);
@@ -170,7 +172,7 @@ class StreamForwardingTest {
 
   @Test
   void aCompleteStreamCountsEvenIfTheProviderKeepsItOpen() throws Exception {
-    Future<ProviderResult> result = open("openai", ModelApi.CHAT);
+    Future<ProviderResult<ObjectNode>> result = open("openai", ModelApi.CHAT);
     server.send(ROLE + words("Hi") + STOP).send(USAGE + DONE);
 
     assertThat(remainder(result.get(20, TimeUnit.SECONDS))).isEqualTo(STOP + DONE);
@@ -179,10 +181,10 @@ class StreamForwardingTest {
 
   @Test
   void anInterruptClosesTheProvidersConnection() throws Exception {
-    Future<ProviderResult> result =
+    Future<ProviderResult<ObjectNode>> result =
         start(
             () -> {
-              ProviderResult cancelled = forward("openai", ModelApi.CHAT);
+              ProviderResult<ObjectNode> cancelled = forward("openai", ModelApi.CHAT);
               assertThat(Thread.currentThread().isInterrupted()).isTrue();
               return cancelled;
             });
@@ -208,7 +210,7 @@ class StreamForwardingTest {
   void pingsAreNoTokensForTheTimeoutsOfARoute() throws Exception {
     Optional<Duration> brief = Optional.of(Duration.ofMillis(200));
     timeouts = new ModelTimeouts(Optional.of(Duration.ofMinutes(1)), brief, Optional.empty());
-    Future<ProviderResult> result = open("anthropic", ModelApi.CHAT);
+    Future<ProviderResult<ObjectNode>> result = open("anthropic", ModelApi.CHAT);
     server.send(MESSAGE_START + textDelta("Hi"));
     assertThat(pingUntilDone(result).detail())
         .isEqualTo("anthropic stopped sending tokens for PT0.2S");
@@ -218,7 +220,8 @@ class StreamForwardingTest {
         .isEqualTo("anthropic did not answer within PT0.2S");
   }
 
-  private ModelAnswer.Failed pingUntilDone(Future<ProviderResult> result) throws Exception {
+  private ModelAnswer.Failed pingUntilDone(Future<ProviderResult<ObjectNode>> result)
+      throws Exception {
     while (true) {
       try {
         ModelAnswer.Failed failure = failed(result.get(30, TimeUnit.MILLISECONDS)).failure();
@@ -236,32 +239,32 @@ class StreamForwardingTest {
 
   @Test
   void aPooledConnectionThatTheProviderClosedIsReplaced() throws Exception {
-    Future<ProviderResult> first = open("openai", ModelApi.CHAT);
+    Future<ProviderResult<ObjectNode>> first = open("openai", ModelApi.CHAT);
     server.send(ROLE + STOP + DONE).endStream();
     answered(first.get());
-    Future<ProviderResult> second = start(() -> forward("openai", ModelApi.CHAT));
+    Future<ProviderResult<ObjectNode>> second = start(() -> forward("openai", ModelApi.CHAT));
     server.readRequest().beginStream().send(ROLE + STOP + DONE).endStream();
     answered(second.get());
 
     server.hangUp();
-    Future<ProviderResult> third = open("openai", ModelApi.CHAT);
+    Future<ProviderResult<ObjectNode>> third = open("openai", ModelApi.CHAT);
     server.send(ROLE + STOP + DONE).endStream();
     answered(third.get());
   }
 
   @Test
   void aRequestThatTheProviderDroppedIsNotSentAgain() throws Exception {
-    Future<ProviderResult> result = start(() -> forward("openai", ModelApi.CHAT));
+    Future<ProviderResult<ObjectNode>> result = start(() -> forward("openai", ModelApi.CHAT));
     server.accept().hangUp();
 
-    ProviderResult.Failed failure = failed(result.get(20, TimeUnit.SECONDS));
+    ProviderResult.Failed<ObjectNode> failure = failed(result.get(20, TimeUnit.SECONDS));
     assertThat(failure.failure().detail()).contains("was interrupted");
     assertThat(failure.consumption()).isPresent();
   }
 
   @Test
   void bedrockStreamsInItsBinaryFraming() throws Exception {
-    Future<ProviderResult> result = open("bedrock", ModelApi.ANTHROPIC);
+    Future<ProviderResult<ObjectNode>> result = open("bedrock", ModelApi.ANTHROPIC);
     byte[] text = awsEvent("contentBlockDelta", "{'contentBlockIndex':0,'delta':{'text':'Hi'}}");
     server.send(Arrays.copyOf(text, 2)).send(Arrays.copyOfRange(text, 2, text.length));
     assertThat(client.next()).contains("message_start", "Hi");
@@ -289,7 +292,7 @@ class StreamForwardingTest {
             Optional.of(output),
             timeouts,
             ToolUse.ALLOWED);
-    Future<ModelAnswer> answer = start(() -> models.generate(streamed));
+    Future<ModelAnswer> answer = start(() -> ProviderCalls.generate(models, streamed));
     server.accept().beginStream();
     return answer;
   }

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.BiConsumer;
 
 /**
  * Stores memories in PostgreSQL and searches them with per-node indexes. Every search first applies
@@ -58,9 +57,8 @@ public final class PostgresMemoryStore implements MemoryService {
       ContentKeyStore keys,
       TextEmbeddingModel embeddingModel,
       Optional<TextReranker> reranker,
-      BiConsumer<MemoryScope, TextEmbeddingModel.RemoteCall> embeddingCalls,
       MemorySettings settings) {
-    this.embedder = new MemoryEmbedder(embeddingModel, embeddingCalls);
+    this.embedder = new MemoryEmbedder(embeddingModel);
     this.database = database;
     this.keys = keys;
     this.embeddingModel = embeddingModel;

@@ -3,7 +3,6 @@ package io.signalbox.agents.model.provider;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
 import io.signalbox.agents.model.provider.transport.ProviderError;
 import io.signalbox.formats.AttachmentMedia;
 import io.signalbox.formats.ContentBlock;
@@ -11,26 +10,22 @@ import io.signalbox.formats.ModelReply;
 import io.signalbox.formats.TranslationLosses;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.agent.AgentModelOptions;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ModelAnswer;
-import io.signalbox.protocol.llm.ModelApi;
-import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.run.Usage;
-import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/**
- * Has a provider's model continue an agent's message. An instance serves one call on one thread.
- */
-final class AgentCall implements ProviderRequester {
+/** Reads a provider's response as the answer that an agent's session journals. */
+record AgentAnswerReader(
+    ProviderEndpoint provider,
+    ModelRequest request,
+    ToolNameMapping names,
+    TranslationLosses losses) {
   /** What an API cannot carry of a session's history, which an agent's author cannot change. */
   private static final Set<String> EXPECTED_LOSSES =
       Set.of(
@@ -43,75 +38,13 @@ final class AgentCall implements ProviderRequester {
           "tool_choice.none");
 
   /** How Gemini, Bedrock and Groq report a tool call that they could not parse. */
-  private static final Pattern MALFORMED_CALL =
+  static final Pattern MALFORMED_CALL =
       Pattern.compile(
           "(?i)malformed_(function_call|tool_use)|unexpected_tool_call|tool_use_failed"
               + "|invalid sequence as part of ToolUse");
 
-  private final ProviderEndpoint provider;
-  private final ModelRequest request;
-  private final ToolNameMapping names;
-  private final RefusedFileCache refusedFiles;
-  private TranslationLosses losses = new TranslationLosses();
-  private AgentPromptFeatures features;
-  private long requestBytes;
-
-  AgentCall(ProviderEndpoint provider, ModelRequest request, RefusedFileCache refusedFiles) {
-    this.refusedFiles = refusedFiles;
-    this.features = AgentPromptFeatures.without(refusedFiles.find(request));
-    this.provider = provider;
-    this.request = request;
-    this.names = ToolNameMapping.of(request.tools().stream().map(ToolDefinition::name).toList());
-  }
-
-  /**
-   * Returns the model's answer or the failure.
-   *
-   * @throws CancellationException if the thread is interrupted
-   */
-  ModelAnswer execute() {
-    ModelApi api = provider.config().apiForAgents(request.model());
-    boolean streams =
-        request.live().isPresent()
-            || request.timeouts().needsStream()
-            || ProviderInvocation.needsStream(
-                api, Optional.of(request.agent().limits().maxOutputTokens()));
-    Set<Attachment> known = features.refused();
-    while (true) {
-      try {
-        ReceivedResponse response =
-            new ProviderInvocation(new ProviderConnection(provider, request.timeouts()), this)
-                .execute(ProviderOperation.generate(api, request.model(), streams));
-        if (!features.leftOut(request).equals(known)) {
-          refusedFiles.put(request, features.leftOut(request));
-        }
-        return toAnswer(response);
-      } catch (ProviderCallException e) {
-        if (Thread.currentThread().isInterrupted()) {
-          throw new CancellationException("The model call was cancelled.");
-        }
-        // A failure with usage is never retried, but a response that broke off is worth a retry.
-        ModelAnswer.Failed failure =
-            e.isBrokenOff()
-                ? e.failure()
-                : provider.toResult(request.model(), e, Map.of()).failure();
-        if (MALFORMED_CALL.matcher(e.errorText()).find()) {
-          return failure.asMalformedCall();
-        }
-        if (ContextOverflow.matches(e)) {
-          return overflow(failure.status(), failure.detail(), failure.drew());
-        }
-        Optional<AgentPromptFeatures> fewer = features.after(e, request);
-        if (fewer.isEmpty()) {
-          return ContextOverflow.withHint(failure, e, inputTokens());
-        }
-        features = fewer.get();
-      }
-    }
-  }
-
   /** An overflow may arrive with a status that invites a retry, but repeating it cannot help. */
-  private static ModelAnswer.Failed overflow(int status, String detail, Optional<Usage> billed) {
+  static ModelAnswer.Failed overflow(int status, String detail, Optional<Usage> billed) {
     return new ModelAnswer.Failed(
             status >= 500 || status == 429 ? 400 : status,
             detail,
@@ -121,55 +54,8 @@ final class AgentCall implements ProviderRequester {
         .withCode(ErrorCode.CONTEXT_LENGTH_EXCEEDED);
   }
 
-  @Override
-  public RawJson body(ProviderOperation operation) {
-    losses = new TranslationLosses();
-    if (!features.leftOut(request).isEmpty()) {
-      losses.report(Attachment.FIELD);
-    }
-    boolean schemaAllowsTools =
-        AgentOutputFormat.allowsTools(provider, operation.api(), request.model());
-    RawJson body =
-        provider.encode(
-            new AgentPrompts(request, names, operation.api(), schemaAllowsTools, features).build(),
-            operation,
-            losses);
-    requestBytes =
-        request.attachments().findAny().isEmpty()
-            ? body.bytes().length
-            : PromptProfile.of(body).bytes();
-    return body;
-  }
-
-  @Override
-  public Optional<ObjectNode> adjust(ModelApi api, ObjectNode rejected, String errorText) {
-    return ProviderRequester.adjustTranslation(api, rejected, errorText, losses);
-  }
-
-  @Override
-  public StreamRelay relay(ModelApi api) {
-    return request
-        .live()
-        .<StreamRelay>map(it -> new AgentOutputRelay(it, separatesReasoning()))
-        .orElse(StreamRelay.NONE);
-  }
-
-  private boolean separatesReasoning() {
-    return request
-        .agent()
-        .abilities()
-        .modelOptions()
-        .flatMap(AgentModelOptions::separateReasoning)
-        .orElse(true);
-  }
-
-  @Override
-  public long inputTokens() {
-    return PromptProfile.tokens(requestBytes);
-  }
-
   /** A truncated or empty reply is a failure, but its usage is still charged. */
-  private ModelAnswer toAnswer(ReceivedResponse response) {
+  ModelAnswer read(ReceivedResponse response) {
     ModelReply reply = response.reply();
     ProviderResult.Consumption consumed = provider.price(request.model(), reply.usage());
     Usage usage = consumed.toUsage();
@@ -201,7 +87,8 @@ final class AgentCall implements ProviderRequester {
     // A block that is the whole reply stays its text, because a reply must not be empty.
     Optional<ThinkBlock> block =
         ThinkBlock.find(reply.text())
-            .filter(it -> separatesReasoning() && !(it.text().isEmpty() && calls.isEmpty()));
+            .filter(
+                it -> request.separatesReasoning() && !(it.text().isEmpty() && calls.isEmpty()));
     String text = block.map(ThinkBlock::text).orElse(reply.text());
     block
         .map(ThinkBlock::reasoning)

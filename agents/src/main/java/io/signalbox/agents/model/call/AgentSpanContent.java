@@ -1,51 +1,20 @@
-package io.signalbox.agents.model.provider;
+package io.signalbox.agents.model.call;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.model.provider.ModelRequest;
+import io.signalbox.agents.model.provider.PromptMessage;
 import io.signalbox.agents.trace.SpanContent;
-import io.signalbox.agents.trace.SpanContentGate;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ModelAnswer;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import kamon.Kamon;
 import kamon.trace.Span;
 
-/**
- * Records a model call as a child of the current span, following OpenTelemetry's conventions for
- * generative AI.
- */
-final class ModelCallSpans {
-  private ModelCallSpans() {}
+/** Adds an agent's prompt and answer to a span, in the form of OpenTelemetry's conventions. */
+final class AgentSpanContent {
+  private AgentSpanContent() {}
 
-  static Span start(
-      String operation, String provider, String model, Duration duration, ModelAnswer answer) {
-    Span span =
-        Kamon.clientSpanBuilder(operation + " " + model, "signalbox.model")
-            .doNotTrackMetrics()
-            .tag("gen_ai.operation.name", operation)
-            .tag("gen_ai.provider.name", provider)
-            .tag("gen_ai.request.model", model)
-            .tag("gen_ai.usage.input_tokens", answer.usage().inputTokens())
-            .tag("gen_ai.usage.output_tokens", answer.usage().outputTokens())
-            .start(Instant.now().minus(duration));
-    return answer instanceof ModelAnswer.Failed it
-        ? span.tag("error.type", String.valueOf(it.status())).fail("")
-        : span;
-  }
-
-  static void recordAgentCall(
-      String provider, ModelRequest request, Duration duration, ModelAnswer answer) {
-    Instant now = Instant.now();
-    Span span =
-        start("chat", provider, request.model(), duration, answer)
-            .trackMetrics()
-            .tag("gen_ai.request.max_tokens", request.agent().limits().maxOutputTokens());
-    SpanContentGate.finish(span, now, () -> addContent(span, request, answer));
-  }
-
-  private static void addContent(Span span, ModelRequest request, ModelAnswer answer) {
+  static void add(Span span, ModelRequest request, ModelAnswer answer) {
     SpanContent.tag(
         span,
         "gen_ai.system_instructions",
@@ -53,7 +22,7 @@ final class ModelCallSpans {
     SpanContent.tag(
         span,
         "gen_ai.input.messages",
-        () -> Json.tree(request.messages().stream().map(ModelCallSpans::message).toList()));
+        () -> Json.tree(request.messages().stream().map(AgentSpanContent::message).toList()));
     switch (answer) {
       case ModelAnswer.Text it ->
           recordOutput(span, it.content(), List.of(), it.declined() ? "content_filter" : "stop");

@@ -1,0 +1,200 @@
+package io.signalbox.agents.guardrail;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.guardrail.injection.DetectorUnavailableException;
+import io.signalbox.agents.model.pipeline.AttemptDemand;
+import io.signalbox.agents.model.pipeline.ModelCall;
+import io.signalbox.agents.model.pipeline.ModelCaller;
+import io.signalbox.agents.model.pipeline.ModelPipeline;
+import io.signalbox.agents.model.provider.ModelPriceTable;
+import io.signalbox.agents.model.provider.ProviderContact;
+import io.signalbox.agents.model.provider.ProviderResult;
+import io.signalbox.agents.model.routing.ModelFallbackRouter.Attempt;
+import io.signalbox.agents.model.routing.ModelFallbackRouter.RoutingRequest;
+import io.signalbox.agents.model.routing.RoutedResult;
+import io.signalbox.formats.ModelReply;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.guardrail.Guardrail;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.quota.TenantLimits;
+import io.signalbox.protocol.support.json.UntrustedJson;
+import io.signalbox.protocol.thread.ModelCallRecord;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request of a {@code judge} check. A judge may name its model and report its tokens. Otherwise
+ * the call is listed under the judge's host and has no price.
+ */
+final class JudgeCall implements ModelCall<JsonNode, ProviderResult<JsonNode>> {
+  private static final String CALLER = "system:guardrail";
+  private static final int CHARACTERS_PER_TOKEN = 4;
+  private static final String PROVIDER = "judge/";
+  private static final Pattern MODEL = Pattern.compile("\\w[\\w.:@/-]{0,199}");
+  private static final int MAX_RESPONSE_BYTES = 64 * 1024;
+
+  private final ModelPipeline pipeline;
+  private final HttpClient client;
+  private final HttpRequest request;
+  private final int characters;
+  private final ModelCaller caller;
+  private final ModelPriceTable prices;
+
+  /** The finding that a failed request becomes. It is empty until the request has failed. */
+  private String finding = "";
+
+  JudgeCall(
+      ModelPipeline pipeline,
+      HttpClient client,
+      DetectorDescriptor.Source source,
+      HttpRequest request,
+      int characters) {
+    this.pipeline = pipeline;
+    this.client = client;
+    this.request = request;
+    this.characters = characters;
+    this.caller =
+        ModelCaller.system(
+            CALLER,
+            origin(source, PROVIDER + request.uri().getHost()),
+            ModelApi.CHAT,
+            source.where(),
+            pipeline.clock().instant());
+    this.prices = pipeline.prices().forTenant(source.run().tenant());
+  }
+
+  /** Returns the judge's response. */
+  JsonNode execute() throws DetectorUnavailableException {
+    TenantLimits limits = pipeline.rules(caller.origin().tenant()).limits();
+    return switch (pipeline.execute(this, limits, pipeline.callLog())) {
+      case ProviderResult.Answered<JsonNode> it -> it.body();
+      case ProviderResult.Failed<JsonNode> it ->
+          throw finding.isEmpty()
+              ? notAsked(it.failure().detail())
+              : new DetectorUnavailableException(finding, it.failure().detail());
+    };
+  }
+
+  static DetectorUnavailableException notAsked(@Nullable String reason) {
+    return new DetectorUnavailableException(
+        "judge-over-budget", "The judge was not asked: " + reason);
+  }
+
+  @Override
+  public ModelCaller caller() {
+    return caller;
+  }
+
+  @Override
+  public RoutingRequest route() {
+    return RoutingRequest.direct(
+        caller.origin().tenant(), caller.origin().requestedModel(), caller.leaseUntil());
+  }
+
+  /**
+   * The judge's model is unknown until it answers, so the smallest cost is reserved, which only an
+   * exhausted budget refuses.
+   */
+  @Override
+  public AttemptDemand demand(Attempt attempt, Optional<Integer> limit) {
+    return new AttemptDemand(
+        characters / CHARACTERS_PER_TOKEN + 1L, 0, Duration.ofMillis(1), Optional.of(1L));
+  }
+
+  @Override
+  public ProviderResult<JsonNode> send(Attempt attempt, Optional<Integer> limit) {
+    try {
+      HttpResponse<String> response =
+          client.send(request, BodyHandlers.limiting(BodyHandlers.ofString(), MAX_RESPONSE_BYTES));
+      int status = response.statusCode();
+      return status == 200
+          ? read(UntrustedJson.READER.readTree(response.body()))
+          : fail(
+              status,
+              "judge-" + status,
+              "The judge responded with HTTP status " + status + " instead of 200.");
+    } catch (IOException e) {
+      return fail(
+          e instanceof HttpTimeoutException ? 504 : 502,
+          "judge-unreachable",
+          "The request to the judge failed: " + e);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return fail(499, "judge-interrupted", "The request to the judge was interrupted.");
+    }
+  }
+
+  private ProviderResult<JsonNode> read(JsonNode response) {
+    String model =
+        Optional.ofNullable(response.path("model").textValue())
+            .filter(MODEL.asMatchPredicate())
+            .map(it -> it.contains("/") ? it : PROVIDER + it)
+            .orElse(caller.origin().requestedModel());
+    TokenUsage usage =
+        TokenUsage.of(
+            tokens(response, "input_tokens", "prompt_tokens"),
+            tokens(response, "output_tokens", "completion_tokens"));
+    Optional<Long> cost =
+        usage.equals(TokenUsage.NONE) ? Optional.empty() : prices.costMicros(model, usage);
+    return new ProviderResult.Answered<>(
+        response,
+        ModelReply.withoutContent(model, usage),
+        new ProviderResult.Consumption(usage, cost),
+        contact());
+  }
+
+  /** A request that the judge did not refuse counts as a call. */
+  private ProviderResult<JsonNode> fail(int status, String kind, String detail) {
+    finding = kind;
+    return new ProviderResult.Failed<>(
+        new ModelAnswer.Failed(status, detail),
+        Optional.empty(),
+        Optional.of(ProviderResult.Consumption.NONE).filter(_ -> status >= 499),
+        contact());
+  }
+
+  private ProviderContact contact() {
+    return ProviderContact.of("judge", Optional.of(request.uri()));
+  }
+
+  @Override
+  public String recordedModel(Attempt attempt, ProviderResult<JsonNode> result) {
+    return result instanceof ProviderResult.Answered<JsonNode> it
+        ? it.reply().model()
+        : attempt.target().model();
+  }
+
+  @Override
+  public ProviderResult<JsonNode> release(RoutedResult<JsonNode> result) {
+    return result.last();
+  }
+
+  private static ModelCallRecord.Origin origin(DetectorDescriptor.Source source, String judge) {
+    Guardrail.Location where = source.where();
+    return new ModelCallRecord.Origin(
+        source.run().tenant(),
+        Optional.of(source.run().id()).filter(it -> !it.isEmpty()),
+        where.payer().orElse(Owner.of(CALLER)),
+        where.namespace().isEmpty() ? MessageOrigin.SYSTEM_NAMESPACE : where.namespace(),
+        Optional.of(where.agent()).filter(it -> !it.isEmpty()),
+        judge,
+        Map.of());
+  }
+
+  private static long tokens(JsonNode response, String name, String chatName) {
+    JsonNode usage = response.path("usage");
+    return Math.clamp(usage.path(name).asLong(usage.path(chatName).asLong()), 0, Integer.MAX_VALUE);
+  }
+}

@@ -1,0 +1,159 @@
+package io.signalbox.agents.model.call;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.model.provider.ModelDispatcher;
+import io.signalbox.agents.model.provider.ProviderCall;
+import io.signalbox.agents.model.provider.ProviderResult;
+import io.signalbox.agents.model.routing.ModelFallbackRouter.Attempt;
+import io.signalbox.formats.ModelReply;
+import io.signalbox.formats.codec.ClientCodecs;
+import io.signalbox.formats.wire.ResponseIdentity;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.exchange.ExchangeChannel;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.model.ModelRoute;
+import io.signalbox.protocol.run.Usage;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Sends a client's request to one model after another, and streams to the client as soon as no
+ * other model can take over. An instance serves one call on one thread.
+ */
+final class ClientAttempts {
+  static final int CLIENT_DISCONNECTED = 499;
+  private static final String OUTPUT_LIMIT_HEADER = "Signalbox-Output-Limit";
+
+  private final ModelCallContext context;
+  private final ModelDispatcher models;
+  private final CallCancellation cancellation;
+  private final ResponseIdentity identity;
+  private Optional<Integer> imposedLimit = Optional.empty();
+  private boolean hasStreamed;
+
+  ClientAttempts(ModelCallContext context, ModelDispatcher models, Instant now) {
+    this.context = context;
+    this.models = models;
+    this.cancellation = new CallCancellation(context.channel().map(ExchangeChannel::cancelled));
+    this.identity = context.identity(now);
+  }
+
+  /** Returns whether the client has left or has got a part of a response. */
+  boolean isFinal() {
+    return hasStreamed || cancellation.isRequested();
+  }
+
+  ProviderResult<ObjectNode> send(ModelRoute route, Attempt attempt, Optional<Integer> limit) {
+    if (context.countsTokens()) {
+      return models.countTokens(providerCall(attempt, context.request(), Optional.empty()));
+    }
+    imposedLimit = limit;
+    ClientRequest request =
+        limit
+            .map(it -> new OutputDemand(context.request()).limitedTo(it))
+            .orElse(context.request());
+    // Sent text cannot be retracted, so it is held while another model could still take over.
+    Optional<ProviderCall.LiveReceiver> live =
+        context
+            .channel()
+            .filter(
+                _ ->
+                    context.request().stream()
+                        && (route.live() || attempt.last())
+                        && !context.inspectsOutput())
+            .map(ChannelReceiver::new);
+    ProviderResult<ObjectNode> result =
+        cancellation
+            .run(() -> models.forward(providerCall(attempt, request, live)))
+            .orElseGet(() -> ProviderResult.unsent(cancelled(Optional.empty())));
+    if (!(result instanceof ProviderResult.Failed<ObjectNode> it)) {
+      return result;
+    }
+    if (cancellation.isRequested()) {
+      return it.failedWith(cancelled(it.failure().drew()));
+    }
+    return hasStreamed && !attempt.last()
+        ? it.failedWith(it.failure().withCode(ErrorCode.STREAM_INTERRUPTED))
+        : it;
+  }
+
+  private static ModelAnswer.Failed cancelled(Optional<Usage> billed) {
+    return new ModelAnswer.Failed(
+            CLIENT_DISCONNECTED,
+            "The call was cancelled, because its client left or its run ended.",
+            Optional.empty(),
+            Optional.empty(),
+            billed)
+        .withCode(ErrorCode.CLIENT_DISCONNECTED);
+  }
+
+  private ProviderCall providerCall(
+      Attempt attempt, ClientRequest request, Optional<ProviderCall.LiveReceiver> live) {
+    return new ProviderCall(
+        context.tenant(), attempt.target().model(), request, identity, attempt.timeouts(), live);
+  }
+
+  /**
+   * Turns a response into a failure if it was filtered, or ended early below the caller's limit, so
+   * that the next model is tried. The last model's response is kept, and so is one that has begun.
+   */
+  ProviderResult<ObjectNode> rejectIncomplete(
+      Attempt attempt, ProviderResult.Answered<ObjectNode> answered) {
+    if (attempt.last() || hasStreamed || context.request().api() == ModelApi.EMBEDDINGS) {
+      return answered;
+    }
+    Usage usage = answered.consumed().toUsage();
+    ModelReply.FinishReason reason = answered.reply().finish().reason();
+    boolean incomplete =
+        switch (reason) {
+          case CONTENT_FILTER, ERROR -> true;
+          case LENGTH ->
+              ClientCodecs.of(context.request().api())
+                  .maxOutputTokens(context.request().body())
+                  .filter(limit -> usage.outputTokens() >= limit)
+                  .isEmpty();
+          case STOP, TOOL_CALLS, REFUSAL, PAUSED -> false;
+        };
+    return incomplete
+        ? answered.failedWith(
+            new ModelAnswer.Failed(
+                422,
+                "the model stopped with finish reason " + reason.name().toLowerCase(Locale.ROOT),
+                usage))
+        : answered;
+  }
+
+  /** Adds the header that announces an output limit which the gateway chose. */
+  Map<String, String> withLimit(Map<String, String> headers) {
+    Map<String, String> all = new HashMap<>(headers);
+    imposedLimit.ifPresent(it -> all.put(OUTPUT_LIMIT_HEADER, it.toString()));
+    return all;
+  }
+
+  /** Passes a provider's events on to the client. */
+  private final class ChannelReceiver implements ProviderCall.LiveReceiver {
+    private final ExchangeChannel channel;
+    private Map<String, String> headers = Map.of();
+
+    ChannelReceiver(ExchangeChannel channel) {
+      this.channel = channel;
+    }
+
+    @Override
+    public void open(Map<String, String> providerHeaders) {
+      headers = withLimit(providerHeaders);
+    }
+
+    @Override
+    public void send(byte[] events) {
+      hasStreamed = true;
+      channel.send(headers, events);
+      headers = Map.of();
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package io.signalbox.agents.model.call;
+
+import io.signalbox.agents.model.pipeline.AttemptDemand;
+import io.signalbox.agents.model.provider.ModelPriceTable;
+import io.signalbox.agents.model.provider.PromptProfile;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.model.ModelRoute;
+import io.signalbox.protocol.run.Usage;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Estimates what a client's request can consume.
+ *
+ * <p>A request without an output limit may take everything that the model can write. If a budget
+ * has too little left for that, the request gets a lower limit, which the response announces.
+ *
+ * @param heldInputTokens the input that the provider adds from earlier responses
+ */
+record ClientDemand(
+    ModelCallServices services,
+    ClientRequest request,
+    PromptProfile size,
+    ModelPriceTable prices,
+    Supplier<Long> heldInputTokens) {
+  /** Assumed for a model whose maximum is not known. */
+  private static final int LARGEST_OUTPUT = 128_000;
+
+  /** A request is refused instead of being limited to less than this. */
+  private static final int SMALLEST_IMPOSED_LIMIT = 4_096;
+
+  /** Returns the route's output limit, if it is below the client's own. */
+  Optional<Integer> routeLimit(ModelRoute.Target target) {
+    return target.maxOutputTokens().filter(it -> it < requestedLimit().orElse(Integer.MAX_VALUE));
+  }
+
+  private Optional<Integer> requestedLimit() {
+    return request.api() == ModelApi.EMBEDDINGS
+        ? Optional.of(0)
+        : new OutputDemand(request).limit();
+  }
+
+  private int largestOutput(ModelRoute.Target target) {
+    return Math.max(
+        prices.maxOutputTokens(target.model()).orElse(LARGEST_OUTPUT),
+        new OutputDemand(request).largestLimit());
+  }
+
+  /** Returns the limits that a budget may impose, largest first. */
+  List<Integer> lowerLimits(ModelRoute.Target target) {
+    if (routeLimit(target).or(this::requestedLimit).isPresent()
+        || largestOutput(target) <= SMALLEST_IMPOSED_LIMIT) {
+      return List.of();
+    }
+    // A server may refuse a limit above its own, so only a known model gets a limit in between.
+    int quarter = prices.maxOutputTokens(target.model()).orElse(0) / 4;
+    return quarter > SMALLEST_IMPOSED_LIMIT
+        ? List.of(quarter, SMALLEST_IMPOSED_LIMIT)
+        : List.of(SMALLEST_IMPOSED_LIMIT);
+  }
+
+  AttemptDemand of(ModelRoute.Target target, Optional<Integer> limit) {
+    int output =
+        limit
+            .or(() -> routeLimit(target))
+            .or(this::requestedLimit)
+            .orElseGet(() -> largestOutput(target));
+    RawJson body = request.body();
+    Usage most =
+        services
+            .estimate()
+            .estimate(
+                size.bytes(),
+                body.elements(request.api().messagesField()).size()
+                    + body.elements(ModelApi.TOOLS_FIELD).size(),
+                new OutputDemand(request).totalTokens(output));
+    return new AttemptDemand(
+        most.inputTokens() + heldInputTokens.get() + unseenInputTokens(),
+        most.outputTokens(),
+        services.reservedTime(),
+        Optional.empty());
+  }
+
+  private long unseenInputTokens() {
+    return services.estimate().unseenInputTokens(request, size);
+  }
+
+  /** Adds to a budget's refusal why a small request needs a large part of the budget. */
+  ModelAnswer.Failed explain(ModelAnswer.Failed refusal) {
+    long unseen = refusal.limited().isPresent() ? unseenInputTokens() : 0;
+    if (unseen == 0) {
+      return refusal;
+    }
+    String detail =
+        "%s%s The request reserves %d tokens for input that the provider adds from files, stored content or its own tools. Send that content in the request, or raise the budget."
+            .formatted(refusal.detail(), refusal.detail().endsWith(".") ? "" : ".", unseen);
+    return new ModelAnswer.Failed(refusal.status(), detail, refusal.retryAfter(), refusal.limited())
+        .withCode(refusal.errorCode());
+  }
+}

@@ -1,0 +1,336 @@
+package io.signalbox.agents.model.call;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Suppliers;
+import io.signalbox.agents.guardrail.enforcement.GuardedCallExecutor;
+import io.signalbox.agents.model.pipeline.AttemptDemand;
+import io.signalbox.agents.model.pipeline.ModelCall;
+import io.signalbox.agents.model.pipeline.ModelCaller;
+import io.signalbox.agents.model.provider.ModelDispatcher;
+import io.signalbox.agents.model.provider.ModelPriceTable;
+import io.signalbox.agents.model.provider.PromptProfile;
+import io.signalbox.agents.model.provider.ProviderContact;
+import io.signalbox.agents.model.provider.ProviderResult;
+import io.signalbox.agents.model.routing.ModelFallbackRouter.Attempt;
+import io.signalbox.agents.model.routing.ModelFallbackRouter.RoutingRequest;
+import io.signalbox.agents.model.routing.RoutedResult;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.formats.ModelReply;
+import io.signalbox.formats.codec.ClientResponses;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.guardrail.GuardrailReport;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.exchange.LiveExchanges;
+import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.model.ModelRoute;
+import io.signalbox.protocol.quota.ModelCallRules;
+import io.signalbox.protocol.recording.RecordedReply;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.ReplayMode;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.protocol.thread.ThreadStore;
+import io.signalbox.protocol.transcript.TranscriptAnalyzer;
+import io.signalbox.replay.RecordedReplyWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * A model call in one of the providers' APIs, which a client or a workflow makes. Its run, or the
+ * call log in place of a run, has authorized it.
+ */
+final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performed> {
+  /** The part of the lease that is reserved for delivering the outcome to the run. */
+  private static final Duration LEASE_MARGIN = Duration.ofSeconds(15);
+
+  private static final Set<Integer> STATUSES_FOR_CALLER =
+      Set.of(400, 404, 413, 422, 429, ClientAttempts.CLIENT_DISCONNECTED, 503, 504);
+
+  /** What all such calls of a node share. */
+  record Shared(
+      ModelCallServices services,
+      ModelDispatcher models,
+      ModelGuardrails guardrails,
+      ModelResponseCache cache,
+      ThreadStore threads,
+      LiveExchanges exchanges,
+      TranscriptAnalyzer transcripts,
+      PlanningCallCache plans) {}
+
+  private final Shared node;
+  private final ModelCallRules rules;
+  private final ModelCallContext context;
+  private final ModelCallReport report;
+  private final ModelGuardrails.Checked<ClientRequest> input;
+  private final ClientDemand demand;
+  private final ClientAttempts attempts;
+  private final RoutingRequest routing;
+  private final Optional<ModelResponseCache.Key> cacheKey;
+  private final Supplier<ReplyTaintReporter> taint;
+
+  /**
+   * Creates a call whose request the guardrails have checked. Models get only the checked content.
+   */
+  ClientModelCall(
+      Shared node,
+      ModelCallRules rules,
+      ModelCallContext context,
+      ModelGuardrails.Checked<ClientRequest> input,
+      ModelCallReport report) {
+    this.node = node;
+    this.rules = rules;
+    this.context = context;
+    this.input = input;
+    this.report = report;
+    ClientRequest request = input.content();
+    ModelCallContext checked = context.withRequest(request);
+    PromptProfile size = PromptProfile.of(request.body());
+    ModelPriceTable prices = node.services().pipeline().prices().forTenant(context.tenant());
+    String name = modelName(context);
+    ModelRoute route =
+        rules
+            .findRoute(name)
+            .orElseGet(
+                () ->
+                    ModelRoute.direct(
+                        node.models().qualify(context.tenant(), request.api(), name)));
+    this.routing =
+        new RoutingRequest(
+            context.tenant(),
+            context.origin().startedBy(),
+            route,
+            size,
+            context.call().leaseUntil().minus(LEASE_MARGIN));
+    // A replay must show what the model says now, and real calls must not get a replay's replies.
+    this.cacheKey =
+        context.countsTokens() || context.origin().replay().isPresent()
+            ? Optional.empty()
+            : ModelResponseCache.keyOf(routing, context.origin().owner(), request);
+    this.demand =
+        new ClientDemand(
+            node.services(), request, size, prices, Suppliers.memoize(this::heldInputTokens));
+    this.attempts = new ClientAttempts(checked, node.models(), node.services().now());
+    this.taint =
+        Suppliers.memoize(
+            () ->
+                new ReplyTaintReporter(
+                    checked, node.transcripts(), node.threads(), node.plans().plannerFor(context)));
+  }
+
+  private static String modelName(ModelCallContext context) {
+    return context
+        .origin()
+        .replay()
+        .flatMap(ReplayMode.ModelTarget::otherModel)
+        .filter(_ -> context.request().api() != ModelApi.EMBEDDINGS)
+        .orElse(context.request().model());
+  }
+
+  private long heldInputTokens() {
+    return HeldInputEstimator.tokens(
+        context.request(),
+        id ->
+            node.threads()
+                .findByClientId(context.tenant(), context.origin().owner(), id)
+                .map(ThreadStore.PastCall::call));
+  }
+
+  @Override
+  public ModelCaller caller() {
+    return report.caller();
+  }
+
+  @Override
+  public Optional<RunCommand.Performed> admit() {
+    if (input.refusal().isPresent()) {
+      return input.refusal().map(this::refuse);
+    }
+    var _ = taint.get(); // The transcript is read while the provider answers.
+    return replay()
+        .or(() -> findMissingRoute().map(this::refuse))
+        .or(
+            () ->
+                cacheKey
+                    .flatMap(node.cache()::find)
+                    .map(it -> deliverStored(it, Json.object().put("cached", true))));
+  }
+
+  private Optional<RunCommand.Performed> replay() {
+    return new ReplayedModelCalls(node.services().replays())
+        .answer(context.withRequest(input.content()), this::deliverRecorded, this::refuse);
+  }
+
+  private Optional<Outcome.Failed> findMissingRoute() {
+    String name = modelName(context);
+    return name.startsWith(ModelRoute.PREFIX) && rules.findRoute(name).isEmpty()
+        ? Optional.of(
+            CallException.error(
+                    "validation",
+                    404,
+                    "Model route \""
+                        + name
+                        + "\" does not exist. Create the route or name a model.")
+                .withCode(ErrorCode.MODEL_NOT_FOUND))
+        : Optional.empty();
+  }
+
+  @Override
+  public RoutingRequest route() {
+    return routing;
+  }
+
+  @Override
+  public boolean isFree() {
+    return context.countsTokens();
+  }
+
+  @Override
+  public List<Integer> lowerLimits(Attempt attempt) {
+    return demand.lowerLimits(attempt.target());
+  }
+
+  @Override
+  public AttemptDemand demand(Attempt attempt, Optional<Integer> limit) {
+    return demand.of(attempt.target(), limit);
+  }
+
+  @Override
+  public ProviderResult<ObjectNode> send(Attempt attempt, Optional<Integer> limit) {
+    return attempts.send(
+        routing.route(), attempt, limit.or(() -> demand.routeLimit(attempt.target())));
+  }
+
+  @Override
+  public boolean isConfigured(Attempt attempt) {
+    return !routing.route().name().isEmpty() || demand.prices().lists(attempt.target().model());
+  }
+
+  @Override
+  public ProviderResult<ObjectNode> review(Attempt attempt, ProviderResult<ObjectNode> result) {
+    return switch (result) {
+      case ProviderResult.Answered<ObjectNode> it -> attempts.rejectIncomplete(attempt, it);
+      case ProviderResult.Failed<ObjectNode> it -> it.failedWith(demand.explain(it.failure()));
+    };
+  }
+
+  @Override
+  public boolean isFinal() {
+    return attempts.isFinal();
+  }
+
+  @Override
+  public RunCommand.Performed release(RoutedResult<ObjectNode> result) {
+    return switch (result.last()) {
+      case ProviderResult.Failed<ObjectNode> it ->
+          performed(
+              report.failed(
+                  toOutcome(result.failure()), attempts.withLimit(it.headers()), it.details()),
+              Optional.empty());
+      case ProviderResult.Answered<ObjectNode> it -> {
+        cacheKey.ifPresent(key -> node.cache().put(key, context.request(), it));
+        ObjectNode metadata = Json.object();
+        Optional.ofNullable(it.headers().get("Signalbox-Dropped"))
+            .ifPresent(dropped -> metadata.put("dropped", dropped));
+        if (it.consumed().costMicros().isEmpty()) {
+          metadata.put("priced", false);
+        }
+        yield deliver(
+            it,
+            result.annotate(metadata),
+            isFree() ? Usage.NONE : result.failedUsage().plus(it.consumed().toUsage()));
+      }
+    };
+  }
+
+  private RunCommand.Performed deliverRecorded(RecordedReply reply) {
+    report.addOwnAnswer(RecordedReply.MODEL, 200, Optional.empty());
+    return deliverStored(
+        RecordedReplyWriter.write(reply, input.content(), context.identity(node.services().now())),
+        Json.object().set(RecordedReply.FIELD, Json.tree(reply.match())));
+  }
+
+  private RunCommand.Performed deliverStored(ObjectNode body, JsonNode metadata) {
+    ModelReply reply = ClientResponses.decode(context.request().api(), body);
+    return deliver(
+        new ProviderResult.Answered<>(
+            body, reply, ProviderResult.Consumption.NONE, ProviderContact.NONE),
+        metadata,
+        Usage.NONE);
+  }
+
+  /** Inspects a response, records it, and hands it to the client. */
+  private RunCommand.Performed deliver(
+      ProviderResult.Answered<ObjectNode> response, JsonNode metadata, Usage usage) {
+    Map<String, String> headers = attempts.withLimit(response.headers());
+    LocalCallReporter localCalls =
+        new LocalCallReporter(
+            context, context.reference().filter(node.exchanges()::appliesDecisions).isPresent());
+    var aligned = rules.governsLocalCalls() ? localCalls.align(response) : Optional.of(response);
+    if (aligned.isEmpty()) {
+      return performed(
+          report.failed(LocalCallReporter.CONTRADICTION, headers, Optional.empty()),
+          Optional.empty());
+    }
+    ModelGuardrails.Checked<ObjectNode> output =
+        node.guardrails().checkResponse(context, response.body());
+    if (output.refusal().isPresent()) {
+      return performed(report.refused(output.refusal().get()), output.report());
+    }
+    // A stream may have events that the inspected body lacks, so the client gets it made anew.
+    boolean isUnchanged =
+        output.content() == response.body()
+            && !(context.request().stream() && ModelGuardrails.readsResponse(context));
+    var released =
+        isUnchanged ? aligned.get() : response.withBody(output.content(), Optional.empty());
+    Outcome outcome =
+        new Outcome.Succeeded(
+            report.succeeded(released, headers, metadata, output.report()), usage);
+    return performed(
+        taint
+            .get()
+            .addTo(
+                localCalls.addTo(outcome, output.content(), rules.hasLocalRules()),
+                response.reply()),
+        output.report());
+  }
+
+  private RunCommand.Performed refuse(Outcome.Failed refusal) {
+    return performed(report.refused(refusal), Optional.empty());
+  }
+
+  private RunCommand.Performed performed(
+      Outcome outcome, Optional<GuardrailReport> outputFindings) {
+    return new RunCommand.Performed(
+        context.call().key(),
+        context.call().attempt(),
+        outcome,
+        GuardedCallExecutor.mergeReports(input.report(), outputFindings));
+  }
+
+  private static Outcome.Failed toOutcome(ModelAnswer.Failed it) {
+    // A provider's rejection of the gateway's credentials becomes 502, because the caller's own key
+    // is not at fault.
+    int status = STATUSES_FOR_CALLER.contains(it.status()) ? it.status() : 502;
+    WorkflowError error =
+        WorkflowError.standard(
+                "communication", status, WorkflowError.COMMUNICATION_TITLE, it.detail(), "")
+            .withRetryAfter(it.retryAfter());
+    WorkflowError withRule = it.limited().map(limit -> error.withRule(limit.rule())).orElse(error);
+    return new Outcome.Failed(
+            "communication",
+            status,
+            it.detail(),
+            it.retryAfter(),
+            Optional.of(withRule.withCode(it.errorCode())),
+            it.limited())
+        .withCode(it.errorCode());
+  }
+}

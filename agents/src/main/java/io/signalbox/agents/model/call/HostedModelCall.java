@@ -1,0 +1,235 @@
+package io.signalbox.agents.model.call;
+
+import io.signalbox.agents.model.pipeline.AttemptDemand;
+import io.signalbox.agents.model.pipeline.ModelCall;
+import io.signalbox.agents.model.pipeline.ModelCaller;
+import io.signalbox.agents.model.pipeline.ModelPipeline;
+import io.signalbox.agents.model.provider.AgentResults;
+import io.signalbox.agents.model.provider.ModelRequest;
+import io.signalbox.agents.model.provider.PromptProfile;
+import io.signalbox.agents.model.provider.ProviderResult;
+import io.signalbox.agents.model.provider.StreamedOutput;
+import io.signalbox.agents.model.routing.ModelFallbackRouter.Attempt;
+import io.signalbox.agents.model.routing.ModelFallbackRouter.RoutingRequest;
+import io.signalbox.agents.model.routing.RoutedResult;
+import io.signalbox.agents.trace.SpanContentGate;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionEvent.MessageReceived;
+import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.model.ModelRoute;
+import io.signalbox.protocol.quota.LimitExceeded;
+import io.signalbox.protocol.quota.ModelCallRules;
+import io.signalbox.protocol.quota.OnLimit;
+import io.signalbox.protocol.quota.TenantLimits;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.thread.ModelCallRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.function.Function;
+import kamon.trace.Span;
+
+/**
+ * A model call of a hosted agent. Its session journals the start and the answer, and applies the
+ * guardrails as steps of their own, because they may wait for a person.
+ */
+public final class HostedModelCall implements ModelCall<ModelAnswer, ModelAnswer> {
+  private static final Duration FREEZE_RETRY_AFTER = Duration.ofMillis(500);
+
+  private final ModelCallServices services;
+  private final Function<ModelRequest, ProviderResult<ModelAnswer>> models;
+  private final MessageReceived message;
+  private final ModelRequest request;
+  private final ModelCaller caller;
+  private ModelCallRules rules = ModelCallRules.NONE;
+
+  /** Creates a call that is counted under the given unique key. */
+  public HostedModelCall(
+      ModelCallServices services,
+      Function<ModelRequest, ProviderResult<ModelAnswer>> models,
+      String key,
+      MessageReceived message,
+      ModelRequest request) {
+    this.services = services;
+    this.models = models;
+    this.message = message;
+    this.request = request;
+    ModelCallRecord.Origin origin = message.callOrigin();
+    ModelCaller.BudgetScopes scopes =
+        message
+            .origin()
+            .map(it -> ModelCaller.BudgetScopes.of(it, origin.agent()))
+            .orElseGet(
+                () ->
+                    new ModelCaller.BudgetScopes(
+                        origin.owner().principal(),
+                        origin.agent(),
+                        List.of(),
+                        Optional.empty(),
+                        false));
+    this.caller =
+        new ModelCaller(
+            origin,
+            ModelApi.CHAT,
+            Optional.empty(),
+            scopes,
+            key,
+            services.now().plus(services.maxCallDuration()));
+  }
+
+  /**
+   * Returns the model's answer, or a failure that states why there is none. It blocks.
+   *
+   * @throws CancellationException if the thread is interrupted
+   */
+  public ModelAnswer execute() {
+    ModelPipeline pipeline = services.pipeline();
+    try {
+      rules = pipeline.rules(request.tenant());
+    } catch (RefusalException e) {
+      return new ModelAnswer.Failed(
+              503,
+              "The model was not called because the tenant's budgets cannot be read: "
+                  + e.getMessage())
+          .withCode(ErrorCode.UNAVAILABLE);
+    }
+    // A remote agent is not a model, so the call log does not list it.
+    boolean isRemoteAgent = request.agent().model().startsWith("a2a/");
+    return pipeline.execute(
+        this, rules.limits(), isRemoteAgent ? (_, _) -> {} : pipeline.callLog());
+  }
+
+  @Override
+  public ModelCaller caller() {
+    return caller;
+  }
+
+  @Override
+  public Optional<ModelAnswer> admit() {
+    return message
+        .origin()
+        .flatMap(MessageOrigin::replay)
+        .flatMap(it -> new ReplayedModelCalls(services.replays()).answer(it, message, request))
+        .or(() -> findFreeze(rules.limits(), message).map(HostedModelCall::frozenFailure))
+        .or(this::findMissingRoute);
+  }
+
+  private static ModelAnswer frozenFailure(Freeze it) {
+    return new ModelAnswer.Failed(
+        503,
+        it.scope() + " is frozen: " + it.reason(),
+        Optional.of(FREEZE_RETRY_AFTER),
+        Optional.of(new LimitExceeded(it.rule(), OnLimit.WAIT)));
+  }
+
+  private static Optional<Freeze> findFreeze(TenantLimits limits, MessageReceived message) {
+    return limits
+        .findFreeze(Freeze.AGENT, message.agent().name())
+        .or(
+            () ->
+                message
+                    .origin()
+                    .flatMap(
+                        it ->
+                            limits.findFreeze(Caller.named(it.startedBy()).withOwner(it.owner()))))
+        .or(
+            () ->
+                message.origin().stream()
+                    .flatMap(it -> it.namespaces().stream())
+                    .flatMap(it -> limits.findFreeze(Freeze.NAMESPACE, it).stream())
+                    .findFirst());
+  }
+
+  private Optional<ModelAnswer> findMissingRoute() {
+    return isRouted() && !rules.routes().containsKey(request.model())
+        ? Optional.of(
+            new ModelAnswer.Failed(
+                    422,
+                    "There is no route of models named "
+                        + request.model()
+                        + ". Create the route or name a model.")
+                .withCode(ErrorCode.MODEL_NOT_FOUND))
+        : Optional.empty();
+  }
+
+  private boolean isRouted() {
+    return request.agent().model().startsWith(ModelRoute.PREFIX);
+  }
+
+  @Override
+  public RoutingRequest route() {
+    String model = request.agent().model();
+    if (!isRouted()) {
+      return RoutingRequest.direct(request.tenant(), model, caller.leaseUntil());
+    }
+    PromptProfile profile =
+        new PromptProfile(
+            TokenEstimateSettings.size(request),
+            !request.tools().isEmpty(),
+            request.attachments().anyMatch(it -> it.mediaType().startsWith("image/")),
+            false);
+    return new RoutingRequest(
+        request.tenant(),
+        caller.scopes().startedBy(),
+        rules.findRoute(model).orElseThrow(),
+        profile,
+        caller.leaseUntil());
+  }
+
+  private ModelRequest requestFor(Attempt attempt) {
+    return isRouted() ? request.forRouteModel(attempt.target(), attempt.timeouts()) : request;
+  }
+
+  @Override
+  public AttemptDemand demand(Attempt attempt, Optional<Integer> limit) {
+    String model = attempt.target().model();
+    if (model.startsWith("scripted/") || model.startsWith("a2a/")) {
+      return new AttemptDemand(0, 0, services.reservedTime(), Optional.of(0L));
+    }
+    Usage most = services.estimate().estimate(requestFor(attempt));
+    return new AttemptDemand(
+        most.inputTokens(), most.outputTokens(), services.reservedTime(), Optional.empty());
+  }
+
+  @Override
+  public ProviderResult<ModelAnswer> send(Attempt attempt, Optional<Integer> limit) {
+    request.live().ifPresent(StreamedOutput::clear);
+    return models.apply(requestFor(attempt));
+  }
+
+  @Override
+  public void finishSpan(Span span, Attempt attempt, ProviderResult<ModelAnswer> result) {
+    span.tag("gen_ai.request.max_tokens", requestFor(attempt).agent().limits().maxOutputTokens());
+    SpanContentGate.finish(
+        span,
+        services.now(),
+        () -> AgentSpanContent.add(span, request, AgentResults.toAnswer(result)));
+  }
+
+  @Override
+  public ModelAnswer release(RoutedResult<ModelAnswer> result) {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new CancellationException("The model call was cancelled.");
+    }
+    ModelAnswer answer = AgentResults.toAnswer(result.last());
+    if (!isRouted()) {
+      return answer;
+    }
+    Usage total = result.failedUsage().plus(answer.usage());
+    return switch (answer) {
+      case ModelAnswer.Text it ->
+          new ModelAnswer.Text(
+              it.content(), result.annotate(it.metadata()), total, it.attached(), it.attachments());
+      case ModelAnswer.ToolCalls it ->
+          new ModelAnswer.ToolCalls(
+              it.content(), it.calls(), result.annotate(it.metadata()), total, it.attached());
+      case ModelAnswer.Failed _ -> result.failure();
+    };
+  }
+}

@@ -1,0 +1,76 @@
+package io.signalbox.agents.model.pipeline;
+
+import io.signalbox.agents.model.provider.ProviderResult;
+import io.signalbox.agents.model.routing.ModelFallbackRouter.Attempt;
+import io.signalbox.agents.model.routing.ModelFallbackRouter.RoutingRequest;
+import io.signalbox.agents.model.routing.RoutedResult;
+import java.util.List;
+import java.util.Optional;
+import kamon.trace.Span;
+
+/**
+ * A model call in its caller's format, which {@link ModelPipeline} takes through its steps. An
+ * instance serves one call on one thread, and its methods may block.
+ *
+ * @param <T> the form of a model's response
+ * @param <R> what the caller gets
+ */
+public interface ModelCall<T, R> {
+
+  ModelCaller caller();
+
+  /**
+   * Authorizes and inspects the request. Returns the result if no model is to be asked, because the
+   * call is refused, or a recording or a cache answers it.
+   */
+  default Optional<R> admit() {
+    return Optional.empty();
+  }
+
+  /** Returns the models to try for an admitted call. */
+  RoutingRequest route();
+
+  /** Returns whether the call only counts tokens, which is neither charged nor recorded. */
+  default boolean isFree() {
+    return false;
+  }
+
+  /** Returns the output limits, largest first, to impose if a budget cannot cover the request. */
+  default List<Integer> lowerLimits(Attempt attempt) {
+    return List.of();
+  }
+
+  /** Returns what to reserve, given one of the {@link #lowerLimits} or none. */
+  AttemptDemand demand(Attempt attempt, Optional<Integer> limit);
+
+  /** Sends the request, with the limit for which the budgets are reserved. */
+  ProviderResult<T> send(Attempt attempt, Optional<Integer> limit);
+
+  /** Returns the model under which the attempt is recorded. */
+  default String recordedModel(Attempt attempt, ProviderResult<T> result) {
+    return attempt.target().model();
+  }
+
+  /** Returns whether a definition or a price names the model, so that it is not a client's typo. */
+  default boolean isConfigured(Attempt attempt) {
+    return true;
+  }
+
+  /** Ends the attempt's span, to which the caller may add attributes. */
+  default void finishSpan(Span span, Attempt attempt, ProviderResult<T> result) {
+    span.finish();
+  }
+
+  /** Returns the result that decides whether the route's next model is tried. */
+  default ProviderResult<T> review(Attempt attempt, ProviderResult<T> result) {
+    return result;
+  }
+
+  /** Returns whether no further model may be tried, for example because the caller has left. */
+  default boolean isFinal() {
+    return Thread.currentThread().isInterrupted();
+  }
+
+  /** Turns the attempts into what the caller gets. */
+  R release(RoutedResult<T> result);
+}

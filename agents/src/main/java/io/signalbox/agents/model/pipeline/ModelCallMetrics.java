@@ -1,0 +1,93 @@
+package io.signalbox.agents.model.pipeline;
+
+import com.google.common.base.Suppliers;
+import io.signalbox.agents.model.provider.ProviderResult;
+import io.signalbox.formats.ModelReply;
+import io.signalbox.protocol.thread.ModelCallRecord;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import kamon.Kamon;
+import kamon.metric.Counter;
+import kamon.metric.Metric;
+import kamon.metric.Timer;
+import kamon.tag.TagSet;
+
+/** Counts and times the attempts of model calls by provider, model and team. */
+final class ModelCallMetrics {
+  private static final Metric.Counter CALLS =
+      Kamon.counter("signalbox.model.calls", "Number of model calls.");
+  private static final Metric.Counter TOKENS =
+      Kamon.counter("signalbox.model.tokens", "Number of input and output tokens of model calls.");
+  private static final Metric.Counter CACHE_TOKENS =
+      Kamon.counter(
+          "signalbox.model.cache.tokens", "Input tokens read from or written to a prompt cache.");
+  private static final Metric.Counter COST =
+      Kamon.counter(
+          "signalbox.model.cost.microdollars", "Cost of model calls in millionths of a dollar.");
+  private static final Metric.Timer DURATION =
+      Kamon.timer(
+          "signalbox.model.call.duration", "Time from the start of a model call to its response.");
+  private static final Metric.Timer FIRST_TOKEN =
+      Kamon.timer(
+          "signalbox.model.time.to.first.token",
+          "Time from the start of a streamed model call to its first output.");
+
+  private static final ModelMetricLabels LABELS = new ModelMetricLabels();
+
+  /** The instruments are kept, because Kamon would hash their tags again for every value. */
+  private static final Map<ModelMetricLabels.Labels, ModelCallMetrics> SERIES =
+      new ConcurrentHashMap<>();
+
+  private final TagSet tags;
+  private final Map<String, Counter> calls = new ConcurrentHashMap<>();
+  private final Counter input;
+  private final Counter output;
+  private final Counter cacheRead;
+  private final Counter cacheWrite;
+  private final Counter cost;
+  private final Timer duration;
+  private final Supplier<Timer> firstToken;
+
+  private ModelCallMetrics(ModelMetricLabels.Labels labels) {
+    TagSet model = TagSet.of("provider", labels.provider()).withTag("model", labels.model());
+    tags = labels.team().isEmpty() ? model : model.withTag("team", labels.team());
+    input = TOKENS.withTags(tags.withTag("direction", "in"));
+    output = TOKENS.withTags(tags.withTag("direction", "out"));
+    cacheRead = CACHE_TOKENS.withTags(tags.withTag("direction", "read"));
+    cacheWrite = CACHE_TOKENS.withTags(tags.withTag("direction", "write"));
+    cost = COST.withTags(tags);
+    duration = DURATION.withTags(tags);
+    firstToken = Suppliers.memoize(() -> FIRST_TOKEN.withTags(tags));
+  }
+
+  static void record(
+      String model, boolean isConfigured, ModelCallRecord entry, ProviderResult<?> result) {
+    String team = entry.origin().owner().team().orElse("");
+    SERIES
+        .computeIfAbsent(
+            LABELS.of(model, isConfigured, result.status() == 200, team), ModelCallMetrics::new)
+        .add(entry, label(result));
+  }
+
+  private static String label(ProviderResult<?> result) {
+    if (result instanceof ProviderResult.Answered<?> it) {
+      return it.reply().finish().reason() == ModelReply.FinishReason.TOOL_CALLS
+          ? "tool_calls"
+          : "text";
+    }
+    return String.valueOf(result.status());
+  }
+
+  private void add(ModelCallRecord entry, String result) {
+    calls.computeIfAbsent(result, it -> CALLS.withTags(tags.withTag("result", it))).increment();
+    input.increment(entry.usage().input());
+    output.increment(entry.usage().output());
+    cacheRead.increment(entry.usage().cachedInput());
+    cacheWrite.increment(entry.usage().cacheWrite());
+    cost.increment(entry.costMicros().orElse(0L));
+    duration.record(
+        Math.max(0, entry.result().latency().toNanos())); // The clock may have been set back.
+    entry.result().firstToken().ifPresent(it -> firstToken.get().record(it));
+  }
+}

@@ -1,0 +1,108 @@
+package io.signalbox.agents.model.pipeline;
+
+import io.signalbox.agents.model.provider.ProviderResult;
+import io.signalbox.agents.model.provider.TenantPrices;
+import io.signalbox.agents.model.routing.ModelFallbackRouter;
+import io.signalbox.agents.model.routing.ModelFallbackRouter.Attempt;
+import io.signalbox.agents.model.routing.ModelFallbackRouter.RoutingRequest;
+import io.signalbox.agents.tool.quota.ModelCallRulesSource;
+import io.signalbox.agents.tool.quota.QuotaAccounting;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.quota.ModelCallRules;
+import io.signalbox.protocol.quota.TenantLimits;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.protocol.thread.ModelCallRecorder;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Executes the model calls of clients, workflows, hosted agents, judges and memory. A call is
+ * admitted and routed. Each attempt is reserved, recorded, sent, settled and recorded again, and
+ * only then is the result released. Budgets, the call log, metrics and spans therefore count the
+ * same usage. Methods block, so call them on a virtual thread.
+ *
+ * @param callLog records the calls whose start a run or a session has journalled, and the gateway's
+ *     own
+ */
+public record ModelPipeline(
+    ModelCallRulesSource rulesSource,
+    QuotaAccounting quotas,
+    TenantPrices prices,
+    ModelFallbackRouter router,
+    ModelCallRecorder callLog,
+    InstantSource clock) {
+
+  /** Returns the tenant's current rules, or throws {@link RefusalException}. */
+  public ModelCallRules rules(String tenant) {
+    return Blocking.await(rulesSource.of(tenant));
+  }
+
+  /** Executes a call within the given limits. */
+  public <T, R> R execute(ModelCall<T, R> call, TenantLimits limits, ModelCallRecorder recorder) {
+    Optional<R> early = call.admit();
+    if (early.isPresent()) {
+      return early.get();
+    }
+    RoutingRequest routing = call.route();
+    return call.release(
+        router.execute(
+            routing,
+            it ->
+                call.isFree()
+                    ? call.send(it, Optional.empty())
+                    : call.review(it, attempt(call, it, limits, recorder)),
+            call::isFinal));
+  }
+
+  private <T> ProviderResult<T> attempt(
+      ModelCall<T, ?> call, Attempt attempt, TenantLimits limits, ModelCallRecorder recorder) {
+    ProviderResult<T> result;
+    ModelCallRecord entry;
+    try (BudgetReservation budgets = new BudgetReservation(quotas)) {
+      Optional<ModelAnswer.Failed> refusal = budgets.reserve(call, attempt, limits, prices);
+      if (refusal.isPresent()) {
+        return ProviderResult.unsent(refusal.get());
+      }
+      recorder.started(
+          new ModelCallRecorder.AttemptStart(attempt.number(), attempt.target().model()));
+      Instant startedAt = clock.instant();
+      budgets.markSent();
+      result = call.send(attempt, budgets.limit());
+      entry = toEntry(call, attempt, startedAt, result);
+      budgets.markEnded(result.consumption(), entry.result().latency());
+    }
+    observe(call, attempt, entry, result);
+    recorder.ended(List.of(entry), Optional.empty());
+    return result;
+  }
+
+  private <T> ModelCallRecord toEntry(
+      ModelCall<T, ?> call, Attempt attempt, Instant startedAt, ProviderResult<T> result) {
+    return call.caller()
+        .entry(
+            call.recordedModel(attempt, result),
+            new ModelCallRecord.Result(
+                result.status(),
+                result.findFailure().flatMap(it -> it.errorCode().asField()),
+                startedAt,
+                Duration.between(startedAt, clock.instant()),
+                result.contact().firstToken(),
+                result instanceof ProviderResult.Answered<T> it && it.passthrough()),
+            result.consumption().orElse(ProviderResult.Consumption.NONE));
+  }
+
+  private static <T> void observe(
+      ModelCall<T, ?> call, Attempt attempt, ModelCallRecord entry, ProviderResult<T> result) {
+    if (!result.contact().hasProvider()) {
+      return;
+    }
+    ModelCallMetrics.record(attempt.target().model(), call.isConfigured(attempt), entry, result);
+    ModelCallSpans.start(attempt.target().model(), entry, result)
+        .ifPresent(span -> call.finishSpan(span, attempt, result));
+  }
+}

@@ -1,0 +1,116 @@
+package io.signalbox.agents.model.provider;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.model.provider.descriptor.ProviderOperation;
+import io.signalbox.formats.TranslationLosses;
+import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Writes an agent's prompt in a provider's API, and leaves out the optional features that the
+ * provider refuses. An instance serves one attempt on one thread.
+ */
+final class AgentRequester implements ProviderRequester {
+  private final ProviderEndpoint provider;
+  private final ModelRequest request;
+  private final ToolNameMapping names;
+  private final RefusedFileCache refusedFiles;
+  private TranslationLosses losses = new TranslationLosses();
+  private AgentPromptFeatures features;
+  private long requestBytes;
+
+  AgentRequester(ProviderEndpoint provider, ModelRequest request, RefusedFileCache refusedFiles) {
+    this.refusedFiles = refusedFiles;
+    this.features = AgentPromptFeatures.without(refusedFiles.find(request));
+    this.provider = provider;
+    this.request = request;
+    this.names = ToolNameMapping.of(request.tools().stream().map(ToolDefinition::name).toList());
+  }
+
+  ProviderResult<ModelAnswer> execute() {
+    ModelApi api = provider.config().apiForAgents(request.model());
+    boolean streams =
+        request.live().isPresent()
+            || request.timeouts().needsStream()
+            || ProviderInvocation.needsStream(
+                api, Optional.of(request.agent().limits().maxOutputTokens()));
+    Set<Attachment> known = features.refused();
+    while (true) {
+      ProviderConnection connection = new ProviderConnection(provider, request.timeouts());
+      try {
+        ReceivedResponse response =
+            new ProviderInvocation(connection, this)
+                .execute(ProviderOperation.generate(api, request.model(), streams));
+        if (!features.leftOut(request).equals(known)) {
+          refusedFiles.put(request, features.leftOut(request));
+        }
+        return AgentResults.of(
+            new AgentAnswerReader(provider, request, names, losses).read(response),
+            response.reply(),
+            provider.price(
+                request.model(), UsageEstimator.ofReply(response.reply(), this::inputTokens)),
+            connection.contact());
+      } catch (ProviderCallException e) {
+        ProviderResult.Failed<ModelAnswer> result =
+            provider.toResult(request.model(), e, connection.contact());
+        // A failure with usage is never retried, but a response that broke off is worth a retry.
+        ModelAnswer.Failed failure = e.isBrokenOff() ? e.failure() : result.failure();
+        if (AgentAnswerReader.MALFORMED_CALL.matcher(e.errorText()).find()) {
+          return result.failedWith(failure.asMalformedCall());
+        }
+        if (ContextOverflow.matches(e)) {
+          return result.failedWith(
+              AgentAnswerReader.overflow(failure.status(), failure.detail(), failure.drew()));
+        }
+        Optional<AgentPromptFeatures> fewer = features.after(e, request);
+        if (fewer.isEmpty()) {
+          return result.failedWith(ContextOverflow.withHint(failure, e, inputTokens()));
+        }
+        features = fewer.get();
+      }
+    }
+  }
+
+  @Override
+  public RawJson body(ProviderOperation operation) {
+    losses = new TranslationLosses();
+    if (!features.leftOut(request).isEmpty()) {
+      losses.report(Attachment.FIELD);
+    }
+    boolean schemaAllowsTools =
+        AgentOutputFormat.allowsTools(provider, operation.api(), request.model());
+    RawJson body =
+        provider.encode(
+            new AgentPrompts(request, names, operation.api(), schemaAllowsTools, features).build(),
+            operation,
+            losses);
+    requestBytes =
+        request.attachments().findAny().isEmpty()
+            ? body.bytes().length
+            : PromptProfile.of(body).bytes();
+    return body;
+  }
+
+  @Override
+  public Optional<ObjectNode> adjust(ModelApi api, ObjectNode rejected, String errorText) {
+    return ProviderRequester.adjustTranslation(api, rejected, errorText, losses);
+  }
+
+  @Override
+  public StreamRelay relay(ModelApi api) {
+    return request
+        .live()
+        .<StreamRelay>map(it -> new AgentOutputRelay(it, request.separatesReasoning()))
+        .orElse(StreamRelay.NONE);
+  }
+
+  @Override
+  public long inputTokens() {
+    return PromptProfile.tokens(requestBytes);
+  }
+}

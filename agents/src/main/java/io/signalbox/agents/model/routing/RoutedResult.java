@@ -1,0 +1,79 @@
+package io.signalbox.agents.model.routing;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.model.provider.ProviderResult;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.run.Usage;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The attempts of one call, of which the last one decides.
+ *
+ * @param last the result of the last attempt, or the reason why there was none
+ */
+public record RoutedResult<T>(ProviderResult<T> last, List<Tried> tried) {
+
+  /** One model that was asked or skipped. */
+  public record Tried(String model, Usage usage, Optional<ModelAnswer.Failed> failure) {
+
+    static <T> Tried of(String model, ProviderResult<T> result) {
+      Usage usage =
+          switch (result) {
+            case ProviderResult.Answered<T> it -> it.consumed().toUsage();
+            case ProviderResult.Failed<T> it -> it.failure().usage();
+          };
+      return new Tried(model, usage, result.findFailure());
+    }
+  }
+
+  public RoutedResult {
+    tried = List.copyOf(tried);
+  }
+
+  /** Returns the usage of the attempts that failed. */
+  public Usage failedUsage() {
+    return tried.stream()
+        .filter(it -> it.failure().isPresent())
+        .map(Tried::usage)
+        .reduce(Usage.NONE, Usage::plus);
+  }
+
+  /** Returns one failure that describes all attempts of a call that no model answered. */
+  public ModelAnswer.Failed failure() {
+    ModelAnswer.Failed failure = last.findFailure().orElseThrow();
+    if (tried.isEmpty()) {
+      return failure;
+    }
+    String details =
+        tried.stream()
+            .map(it -> it.model() + ": " + it.failure().orElseThrow().detail())
+            .distinct()
+            .collect(Collectors.joining("; "));
+    return new ModelAnswer.Failed(
+        failure.status(),
+        details,
+        failure.retryAfter(),
+        failure.limited(),
+        Optional.of(failedUsage()),
+        failure.code());
+  }
+
+  /** Returns a copy of a response's metadata that lists every model with its result and cost. */
+  public ObjectNode annotate(JsonNode metadata) {
+    ObjectNode annotated = metadata.deepCopy();
+    for (Tried it : tried) {
+      ObjectNode entry =
+          annotated
+              .withArrayProperty("tried")
+              .addObject()
+              .put("model", it.model())
+              .put("costMicros", it.usage().costMicros());
+      it.failure()
+          .ifPresent(failed -> entry.put("status", failed.status()).put("error", failed.detail()));
+    }
+    return annotated;
+  }
+}

@@ -1,0 +1,30 @@
+package io.signalbox.protocol.thread;
+
+import io.signalbox.protocol.RefusalException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Records the start and the end of a model call. Methods block, run on the call's thread, and throw
+ * {@link RefusalException} if they cannot record.
+ */
+@FunctionalInterface
+public interface ModelCallRecorder {
+
+  /**
+   * An attempt that is about to be sent.
+   *
+   * @param number counts from 1, including the models that were skipped or refused
+   * @param model {@code provider/model}
+   */
+  record AttemptStart(int number, String model) {}
+
+  /**
+   * Records an attempt whose budgets are reserved. If this throws, nothing is sent and the
+   * reservation is returned. A run or a session has journalled the start already.
+   */
+  default void started(AttemptStart attempt) {}
+
+  /** Records attempts that have ended, and the response of the last one if it is to be stored. */
+  void ended(List<ModelCallRecord> attempts, Optional<ThreadStore.Response> response);
+}
