@@ -5,6 +5,7 @@ import io.signalbox.protocol.a2a.A2aPushConfigStore;
 import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
+import io.signalbox.protocol.calllog.CallJournal;
 import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.incident.IncidentSearch;
 import io.signalbox.protocol.memory.KnowledgeDirectory;
@@ -28,6 +29,7 @@ public final class UnavailableAgentServices {
           away(A2aPushConfigStore.class),
           away(ThreadStore.class),
           away(CallLog.class),
+          away(CallJournal.class),
           away(ThreadActivity.class),
           away(IncidentSearch.class),
           away(PolicyLinter.class),

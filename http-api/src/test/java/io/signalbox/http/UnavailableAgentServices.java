@@ -8,6 +8,7 @@ import io.signalbox.protocol.access.SignOnServices;
 import io.signalbox.protocol.access.TerminalLoginStore;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
+import io.signalbox.protocol.calllog.CallJournal;
 import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.incident.IncidentSearch;
 import io.signalbox.protocol.memory.KnowledgeDirectory;
@@ -33,6 +34,7 @@ public final class UnavailableAgentServices {
           away(A2aPushConfigStore.class),
           away(ThreadStore.class),
           away(CallLog.class),
+          away(CallJournal.class),
           away(ThreadActivity.class),
           away(IncidentSearch.class),
           away(PolicyLinter.class),

@@ -17,6 +17,7 @@ import io.signalbox.runtime.access.JdbcTerminalLoginStore;
 import io.signalbox.runtime.activity.ActivityStores;
 import io.signalbox.runtime.activity.JoinedThreadActivity;
 import io.signalbox.runtime.activity.StoredContentSearch;
+import io.signalbox.runtime.calllog.PostgresCallJournal;
 import io.signalbox.runtime.conversation.ConversationEntity;
 import io.signalbox.runtime.conversation.ConversationService;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -77,6 +78,8 @@ public final class SharedServicesModule {
     if (Cluster.get(system).selfMember().hasRole(NodeRole.RUNTIME.text())) {
       scheduleMaintenance(system, "pushes", pushes::sendDue);
     }
+    PostgresCallJournal callJournal = PostgresCallJournal.start(system, database, threads);
+    scheduleMaintenance(system, "the call log", callJournal::reportMetrics);
     CallLog callLog = new PostgresCallLog(database, keys, pricing);
     ActivityStores stores = new ActivityStores(database, keys, blobs, callLog);
     SessionJournalReader journals = new JdbcSessionJournals(database, keys);
@@ -88,6 +91,7 @@ public final class SharedServicesModule {
         pushes,
         threads,
         callLog,
+        callJournal,
         new JoinedThreadActivity(stores),
         new StoredContentSearch(stores, memory.memories()),
         new CallViewLinter(),

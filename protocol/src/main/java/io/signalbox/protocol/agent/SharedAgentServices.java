@@ -2,6 +2,7 @@ package io.signalbox.protocol.agent;
 
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
 import io.signalbox.protocol.access.PersonDirectory;
+import io.signalbox.protocol.calllog.CallJournal;
 import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.incident.IncidentSearch;
 import io.signalbox.protocol.memory.KnowledgeDirectory;
@@ -22,6 +23,7 @@ public record SharedAgentServices(
     A2aPushConfigStore pushes,
     ThreadStore threads,
     CallLog callLog,
+    CallJournal callJournal,
     ThreadActivity threadActivity,
     IncidentSearch incidents,
     PolicyLinter policyLinter,

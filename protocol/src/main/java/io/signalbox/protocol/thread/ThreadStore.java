@@ -69,7 +69,8 @@ public interface ThreadStore {
 
   /**
    * Adds the attempts of one call to the call log and to the usage totals, and stores the response
-   * of the last attempt. The stage completes when all of it is committed.
+   * of the last attempt. The stage completes when all of it is committed, and waits up to an hour
+   * for the database.
    */
   CompletionStage<?> record(List<ModelCallRecord> attempts, Optional<Response> response);
 

@@ -27,7 +27,9 @@ public final class ChainVerifier {
           "gate",
           "gate-turn",
           "conversation",
-          "conversation-turn");
+          "conversation-turn",
+          "calls",
+          "call-log");
 
   private final Map<String, ChainHead> heads;
   private final Map<String, ChainHead> found = new HashMap<>();

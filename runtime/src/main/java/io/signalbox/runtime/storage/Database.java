@@ -8,18 +8,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import javax.sql.DataSource;
 import org.slf4j.LoggerFactory;
 
 /**
  * Runs blocking database work on virtual threads, each unit in one transaction. The pool limits
  * concurrency and the wait for a connection.
+ *
+ * @param flushRequests gets a permit from a reader that waits for this node's deferred writes
  */
 public record Database(
-    DataSource pool, Executor threads, ServerChanges serverChanges, boolean commits) {
+    DataSource pool,
+    Executor threads,
+    ServerChanges serverChanges,
+    Semaphore flushRequests,
+    boolean commits) {
   /** Creates a database that commits its transactions. */
   public Database(DataSource pool, Executor threads, ServerChanges serverChanges) {
-    this(pool, threads, serverChanges, true);
+    this(pool, threads, serverChanges, new Semaphore(0), true);
   }
 
   /** Creates a database whose server never changes. */
@@ -29,7 +36,12 @@ public record Database(
 
   /** Returns the same database with every transaction rolled back at its end. */
   public Database withoutCommits() {
-    return new Database(pool, threads, serverChanges, false);
+    return new Database(pool, threads, serverChanges, flushRequests, false);
+  }
+
+  /** Returns whether a statement failed because of its values, so that it would fail again. */
+  public static boolean isCausedByData(SQLException failure) {
+    return String.valueOf(failure.getSQLState()).matches("(22|23|54)...");
   }
 
   /** A unit of work on one connection, inside one transaction. */

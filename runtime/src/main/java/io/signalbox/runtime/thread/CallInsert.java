@@ -24,7 +24,7 @@ final class CallInsert {
       started_at, cost_micros, input_tokens, cached_tokens, cache_write_tokens, long_write_tokens,
       output_tokens, reasoning_tokens, latency_ms, first_token_ms, status, passthrough, thread,
       request, response_key, id, tenant, run, caller, namespace, agent, api, requested_model, model,
-      error_code, tags, client_keys, response_held, team, end_user
+      error_code, tags, client_keys, response_held, team, end_user, log_chain, log_row, log_secret
       """;
   private static final ColumnArrays.Layout CALLS =
       ColumnArrays.Layout.of(
@@ -36,7 +36,8 @@ final class CallInsert {
           response_key uuid, id text, tenant text, run text, caller text, namespace text,
           agent text, api text, requested_model text, model text, error_code text, tags jsonb,
           client_keys uuid[],
-          response_held boolean, team text, end_user text, generation bigint, response bytea
+          response_held boolean, team text, end_user text, generation bigint, response bytea,
+          log_chain bigint, log_row integer, log_secret uuid
           """);
 
   static final String SQL = sql(SHARD);
@@ -73,7 +74,7 @@ final class CallInsert {
     return ThreadDigests.of(tenant, ThreadIdentity.scopeOf(owner), clientId);
   }
 
-  void add(int number, ThreadWrite.CallRows rows) {
+  void add(int number, ThreadWrite.CallRows rows, Optional<LoggedCallRows.Position> position) {
     for (int i = 0; i < rows.attempts().size(); i++) {
       boolean isLast = i == rows.attempts().size() - 1;
       add(
@@ -81,7 +82,9 @@ final class CallInsert {
           rows.attempts().get(i),
           rows.response().filter(_ -> isLast),
           rows.body().map(it -> it.thread().generation()),
-          rows.body().filter(_ -> isLast).map(ThreadWrite.EncodedBody::content));
+          rows.body().filter(_ -> isLast).map(ThreadWrite.EncodedBody::content),
+          position.map(LoggedCallRows.Position::chain),
+          position.filter(_ -> isLast));
     }
   }
 
@@ -90,7 +93,9 @@ final class CallInsert {
       ModelCallRecord call,
       Optional<ThreadStore.Response> response,
       Optional<Long> generation,
-      Optional<byte[]> body) {
+      Optional<byte[]> body,
+      Optional<Long> chain,
+      Optional<LoggedCallRows.Position> position) {
     ModelCallRecord.Origin origin = call.origin();
     TokenUsage usage = call.usage();
     Optional<UUID> thread = call.request().flatMap(it -> ThreadDigests.parse(it.thread()));
@@ -137,7 +142,10 @@ final class CallInsert {
         CallOwnerColumns.storedTeam(origin.owner()),
         origin.owner().endUser(),
         generation.filter(_ -> thread.isPresent()),
-        body);
+        body,
+        chain,
+        position.map(LoggedCallRows.Position::row),
+        position.map(LoggedCallRows.Position::secret));
   }
 
   private static int millis(Duration duration) {

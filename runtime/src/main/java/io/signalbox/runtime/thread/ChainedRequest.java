@@ -9,16 +9,21 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.BiFunction;
 
 /**
  * A request with the digest of each block. A block's digest covers its thread, its part and all
  * blocks before it.
  *
+ * @param blocks implements {@link #storedBlocks}
  * @param kept false if only fingerprints are stored; such a request shares no block with others
  * @param digest covers the whole request
  */
 record ChainedRequest(
-    SplitRequest request, boolean kept, Map<RequestPart, List<UUID>> chains, UUID digest) {
+    BiFunction<RequestPart, Integer, List<RequestBlock>> blocks,
+    boolean kept,
+    Map<RequestPart, List<UUID>> chains,
+    UUID digest) {
 
   static ChainedRequest of(UUID thread, SplitRequest request, boolean kept) {
     MessageDigest hash = Sha256.newDigest();
@@ -42,7 +47,15 @@ record ChainedRequest(
       ends.writeBytes(previous);
     }
     hash.update(ends.toByteArray());
-    return new ChainedRequest(request, kept, chains, ThreadDigests.finish(hash));
+    UUID digest = ThreadDigests.finish(hash);
+    return new ChainedRequest(
+        (part, from) -> {
+          List<RequestBlock> tail = request.blocks(part).subList(from, request.blocks(part).size());
+          return kept ? tail : fingerprints(part, tail, digest);
+        },
+        kept,
+        chains,
+        digest);
   }
 
   List<UUID> chain(RequestPart part) {
@@ -51,10 +64,11 @@ record ChainedRequest(
 
   /** Returns what is stored of a part's blocks from an index on. */
   List<RequestBlock> storedBlocks(RequestPart part, int from) {
-    List<RequestBlock> blocks = request.blocks(part).subList(from, chain(part).size());
-    if (kept) {
-      return blocks;
-    }
+    return blocks.apply(part, from);
+  }
+
+  private static List<RequestBlock> fingerprints(
+      RequestPart part, List<RequestBlock> blocks, UUID digest) {
     return blocks.stream()
         .map(it -> part == RequestPart.ENVELOPE ? digest : BlockFingerprint.of(it))
         .map(it -> RequestBlock.of(ThreadDigests.concatenate(List.of(it))))

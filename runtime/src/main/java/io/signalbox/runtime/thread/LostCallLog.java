@@ -47,7 +47,10 @@ public final class LostCallLog {
       return;
     }
     CallInsert insert = new CallInsert();
-    insert.add(0, new ThreadWrite.CallRows(List.of(call), Optional.empty(), Optional.empty()));
+    insert.add(
+        0,
+        new ThreadWrite.CallRows(List.of(call), Optional.empty(), Optional.empty()),
+        Optional.empty());
     Sql.execute(connection, INSERT, insert.parameters().toArray());
   }
 }

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.thread;
 
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.ModelCallReference;
@@ -27,15 +28,21 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
         });
   }
 
+  /** Reads after the calls that have ended at any node are in the tables. */
+  private <T> T readCurrent(Database.Work<T> work) {
+    CallLogBarrier.await(database);
+    return read(work);
+  }
+
   @Override
   public Page listCalls(Visibility visibility, CallFilter filter, PageRequest page) {
-    return read(connection -> new CallLister(connection, visibility, page).calls(filter));
+    return readCurrent(connection -> new CallLister(connection, visibility, page).calls(filter));
   }
 
   @Override
   public Page listThreads(Visibility visibility, CallFilter filter, PageRequest page) {
     return visibility.includesThreads()
-        ? read(connection -> new CallLister(connection, visibility, page).threads(filter))
+        ? readCurrent(connection -> new CallLister(connection, visibility, page).threads(filter))
         : EMPTY;
   }
 
@@ -55,7 +62,7 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
     if (!visibility.includesThreads()) {
       return Optional.empty();
     }
-    return read(
+    return readCurrent(
         connection -> {
           Optional<ThreadRow> thread =
               ThreadRow.find(connection, visibility, idOrName, Optional.of(preferredCaller));
@@ -83,7 +90,7 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
       return Optional.empty();
     }
     String tenant = visibility.tenant();
-    return read(
+    return readCurrent(
         connection -> {
           Optional<ThreadRow> thread =
               ThreadRow.find(connection, visibility, idOrName, Optional.of(preferredCaller));
@@ -95,7 +102,7 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
 
   @Override
   public Page usage(Visibility visibility, UsageQuery query, PageRequest page) {
-    return read(connection -> UsageTotals.query(connection, visibility, query, page));
+    return readCurrent(connection -> UsageTotals.query(connection, visibility, query, page));
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.HeldReplyStore;
@@ -18,6 +19,7 @@ import io.signalbox.runtime.storage.DatabaseFailureMessage;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +27,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -41,6 +45,10 @@ public final class PostgresThreadStore implements ThreadStore {
 
   /** A write is rejected only when another write or a removal in its thread has succeeded. */
   private static final int MAX_ATTEMPTS = 64;
+
+  private static final Duration MAX_RECORD_WAIT = Duration.ofHours(1);
+  private static final Executor RETRY_DELAY =
+      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Thread::startVirtualThread);
 
   /**
    * Erasure clears a call's client keys. This also excludes a call that was logged after its
@@ -73,10 +81,28 @@ public final class PostgresThreadStore implements ThreadStore {
 
   @Override
   public Receipt store(Submission submission) {
+    PendingRequest request = prepare(submission, false);
+    return new Receipt(request.reference(), request.store());
+  }
+
+  ThreadCache cache() {
+    return cache;
+  }
+
+  /** Finds the thread of a logged call's request, and stores nothing yet. */
+  public PendingRequest prepare(Submission submission) {
+    return prepare(submission, true);
+  }
+
+  private PendingRequest prepare(Submission submission, boolean isLogged) {
     SplitRequest split = SplitRequest.of(submission.request());
     ThreadIdentity identity = identify(submission, split);
     ChainedRequest request = ChainedRequest.of(identity.id(), split, submission.keepContent());
-    RunId run = submission.run();
+    return new PendingRequest(this, submission.run(), identity, request, isLogged);
+  }
+
+  CompletionStage<Boolean> write(
+      ThreadIdentity identity, RunId run, ChainedRequest request, boolean isLogged) {
     Optional<ThreadWrite> planned =
         cache
             .find(identity.id())
@@ -92,12 +118,10 @@ public final class PostgresThreadStore implements ThreadStore {
             .or(
                 () ->
                     identity.isOpening()
-                        ? Optional.of(planNewThread(identity, run, request))
+                        ? Optional.of(planNewThread(identity, run, request, isLogged))
                         : Optional.empty());
-    return new Receipt(
-        new StoredRequest(
-            ThreadDigests.format(identity.id()), ThreadDigests.format(request.digest())),
-        commit(planned, connection -> planFromDatabase(connection, identity, run, request)));
+    return commit(
+        planned, connection -> planFromDatabase(connection, identity, run, request, isLogged));
   }
 
   private ThreadIdentity identify(Submission submission, SplitRequest split) {
@@ -108,27 +132,35 @@ public final class PostgresThreadStore implements ThreadStore {
     }
     JsonNode previous = submission.request().body().field("previous_response_id");
     return Optional.ofNullable(previous.textValue())
-        .flatMap(id -> database.callOrRefuse(it -> findCall(it, tenant, owner, id)))
+        .flatMap(id -> findRecent(it -> findCall(it, tenant, owner, id)))
         .flatMap(ModelCallRecord::request)
         .flatMap(it -> ThreadDigests.parse(it.thread()))
         .map(id -> new ThreadIdentity(id, tenant, owner, Optional.empty(), false))
         .orElseGet(() -> ThreadIdentity.unnamed(tenant, owner, split));
   }
 
-  private ThreadWrite planNewThread(ThreadIdentity identity, RunId run, ChainedRequest request) {
+  private ThreadWrite planNewThread(
+      ThreadIdentity identity, RunId run, ChainedRequest request, boolean isLogged) {
     ThreadVersion thread = ThreadVersion.create(identity.id(), keys);
-    return ThreadWrite.RequestRows.plan(
-        identity, thread, true, run, request, _ -> ThreadCache.StoredPrefix.NONE);
+    return isLogged
+        ? ThreadWrite.RequestRows.planLogged(
+            identity, thread, true, run, request, _ -> ThreadCache.StoredPrefix.NONE)
+        : ThreadWrite.RequestRows.plan(
+            identity, thread, true, run, request, _ -> ThreadCache.StoredPrefix.NONE);
   }
 
   /** Looks up what is stored. The content is encoded later, when no connection is held. */
   private Supplier<ThreadWrite> planFromDatabase(
-      Connection connection, ThreadIdentity identity, RunId run, ChainedRequest request)
+      Connection connection,
+      ThreadIdentity identity,
+      RunId run,
+      ChainedRequest request,
+      boolean isLogged)
       throws SQLException {
     Sql.forceCustomPlans(connection);
     Optional<ThreadVersion> thread = ThreadVersion.load(connection, keys, identity.id());
     if (thread.isEmpty()) {
-      return () -> planNewThread(identity, run, request);
+      return () -> planNewThread(identity, run, request, isLogged);
     }
     ThreadContentReader reader = new ThreadContentReader(connection, thread.get());
     List<ThreadCache.StoredPrefix> stored = new ArrayList<>();
@@ -142,6 +174,23 @@ public final class PostgresThreadStore implements ThreadStore {
 
   @Override
   public CompletionStage<?> record(List<ModelCallRecord> attempts, Optional<Response> response) {
+    return recordUntil(System.nanoTime() + MAX_RECORD_WAIT.toNanos(), attempts, response);
+  }
+
+  /** A reply has been paid for, so it outlasts an outage. Recording it twice changes nothing. */
+  private CompletionStage<Boolean> recordUntil(
+      long deadline, List<ModelCallRecord> attempts, Optional<Response> response) {
+    return tryRecord(attempts, response)
+        .exceptionallyCompose(
+            failure ->
+                DatabaseOutage.isUnavailable(failure) && System.nanoTime() - deadline < 0
+                    ? CompletableFuture.completedStage(deadline)
+                        .thenComposeAsync(it -> recordUntil(it, attempts, response), RETRY_DELAY)
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  private CompletionStage<Boolean> tryRecord(
+      List<ModelCallRecord> attempts, Optional<Response> response) {
     if (attempts.isEmpty()) {
       return CompletableFuture.completedStage(true);
     }
@@ -213,6 +262,9 @@ public final class PostgresThreadStore implements ThreadStore {
     if (cause instanceof RejectedExecutionException) {
       return RefusalException.busy(cause.getMessage() + " Retry later.");
     }
+    if (cause instanceof SQLException sql && Database.isCausedByData(sql)) {
+      return new IllegalArgumentException("The database refused a value of a model call.", sql);
+    }
     if (cause instanceof SQLException) {
       log.warn("A model call could not be stored: {}", cause.toString());
       return RefusalException.busy(DatabaseFailureMessage.of(cause))
@@ -250,8 +302,7 @@ public final class PostgresThreadStore implements ThreadStore {
   public Optional<JsonNode> loadResponse(String tenant, String thread, String responseId) {
     UUID key = CallInsert.responseKey(tenant, thread, responseId);
     SqlConditions where = new SqlConditions(tenant).and("response_key = ?", key);
-    return database
-        .callOrRefuse(
+    return findRecent(
             it -> {
               var found = ThreadContentReader.findResponse(it, keys, where, true);
               Sql.update(
@@ -265,7 +316,7 @@ public final class PostgresThreadStore implements ThreadStore {
 
   @Override
   public Optional<PastCall> findByClientId(String tenant, Owner owner, String clientId) {
-    return database.callOrRefuse(
+    return findRecent(
         connection -> {
           Optional<ModelCallRecord> call = findCall(connection, tenant, owner, clientId);
           if (call.isEmpty()) {
@@ -287,6 +338,17 @@ public final class PostgresThreadStore implements ThreadStore {
         });
   }
 
+  /** Looks again after a miss, because the call log may not have applied the call yet. */
+  private <T> Optional<T> findRecent(Database.Work<Optional<T>> search) {
+    return database
+        .callOrRefuse(search)
+        .or(
+            () -> {
+              CallLogBarrier.await(database);
+              return database.callOrRefuse(search);
+            });
+  }
+
   @Override
   public HeldReplyStore heldReplies() {
     return new PostgresHeldReplyStore(database);
@@ -294,6 +356,15 @@ public final class PostgresThreadStore implements ThreadStore {
 
   @Override
   public List<String> findUnknownClientIds(String tenant, Owner owner, List<String> clientIds) {
+    List<String> unknown = findUnlisted(tenant, owner, clientIds);
+    if (unknown.isEmpty()) {
+      return unknown;
+    }
+    CallLogBarrier.await(database);
+    return findUnlisted(tenant, owner, unknown);
+  }
+
+  private List<String> findUnlisted(String tenant, Owner owner, List<String> clientIds) {
     Function<String, UUID> key = id -> CallInsert.clientKey(tenant, owner, id);
     SqlConditions where =
         new SqlConditions(tenant)

@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,7 +33,7 @@ final class ThreadWriter {
    * Each statement is planned once, and its plan must stay good while the tables grow. This query
    * returns an {@code n}, as the inserts do, but one that matches no write.
    */
-  private static final String PLAN_WITH_INDEXES =
+  static final String PLAN_WITH_INDEXES =
       "select -1 as n, set_config('enable_seqscan', 'off', true),"
           + " set_config('plan_cache_mode', 'force_generic_plan', true);";
 
@@ -79,7 +80,7 @@ final class ThreadWriter {
     for (int i = 0; i < writes.size(); i++) {
       switch (writes.get(i)) {
         case ThreadWrite.RequestRows rows -> requests.add(i, rows);
-        case ThreadWrite.CallRows rows -> calls.add(i, rows);
+        case ThreadWrite.CallRows rows -> calls.add(i, rows, Optional.empty());
       }
     }
     Set<Integer> accepted = new HashSet<>();

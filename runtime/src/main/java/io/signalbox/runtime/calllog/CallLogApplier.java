@@ -1,0 +1,250 @@
+package io.signalbox.runtime.calllog;
+
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.quota.ShareCharge;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.quota.ShareUsageTable;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.thread.LoggedCallRows;
+import io.signalbox.runtime.thread.PendingRequest;
+import io.signalbox.runtime.thread.PostgresThreadStore;
+import java.io.UncheckedIOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import kamon.Kamon;
+import kamon.metric.Counter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves staged entries to the journal, the threads, the usage totals and the budgets. One
+ * transaction counts a batch and advances its writer's position, so any node may apply any writer's
+ * entries, and each counts once. Methods block.
+ */
+record CallLogApplier(
+    Database database, ContentKeyStore keys, PostgresThreadStore threads, StagedEntryCodec codec) {
+  private static final Logger log = LoggerFactory.getLogger(CallLogApplier.class);
+  private static final int MAX_ENTRIES = 500;
+  private static final Counter LOST =
+      Kamon.counter(
+              "signalbox.calllog.lost", "Model calls that were counted as lost with their node")
+          .withoutTags();
+  private static final Counter REJECTED =
+      Kamon.counter(
+              "signalbox.calllog.rejected", "Entries of the call log that could not be applied")
+          .withoutTags();
+
+  /** The number of the last applied entry, and whether the next batch should follow at once. */
+  record Progress(long applied, boolean hasMore) {}
+
+  /**
+   * Applies the next batch, unless another node is at it. A batch with an entry that can never be
+   * applied is halved until that entry is alone, so that it does not hold up the others.
+   *
+   * @param own present for this node's writer
+   */
+  Optional<Progress> apply(long writer, Optional<UnappliedEntries> own) throws SQLException {
+    return locked(
+        writer,
+        stage -> {
+          for (int max = MAX_ENTRIES; max > 0; max /= 2) {
+            int limit = max;
+            Optional<Progress> progress = attempt(stage, _ -> applyBatch(stage, own, limit));
+            if (progress.isPresent()) {
+              return progress.get();
+            }
+          }
+          EntryFrame faulty = stage.readAfter(stage.applied(), 1).getFirst();
+          reject(stage, faulty.entry());
+          stage.markApplied(faulty.number(), own.isPresent());
+          return new Progress(faulty.number(), true);
+        });
+  }
+
+  private interface StageWork<T> {
+    T execute(CallStageTable stage) throws SQLException;
+  }
+
+  private <T> Optional<T> locked(long writer, StageWork<T> work) throws SQLException {
+    return database.callBlocking(
+        connection -> {
+          CallStageTable stage = new CallStageTable(connection, writer);
+          return stage.tryLock() ? Optional.of(work.execute(stage)) : Optional.empty();
+        });
+  }
+
+  private Progress applyBatch(CallStageTable stage, Optional<UnappliedEntries> own, int max)
+      throws SQLException {
+    long applied = stage.applied();
+    NavigableMap<Long, UnappliedEntries.Item> held =
+        own.map(it -> it.after(applied, max)).orElseGet(TreeMap::new);
+    boolean reads = held.isEmpty() && own.map(it -> it.lacks(applied + 1)).orElse(true);
+    NavigableMap<Long, UnappliedEntries.Item> items = reads ? load(stage, applied, max) : held;
+    long last = items.isEmpty() ? applied : items.lastKey();
+    if (last - applied > items.size()) {
+      log.error(
+          "The call log lacks {} entries of writer {}. A database failover or a damaged spool has lost them.",
+          last - applied - items.size(),
+          stage.writer());
+    }
+    if (!items.isEmpty()) {
+      storeRequests(items.values());
+      Map<RunId, StagedEntry> latest = new LinkedHashMap<>();
+      items.values().forEach(it -> latest.put(it.entry().run(), it.entry()));
+      record(stage, latest);
+    }
+    stage.markApplied(last, own.isPresent());
+    return new Progress(last, items.size() == max || (reads && !items.isEmpty()));
+  }
+
+  private NavigableMap<Long, UnappliedEntries.Item> load(
+      CallStageTable stage, long applied, int max) throws SQLException {
+    Map<Long, StagedEntry> entries = new HashMap<>();
+    stage
+        .readAfter(applied, max)
+        .forEach(it -> entries.put(it.number(), StagedEntryCodec.decode(it.entry(), keys)));
+    Set<RunId> stored =
+        LoggedCallRows.findStored(
+            stage.connection(), entries.values().stream().map(StagedEntry::run).toList());
+    NavigableMap<Long, UnappliedEntries.Item> items = new TreeMap<>();
+    entries.forEach(
+        (number, entry) -> {
+          Optional<PendingRequest> request =
+              entry
+                  .request()
+                  .filter(_ -> !stored.contains(entry.run()))
+                  .map(it -> PendingRequest.restore(threads, entry.run(), it));
+          items.put(number, new UnappliedEntries.Item(entry, request, 0));
+        });
+    return items;
+  }
+
+  /** Requests have commits of their own, so that no thread stays locked for a whole batch. */
+  private static void storeRequests(Collection<UnappliedEntries.Item> items) {
+    List<PendingRequest> requests = items.stream().flatMap(it -> it.request().stream()).toList();
+    CompletableFuture.allOf(
+            requests.stream()
+                .map(it -> it.store().toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new))
+        .exceptionally(_ -> null)
+        .join();
+    // A request may have failed only because it continues an earlier one of this batch.
+    for (PendingRequest request : requests) {
+      try {
+        Blocking.join(request.store());
+      } catch (IllegalStateException | IllegalArgumentException e) {
+        log.warn(
+            "A call in thread {} is logged without its content: {}",
+            request.reference().thread(),
+            e.toString());
+      }
+    }
+  }
+
+  private void record(CallStageTable stage, Map<RunId, StagedEntry> latest) throws SQLException {
+    Connection connection = stage.connection();
+    OpenCallTable open = new OpenCallTable(connection, stage.writer());
+    for (var lost : open.remove(latest.keySet()).entrySet()) {
+      RunId run = lost.getKey();
+      if (LoggedCallRows.withdraw(connection, run)) {
+        open.unmarkLost(run);
+        ShareUsageTable.add(
+            connection, run.tenant(), lost.getValue().stream().map(ShareCharge::negated).toList());
+      } else {
+        log.info(
+            "The lost call {} keeps its estimate, because it has been erased or deleted.", run);
+        latest.remove(run);
+      }
+    }
+    open.put(latest.values().stream().filter(it -> !it.hasEnded()).toList(), codec);
+    count(
+        stage,
+        latest.values().stream().filter(it -> it.hasEnded() && !it.leavesAllToRun()).toList());
+  }
+
+  private void count(CallStageTable stage, List<StagedEntry> ended) throws SQLException {
+    Connection connection = stage.connection();
+    List<LoggedCallRows.Call> calls = new ArrayList<>();
+    for (List<StagedEntry> entries :
+        ended.stream().collect(Collectors.groupingBy(it -> it.run().tenant())).values()) {
+      String tenant = entries.getFirst().run().tenant();
+      calls.addAll(CallChainTable.append(connection, keys, stage.writer(), tenant, entries));
+      ShareUsageTable.add(
+          connection, tenant, entries.stream().flatMap(it -> it.charges().stream()).toList());
+    }
+    new LoggedCallRows(threads, keys).insert(connection, calls);
+  }
+
+  /** Counts some of a silent writer's calls in flight as lost, each with its estimate. */
+  void countLost(long writer) throws SQLException {
+    locked(
+            writer,
+            stage -> {
+              OpenCallTable open = new OpenCallTable(stage.connection(), writer);
+              List<byte[]> taken = open.take(MAX_ENTRIES);
+              if (attempt(stage, _ -> countAsLost(stage, taken)).isEmpty()) {
+                for (byte[] entry : taken) {
+                  if (attempt(stage, _ -> countAsLost(stage, List.of(entry))).isEmpty()) {
+                    reject(stage, entry);
+                  }
+                }
+              }
+              return taken.size();
+            })
+        .ifPresent(LOST::increment);
+  }
+
+  private int countAsLost(CallStageTable stage, List<byte[]> entries) throws SQLException {
+    List<StagedEntry> lost =
+        entries.stream()
+            .map(it -> StagedEntryCodec.decode(it, keys).lostAt(Instant.now()))
+            .toList();
+    count(stage, lost);
+    for (StagedEntry entry : lost) {
+      new OpenCallTable(stage.connection(), stage.writer()).markLost(entry);
+    }
+    return lost.size();
+  }
+
+  /** Returns nothing, and undoes the work, if it failed for a reason that lies in the entries. */
+  private static <T> Optional<T> attempt(CallStageTable stage, StageWork<T> work)
+      throws SQLException {
+    Savepoint before = stage.connection().setSavepoint();
+    try {
+      return Optional.of(work.execute(stage));
+    } catch (SQLException | UncheckedIOException | IllegalArgumentException e) {
+      if (e instanceof SQLException sql && !Database.isCausedByData(sql)) {
+        throw e;
+      }
+      log.warn(
+          "Entries of writer {} of the call log cannot be applied: {}",
+          stage.writer(),
+          e.toString());
+      stage.connection().rollback(before);
+      return Optional.empty();
+    }
+  }
+
+  private static void reject(CallStageTable stage, byte[] entry) throws SQLException {
+    stage.reject(entry);
+    REJECTED.increment();
+    log.error(
+        "An entry of writer {} of the call log was moved to the table call_rejected.",
+        stage.writer());
+  }
+}

@@ -1,0 +1,82 @@
+package io.signalbox.runtime.calllog;
+
+import io.signalbox.protocol.outage.DatabaseOutage;
+import io.signalbox.runtime.storage.Database;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finishes the work of other writers: it imports the spools of this node's earlier starts, applies
+ * the entries that a silent writer has left, and counts its calls in flight as lost. Not
+ * thread-safe.
+ */
+final class CallLogRecovery {
+  private static final Duration MAX_GAP = Duration.ofSeconds(5);
+
+  private final long self;
+  private final Database database;
+  private final CallLogApplier applier;
+  private final CallLogSettings settings;
+  private final DatabaseOutage outage;
+  private boolean hasImported;
+  private long observedSince = System.nanoTime();
+  private long observedUntil = observedSince;
+
+  CallLogRecovery(
+      long self, CallLogApplier applier, CallLogSettings settings, DatabaseOutage outage) {
+    this.self = self;
+    this.database = applier.database();
+    this.applier = applier;
+    this.settings = settings;
+    this.outage = outage;
+  }
+
+  /** Does a bounded amount of work, and returns whether more is waiting. */
+  boolean run() throws SQLException, IOException {
+    if (outage.isAway()) {
+      return false;
+    }
+    if (!hasImported) {
+      importSpools();
+      hasImported = true;
+    }
+    boolean hasMore = false;
+    for (long writer : others(database.callBlocking(CallStageTable::findAbandoned))) {
+      hasMore |=
+          applier
+              .apply(writer, Optional.empty())
+              .filter(CallLogApplier.Progress::hasMore)
+              .isPresent();
+    }
+    List<Long> silent =
+        others(
+            database.callBlocking(it -> OpenCallTable.findSilentWriters(it, settings.lostAfter())));
+    // Every writer is silent during an outage, so only the time since then counts.
+    long now = System.nanoTime();
+    observedSince = now - observedUntil > MAX_GAP.toNanos() ? now : observedSince;
+    observedUntil = now;
+    if (now - observedSince >= settings.lostAfter().toNanos()) {
+      for (long writer : silent) {
+        applier.countLost(writer);
+      }
+    }
+    return hasMore;
+  }
+
+  private void importSpools() throws SQLException, IOException {
+    for (long writer : others(CallSpool.findWriters(settings.spoolFolder()))) {
+      CallSpool spool = new CallSpool(settings.spoolFolder(), writer);
+      CallLogWriter importer = new CallLogWriter(writer, database, spool, new UnappliedEntries());
+      while (spool.size() > 0) {
+        importer.commitNext();
+      }
+    }
+  }
+
+  private List<Long> others(List<Long> writers) {
+    return writers.stream().filter(it -> it != self).toList();
+  }
+}

@@ -1,0 +1,233 @@
+package io.signalbox.runtime.calllog;
+
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.calllog.CallEnd;
+import io.signalbox.protocol.calllog.CallJournal;
+import io.signalbox.protocol.calllog.CallStart;
+import io.signalbox.protocol.calllog.LoggedCall;
+import io.signalbox.protocol.outage.DatabaseOutage;
+import io.signalbox.protocol.quota.ShareCharge;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.protocol.thread.StoredRequest;
+import io.signalbox.protocol.thread.ThreadStore;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.thread.CallLogBarrier;
+import io.signalbox.runtime.thread.PendingRequest;
+import io.signalbox.runtime.thread.PostgresThreadStore;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The call log of one start of a node, on PostgreSQL and the node's spool. */
+public final class PostgresCallJournal implements CallJournal, AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(PostgresCallJournal.class);
+
+  /** A paused server fails nothing, so a waiting call looks this often for an outage. */
+  private static final Duration OUTAGE_CHECK_INTERVAL = Duration.ofMillis(100);
+
+  /** A larger request is stored by a write of its own, so that small calls do not wait for it. */
+  private static final int MAX_STAGED_REQUEST_BYTES = 1 << 20;
+
+  private final Database database;
+  private final PostgresThreadStore threads;
+  private final DatabaseOutage outage;
+  private final CallLogSettings settings;
+  private final StagedEntryCodec codec;
+  private final UnappliedEntries unapplied = new UnappliedEntries();
+  private final CallLogWriter writer;
+  private final CallLogWorkers workers;
+
+  /**
+   * Starts the log's threads.
+   *
+   * @param id identifies this start of the node, and is never used again
+   */
+  public PostgresCallJournal(
+      long id,
+      Database database,
+      ContentKeyStore keys,
+      PostgresThreadStore threads,
+      DatabaseOutage outage,
+      CallLogSettings settings) {
+    this.database = database;
+    this.threads = threads;
+    this.outage = outage;
+    this.settings = settings;
+    this.codec = new StagedEntryCodec(keys);
+    this.writer =
+        new CallLogWriter(id, database, new CallSpool(settings.spoolFolder(), id), unapplied);
+    CallLogApplier applier = new CallLogApplier(database, keys, threads, codec);
+    this.workers = new CallLogWorkers(id, writer, unapplied, applier);
+    database.serverChanges().subscribe(writer::restage);
+    workers.start(new CallLogRecovery(id, applier, settings, outage));
+  }
+
+  /** Starts a node's log, which is flushed after its last call. */
+  public static PostgresCallJournal start(
+      ActorSystem<?> system, Database database, PostgresThreadStore threads) {
+    PostgresCallJournal journal =
+        new PostgresCallJournal(
+            Cluster.get(system).selfMember().uniqueAddress().longUid(),
+            database,
+            ContentKeyStore.of(system.classicSystem()),
+            threads,
+            DatabaseOutage.of(system),
+            CallLogSettings.from(system.settings().config()));
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseClusterLeave(),
+            "call-log",
+            () ->
+                Blocking.runOnVirtualThread(
+                    () -> {
+                      journal.close();
+                      return Done.getInstance();
+                    }));
+    return journal;
+  }
+
+  @Override
+  public OpenCall open(ThreadStore.Submission submission, boolean mayContinue) {
+    if (unapplied.isFull()) {
+      throw RefusalException.busy(
+          "Too many model calls are waiting for the database. Retry later.");
+    }
+    return new Recorder(
+        outage.retry(() -> threads.prepare(submission)),
+        submission.request().body().bytes().length,
+        mayContinue);
+  }
+
+  @Override
+  public void awaitApplied() {
+    outage.retry(
+        () -> {
+          CallLogBarrier.await(database);
+          return true;
+        });
+  }
+
+  /** Updates the gauges, which needs no database. */
+  public void reportMetrics() {
+    workers.reportMetrics();
+  }
+
+  @Override
+  public void close() {
+    workers.stop(outage);
+  }
+
+  private final class Recorder implements OpenCall {
+    private final PendingRequest request;
+    private final int requestBytes;
+    private final boolean mayContinue;
+    private boolean isRequestWritten;
+    private boolean hasStarted;
+    private boolean hasTimedOut;
+    private boolean hasSpoolFailed;
+
+    Recorder(PendingRequest request, int requestBytes, boolean mayContinue) {
+      this.request = request;
+      this.requestBytes = requestBytes;
+      this.mayContinue = mayContinue;
+    }
+
+    @Override
+    public StoredRequest request() {
+      return request.reference();
+    }
+
+    @Override
+    public void storeRequest() {
+      outage.retry(() -> Blocking.join(request.store()));
+      isRequestWritten = true;
+    }
+
+    @Override
+    public long start(CallStart start, List<ModelCallRecord> ifLost, List<ShareCharge> charges) {
+      if (requestBytes > MAX_STAGED_REQUEST_BYTES && !mayContinue) {
+        storeRequest();
+      }
+      long version =
+          await(
+              append(new LoggedCall(start, Optional.empty()), ifLost, charges, Optional.empty()),
+              false);
+      hasStarted = true;
+      return version;
+    }
+
+    @Override
+    public void end(
+        CallStart start,
+        CallEnd end,
+        List<ModelCallRecord> attempts,
+        Optional<ThreadStore.Response> response,
+        List<ShareCharge> charges) {
+      var _ =
+          await(
+              append(new LoggedCall(start, Optional.of(end)), attempts, charges, response),
+              hasStarted);
+    }
+
+    private CallLogWriter.Ticket append(
+        LoggedCall call,
+        List<ModelCallRecord> attempts,
+        List<ShareCharge> charges,
+        Optional<ThreadStore.Response> response) {
+      Optional<PendingRequest> unwritten = Optional.of(request).filter(_ -> !isRequestWritten);
+      StagedEntry entry =
+          new StagedEntry(call, attempts, charges, unwritten.map(PendingRequest::stage), response);
+      byte[] encoded = codec.encode(entry);
+      long bytes = 2L * encoded.length + (isRequestWritten ? 0 : requestBytes);
+      isRequestWritten = true;
+      return writer.append(encoded, new UnappliedEntries.Item(entry, unwritten, bytes));
+    }
+
+    private long await(CallLogWriter.Ticket ticket, boolean isPaid) {
+      long deadline = System.nanoTime() + outage.settings().maxWait().toNanos();
+      try {
+        do {
+          // A reply that has been paid for is spooled in any case, so that it survives a restart.
+          boolean spools =
+              isPaid
+                  ? outage.isAway()
+                  : mayContinue
+                      && outage.allowsContinuing()
+                      && writer.spoolBytes() < settings.maxSpoolBytes();
+          if (spools && trySpool(ticket) && mayContinue) {
+            return 0;
+          }
+          if (hasTimedOut || System.nanoTime() - deadline > 0) {
+            hasTimedOut = true;
+            throw DatabaseOutage.unavailable();
+          }
+        } while (!Blocking.awaitDone(ticket.commit(), OUTAGE_CHECK_INTERVAL));
+        return ticket.commit().join();
+      } finally {
+        writer.release(ticket);
+      }
+    }
+
+    private boolean trySpool(CallLogWriter.Ticket ticket) {
+      try {
+        if (!hasSpoolFailed) {
+          writer.spool(ticket.number());
+        }
+      } catch (IOException e) {
+        log.error(
+            "The spool cannot be written, so a call waits for the database: {}", e.toString());
+        hasSpoolFailed = true;
+      }
+      return !hasSpoolFailed;
+    }
+  }
+}

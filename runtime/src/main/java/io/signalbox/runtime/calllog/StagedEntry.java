@@ -1,0 +1,99 @@
+package io.signalbox.runtime.calllog;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.calllog.CallEnd;
+import io.signalbox.protocol.calllog.CallStart;
+import io.signalbox.protocol.calllog.LoggedCall;
+import io.signalbox.protocol.llm.TokenUsage;
+import io.signalbox.protocol.quota.ShareCharge;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.thread.ModelCallRecord;
+import io.signalbox.protocol.thread.ThreadStore;
+import io.signalbox.runtime.thread.StagedRequest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An entry as a writer commits it, with the content that is yet to be stored. It replaces all
+ * earlier entries of its call, apart from their request.
+ *
+ * @param attempts those to count; for a call in flight, those to count if it is lost
+ * @param charges the same for the budgets
+ */
+record StagedEntry(
+    LoggedCall call,
+    List<ModelCallRecord> attempts,
+    List<ShareCharge> charges,
+    Optional<StagedRequest> request,
+    Optional<ThreadStore.Response> response) {
+
+  RunId run() {
+    return call.start().run();
+  }
+
+  boolean hasEnded() {
+    return call.end().isPresent();
+  }
+
+  /** Returns whether a run took the call over before any attempt, so that it records all of it. */
+  boolean leavesAllToRun() {
+    return attempts.isEmpty() && call.end().filter(CallEnd::continuedAsRun).isPresent();
+  }
+
+  StagedEntry withoutContent() {
+    return new StagedEntry(call, attempts, charges, Optional.empty(), Optional.empty());
+  }
+
+  StagedEntry lostAt(Instant at) {
+    Outcome lost =
+        new Outcome.Failed(
+                "communication",
+                503,
+                "The node that made this call was lost, and the provider may have billed it.",
+                Optional.empty())
+            .withCode(ErrorCode.NODE_LOST);
+    return new StagedEntry(
+        new LoggedCall(call.start(), Optional.of(CallEnd.of(at, lost))),
+        attempts,
+        charges,
+        request,
+        response);
+  }
+
+  /** Returns the rows of an ended call in the list of calls, which has at least one for each. */
+  List<ModelCallRecord> listedAttempts() {
+    if (!attempts.isEmpty()) {
+      return attempts;
+    }
+    CallStart start = call.start();
+    Optional<Outcome.Failed> failure =
+        call.end().map(it -> it.outcome() instanceof Outcome.Failed failed ? failed : null);
+    return List.of(
+        new ModelCallRecord(
+            run().id(),
+            new ModelCallRecord.Origin(
+                run().tenant(),
+                Optional.of(run().id()),
+                start.caller().owner(),
+                MessageOrigin.SYSTEM_NAMESPACE,
+                Optional.empty(),
+                start.model(),
+                start.request().tags()),
+            Optional.of(start.request().stored()),
+            start.request().api(),
+            start.model(),
+            new ModelCallRecord.Result(
+                failure.map(Outcome.Failed::status).orElse(500),
+                failure.flatMap(Outcome.Failed::code),
+                start.at(),
+                Duration.ZERO,
+                Optional.empty(),
+                false),
+            TokenUsage.NONE,
+            Optional.of(0L)));
+  }
+}

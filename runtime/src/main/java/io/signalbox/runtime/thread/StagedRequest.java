@@ -1,0 +1,53 @@
+package io.signalbox.runtime.thread;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.ToIntFunction;
+
+/**
+ * A request in the form that an entry of the call log carries until it is applied. It leaves out
+ * the blocks that its thread was known to have.
+ *
+ * @param parts in the order of {@link RequestPart}
+ */
+public record StagedRequest(ThreadIdentity identity, boolean kept, UUID digest, List<Part> parts) {
+
+  /**
+   * The digests of all blocks of a part, and its last blocks as {@link SegmentCodec} joins them.
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Parts are never compared.
+  record Part(List<UUID> chain, byte[] tail) {}
+
+  static StagedRequest of(
+      ThreadIdentity identity, ChainedRequest request, ToIntFunction<RequestPart> storedBlocks) {
+    List<Part> parts = new ArrayList<>();
+    for (RequestPart part : RequestPart.values()) {
+      List<RequestBlock> tail = request.storedBlocks(part, storedBlocks.applyAsInt(part));
+      parts.add(new Part(request.chain(part), SegmentCodec.encode(tail, Optional.empty())));
+    }
+    return new StagedRequest(identity, request.kept(), request.digest(), parts);
+  }
+
+  /** Returns a request that can be stored only as long as its thread has the omitted blocks. */
+  ChainedRequest restore() {
+    Map<RequestPart, List<UUID>> chains = new EnumMap<>(RequestPart.class);
+    for (RequestPart part : RequestPart.values()) {
+      chains.put(part, parts.get(part.index()).chain());
+    }
+    return new ChainedRequest(this::blocks, kept, chains, digest);
+  }
+
+  private List<RequestBlock> blocks(RequestPart part, int from) {
+    Part staged = parts.get(part.index());
+    List<RequestBlock> tail = SegmentCodec.decode(staged.tail(), Optional.empty()).orElseThrow();
+    int omitted = staged.chain().size() - tail.size();
+    if (from < omitted) {
+      throw new IllegalStateException("The earlier messages of the request have been removed.");
+    }
+    return tail.subList(from - omitted, tail.size());
+  }
+}
