@@ -22,7 +22,7 @@ import io.signalbox.runtime.RuntimeModule;
 import io.signalbox.runtime.RuntimeSettings;
 import io.signalbox.runtime.catalog.Catalog;
 import io.signalbox.runtime.encryption.ContentKeyStore;
-import io.signalbox.runtime.encryption.RunJournalReader;
+import io.signalbox.runtime.history.RunJournalReader;
 import io.signalbox.runtime.recording.PostgresReplayStore;
 import io.signalbox.runtime.run.entity.CrashLoopDetector;
 import io.signalbox.runtime.run.entity.RunDependencies;

@@ -5,7 +5,10 @@ import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Owner;
@@ -19,6 +22,7 @@ import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.StartRun;
+import io.signalbox.protocol.support.crypto.TimeOrderedIds;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -141,7 +145,28 @@ public final class RunStarter {
             .id()
             .map(id -> new RunId(call.tenant(), id))
             .orElseGet(() -> newRunId(call.tenant(), call.seed(), maxWait.isPresent()));
-    return startAs(call, run, startRequest, maxWait);
+    return startRequest.id().filter(TimeOrderedIds::matches).isPresent()
+        ? requireUnused(run).thenCompose(_ -> startAs(call, run, startRequest, maxWait))
+        : startAs(call, run, startRequest, maxWait);
+  }
+
+  /** A logged call has no journal that would refuse a second start, and a run would hide it. */
+  private CompletionStage<RunId> requireUnused(RunId run) {
+    return modules
+        .runs()
+        .get(run)
+        .handle(
+            (_, failure) -> {
+              if (failure == null) {
+                throw new RefusalException(
+                    new Refusal.Conflict("A run with this id was started before.")
+                        .withCode(ErrorCode.RUN_ALREADY_EXISTS));
+              }
+              if (!ProblemException.hasStatus(404, failure)) {
+                throw ProblemMapper.toProblem(failure);
+              }
+              return run;
+            });
   }
 
   /**

@@ -22,7 +22,6 @@ import io.signalbox.runtime.catalog.AccessRules;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.catalog.TenantRulesCache;
 import io.signalbox.runtime.encryption.ContentKeyStore;
-import io.signalbox.runtime.encryption.DecryptingRowReader;
 import io.signalbox.runtime.policy.ApprovalNeedFinder;
 import io.signalbox.runtime.policy.DeniedTools;
 import io.signalbox.runtime.policy.GrantFinder;
@@ -89,8 +88,7 @@ record PolicySimulator(
           TenantRules candidates =
               withCandidates(rules, request.policies())
                   .with(rules.taint().with(request.taintRules()));
-          DecryptingRowReader rows = new DecryptingRowReader(keys, connection);
-          return PolicyReplayer.replay(rows, connection, tenant, request, candidates);
+          return PolicyReplayer.replay(keys, connection, tenant, request, candidates);
         });
   }
 

@@ -3,7 +3,7 @@ package io.signalbox.runtime.activity;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.Stored;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
-import io.signalbox.runtime.storage.EntityJournalReader;
+import io.signalbox.runtime.history.RunRowReader;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -36,7 +36,8 @@ final class JournalPages<T extends Stored> {
   private List<T> read(Connection connection, int limit) throws SQLException {
     DecryptingRowReader reader = new DecryptingRowReader(stores.keys(), connection);
     List<T> batches = new ArrayList<>();
-    for (byte[] row : EntityJournalReader.readFrom(connection, persistenceId, nextRow, limit)) {
+    for (byte[] row :
+        new RunRowReader(connection, stores.keys()).readFrom(persistenceId, nextRow, limit)) {
       try {
         batches.add(reader.readBatch(persistenceId, row, type));
       } catch (RefusalException _) {

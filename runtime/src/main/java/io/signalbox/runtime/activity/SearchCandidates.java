@@ -161,7 +161,7 @@ record SearchCandidates(Database database, IncidentSearch.Searcher searcher) {
   /** Returns the owner of a run, which belongs to the administrators until it is listed. */
   Owner ownerOf(String run) {
     return query(
-            "select owner, owner_team, end_user from run_view where tenant = ? and id = ?",
+            "select owner, owner_team, end_user from any_run where tenant = ? and id = ?",
             OwnerColumns::read,
             Stream.of(searcher.tenant(), run))
         .stream()

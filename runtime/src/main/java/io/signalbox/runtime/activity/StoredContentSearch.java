@@ -6,6 +6,7 @@ import io.signalbox.protocol.incident.IncidentPosition;
 import io.signalbox.protocol.incident.IncidentSearch;
 import io.signalbox.protocol.incident.IncidentSource;
 import io.signalbox.protocol.memory.MemoryService;
+import io.signalbox.runtime.thread.CallLogBarrier;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -31,6 +32,7 @@ public final class StoredContentSearch implements IncidentSearch {
   public ObjectNode search(Searcher searcher, IncidentSource source, IncidentPosition position) {
     enter(searcher.tenant());
     try {
+      CallLogBarrier.await(stores.database());
       return new IncidentPage(stores, searcher, source, position).search();
     } finally {
       leave(searcher.tenant());
@@ -41,6 +43,7 @@ public final class StoredContentSearch implements IncidentSearch {
   public Holders findHolders(String tenant, String value, IncidentPosition position) {
     enter(tenant);
     try {
+      CallLogBarrier.await(stores.database());
       return new ValueHolderSearch(stores, memories, tenant, value, position).search();
     } finally {
       leave(tenant);

@@ -11,7 +11,7 @@ import java.util.List;
 final class AuditActivityQuery {
   private static final String QUERY =
       """
-      select actor, action, target, null as starter from audit_entry
+      select actor, action, target, null as starter from %s e
       where tenant = ? and at >= ? and result = 'done'
         and (action in ('model.call', 'tool.call', 'agent.call', 'run.start') or starts_with(target, '/v1/'))
       union
@@ -19,7 +19,8 @@ final class AuditActivityQuery {
       where e.tenant = ? and e.at >= ? and h.started_by <> e.actor
         and e.action in ('run.cancelled', 'run.suspended', 'run.resumed', 'run.retried', 'run.migrated', 'call.resolved')
       order by 1, 2, 3 limit ?
-      """;
+      """
+          .formatted(AuditSource.ALL);
 
   private AuditActivityQuery() {}
 

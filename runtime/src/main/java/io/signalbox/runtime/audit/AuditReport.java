@@ -15,7 +15,7 @@ import java.util.Map;
 /** Computes the statistics of a period for an auditor. */
 final class AuditReport {
   private static final String OF_PERIOD =
-      " from audit_entry where tenant = ? and at >= ? and at < ? ";
+      " from " + AuditSource.ALL + " e where tenant = ? and at >= ? and at < ? ";
   private static final Map<String, String> SECTIONS = sections();
 
   private AuditReport() {}
@@ -47,7 +47,7 @@ final class AuditReport {
     sections.put(
         "administration",
         "select at, actor, action, target"
-            + OF_PERIOD
+            + " from audit_entry where tenant = ? and at >= ? and at < ? "
             + "and persistence_id like 'gate|%' and result = 'done' and action <> 'login'"
             + " order by at limit 1000");
     sections.put(

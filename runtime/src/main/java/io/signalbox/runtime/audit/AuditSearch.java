@@ -4,12 +4,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.audit.AuditArchive.Search;
 import io.signalbox.protocol.audit.AuditNote;
+import io.signalbox.protocol.calllog.LoggedCall;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.audit.entry.AuditEntry;
+import io.signalbox.runtime.audit.entry.AuditEntryExtractor;
+import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
+import io.signalbox.runtime.history.RunRowReader;
+import io.signalbox.runtime.run.interpreter.LoggedCallHistory;
 import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -17,8 +24,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,19 +44,21 @@ final class AuditSearch {
 
   private final Connection connection;
   private final DecryptingRowReader rows;
+  private final RunRowReader runs;
+  private Map.Entry<String, List<RunEventBatch>> lastCall = Map.entry("", List.of());
 
-  AuditSearch(Connection connection, DecryptingRowReader rows) {
+  AuditSearch(Connection connection, ContentKeyStore keys) {
     this.connection = connection;
-    this.rows = rows;
+    this.rows = new DecryptingRowReader(keys, connection);
+    this.runs = new RunRowReader(connection, keys);
   }
 
   /** The tenants to search and an SQL condition with its parameters. */
   private record Condition(List<String> tenants, String text, List<Object> values) {}
 
   ObjectNode page(Search search) throws SQLException {
-    Condition where = where(search);
     List<ObjectNode> found = new ArrayList<>();
-    query(where, "desc", search.limit() + 1, found::add);
+    query(search, "desc", search.limit() + 1, found::add);
     boolean hasMore = found.size() > search.limit();
     ObjectNode page = Json.object();
     ArrayNode items = page.putArray("items");
@@ -66,11 +75,11 @@ final class AuditSearch {
   <E extends Exception> void forEachMatch(
       Search search, AuditJournalReader.RowConsumer<ObjectNode, E> consumer)
       throws SQLException, E {
-    query(where(search), "asc", Integer.MAX_VALUE, consumer);
+    query(search, "asc", Integer.MAX_VALUE, consumer);
   }
 
   private <E extends Exception> void query(
-      Condition where,
+      Search search,
       String direction,
       int limit,
       AuditJournalReader.RowConsumer<ObjectNode, E> consumer)
@@ -78,26 +87,32 @@ final class AuditSearch {
     String ordered =
         " order by e.at %1$s, e.persistence_id %1$s, e.seq_nr %1$s, e.place %1$s limit ?"
             .formatted(direction);
-    // The index is ordered within one tenant, so each tenant is queried separately.
-    String perTenant =
-        "(select * from audit_entry e where e.tenant = ?%s%s)".formatted(where.text(), ordered);
+    // An index is ordered within one tenant and source, so each is queried separately.
+    List<String> parts = new ArrayList<>();
+    List<Object> parameters = new ArrayList<>();
+    for (AuditSource source : AuditSource.values()) {
+      Condition where = where(search, source);
+      for (String tenant : where.tenants()) {
+        parts.add(
+            "(select %s from %s e where e.tenant = ?%s%s)"
+                .formatted(COLUMNS, source.relation(), where.text(), ordered));
+        parameters.add(tenant);
+        parameters.addAll(where.values());
+        parameters.add(limit);
+      }
+    }
     String sql =
         "select "
             + COLUMNS
             + ", coalesce(j.event_payload, (select a.event_payload from event_archive a where"
             + " (a.persistence_id, a.sequence_number) = (e.persistence_id, e.seq_nr)))"
             + " as event_payload from ("
-            + String.join(" union all ", Collections.nCopies(where.tenants().size(), perTenant))
+            + String.join(" union all ", parts)
             + ") e left join event_journal_live j"
             + " on (j.persistence_id, j.sequence_number) = (e.persistence_id, e.seq_nr)"
             + ordered;
-    List<Object> parameters = new ArrayList<>();
-    for (String tenant : where.tenants()) {
-      parameters.add(tenant);
-      parameters.addAll(where.values());
-      parameters.add(limit);
-    }
     parameters.add(limit);
+    Sql.forceCustomPlans(connection);
     try (ResultSet row = Sql.open(connection, FETCH_SIZE, sql, parameters.toArray())) {
       while (row.next()) {
         consumer.accept(withDetails(row));
@@ -125,15 +140,29 @@ final class AuditSearch {
     AuditEntry entry = readEntry(row);
     byte[] payload = row.getBytes("event_payload");
     ObjectNode json = entry.toJson();
-    if (payload != null) {
-      UnreadableRows.read(
-              "event_journal",
-              entry.source(),
-              () -> AuditEntryExtractor.detail(readEvent(entry, payload)))
-          .ifPresentOrElse(
-              detail -> json.set("detail", detail), () -> json.put("unreadable", true));
-    }
+    UnreadableRows.read(
+            "event_journal",
+            entry.source(),
+            () -> payload == null ? findLoggedEvent(entry) : Optional.of(readEvent(entry, payload)))
+        .ifPresentOrElse(
+            event -> event.ifPresent(it -> json.set("detail", AuditEntryExtractor.detail(it))),
+            () -> json.put("unreadable", true));
     return json;
+  }
+
+  /** The entries of one call are usually adjacent, so the last call is kept. */
+  private Optional<JsonNode> findLoggedEvent(AuditEntry entry) throws SQLException {
+    if (!entry.source().startsWith("run|")) {
+      return Optional.empty();
+    }
+    if (!lastCall.getKey().equals(entry.source())) {
+      Optional<LoggedCall> call = runs.findCall(new RunId(entry.tenant(), entry.run()));
+      lastCall = Map.entry(entry.source(), call.map(LoggedCallHistory::of).orElse(List.of()));
+    }
+    return lastCall.getValue().stream()
+        .skip(entry.seq() - 1)
+        .findFirst()
+        .map(it -> Json.tree(it.facts().get(entry.place())));
   }
 
   private JsonNode readEvent(AuditEntry entry, byte[] payload) throws SQLException {
@@ -144,7 +173,7 @@ final class AuditSearch {
         rows.readBatch(entry.source(), payload, RunEventBatch.class).facts().get(entry.place()));
   }
 
-  private static Condition where(Search search) {
+  private static Condition where(Search search, AuditSource source) {
     List<String> conditions = new ArrayList<>();
     List<Object> values = new ArrayList<>();
     addIfPresent("e.actor = ?", search.actor(), conditions, values);
@@ -153,8 +182,12 @@ final class AuditSearch {
         .run()
         .ifPresent(
             run -> {
-              conditions.add("(e.persistence_id = ? or e.about = ?)");
-              values.add("run|" + search.tenant() + "|" + run);
+              if (source == AuditSource.STORED) {
+                conditions.add("(e.persistence_id = ? or e.about = ?)");
+                values.add("run|" + search.tenant() + "|" + run);
+              } else {
+                conditions.add("e.about = ?");
+              }
               values.add(run);
             });
     addIfPresent("e.result = ?", search.result(), conditions, values);

@@ -5,12 +5,16 @@ import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.audit.ChainVerifier.Violation;
+import io.signalbox.runtime.audit.entry.AuditEntry;
+import io.signalbox.runtime.audit.entry.AuditEntryExtractor;
+import io.signalbox.runtime.calllog.LoggedCallReader;
 import io.signalbox.runtime.storage.Sql;
 import java.io.UncheckedIOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +37,10 @@ final class AuditViewComparison {
   private final Map<String, ChainHead> heads;
   private final Map<String, Long> searchedFrom;
   private final Set<RowId> ahead;
+  private final LoggedCallEntries loggedEntries;
+
+  /** The sums of logged calls by row, until the journal of the same id takes their place. */
+  private final Map<RowId, long[]> loggedSums = new HashMap<>();
 
   private record RowId(String id, long seq) {}
 
@@ -43,6 +51,7 @@ final class AuditViewComparison {
   AuditViewComparison(Connection connection, String tenant, Map<String, ChainHead> heads)
       throws SQLException {
     this.heads = heads;
+    this.loggedEntries = new LoggedCallEntries(connection, tenant);
     this.searchedFrom = new AuditJournalReader(connection).searchedFrom();
     this.ahead =
         Set.copyOf(
@@ -51,6 +60,13 @@ final class AuditViewComparison {
                 AHEAD,
                 it -> new RowId(it.getString("persistence_id"), it.getLong("seq_nr")),
                 tenant));
+  }
+
+  /** Adds a row if it belongs to the call log. Those rows come before the rows of runs. */
+  void addLoggedCalls(ChainVerifier.Row row) throws SQLException {
+    if (LoggedCallReader.isChain(row.id())) {
+      loggedEntries.of(row).forEach(it -> add(loggedSums, new RowId(it.source(), it.seq()), it, 1));
+    }
   }
 
   void addRow(ChainVerifier.Row row, ChainLink link) {
@@ -62,9 +78,12 @@ final class AuditViewComparison {
             : ahead.contains(new RowId(row.id(), row.seq()));
     if (covered && link.deletesEarlierRows()) {
       sums.remove(row.id()); // The view dropped the earlier entries when the run was deleted.
+      loggedSums.remove(new RowId(row.id(), 1));
+      loggedSums.remove(new RowId(row.id(), 2));
     }
     if (inView) {
-      entries(row, link).forEach(entry -> add(row.id(), canonicalText(entry), 1));
+      loggedSums.remove(new RowId(row.id(), row.seq()));
+      entries(row, link).forEach(entry -> add(sums, row.id(), entry, 1));
     } else if (row.seq() == 1) {
       entries(row, link); // The first row names the actor of the later rows.
     }
@@ -86,9 +105,9 @@ final class AuditViewComparison {
     }
   }
 
-  private void add(String id, String text, int sign) {
+  private static <K> void add(Map<K, long[]> sums, K id, AuditEntry entry, int sign) {
     long[] sum = sums.computeIfAbsent(id, _ -> new long[3]);
-    String hash = Sha256.hex(text);
+    String hash = Sha256.hex(canonicalText(entry));
     sum[0] += sign;
     sum[1] += sign * Long.parseUnsignedLong(hash.substring(0, 16), 16);
     sum[2] += sign * Long.parseUnsignedLong(hash.substring(16, 32), 16);
@@ -96,13 +115,23 @@ final class AuditViewComparison {
 
   /** Returns the entities whose entries in the view differ from those in the journal. */
   List<Violation> differences(Connection connection, String tenant) throws SQLException {
-    String sql = "select " + AuditSearch.COLUMNS + " from audit_entry e where tenant = ?";
+    // A call enters its chain when it ends.
+    String sql =
+        "select * from "
+            + AuditSource.ALL
+            + " e where tenant = ? and not exists (select from call_open o"
+            + " where (o.run, o.tenant) = (e.about, e.tenant) and starts_with(e.persistence_id, 'run|'))";
     try (ResultSet row = Sql.open(connection, 500, sql, tenant)) {
       while (row.next()) {
         AuditEntry entry = AuditSearch.readEntry(row);
-        add(entry.source(), canonicalText(entry), -1);
+        add(sums, entry.source(), entry, -1);
       }
     }
+    loggedSums.forEach(
+        (row, logged) -> {
+          long[] sum = sums.computeIfAbsent(row.id(), _ -> new long[3]);
+          Arrays.setAll(sum, i -> sum[i] + logged[i]);
+        });
     List<Violation> differences = new ArrayList<>();
     sums.forEach(
         (id, sum) -> {

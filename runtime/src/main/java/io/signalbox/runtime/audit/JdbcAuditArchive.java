@@ -4,13 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.audit.AuditActivity;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.audit.DeletionRequest;
 import io.signalbox.protocol.audit.ErasureRequest;
 import io.signalbox.runtime.audit.ChainVerifier.Violation;
 import io.signalbox.runtime.encryption.ContentKeyStore;
-import io.signalbox.runtime.encryption.DecryptingRowReader;
+import io.signalbox.runtime.history.RunJournalReader;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.UnreadableEntityTable;
@@ -52,7 +53,7 @@ public record JdbcAuditArchive(
 
   private AuditSearch searchTable(Connection connection) throws SQLException {
     setStatementTimeout(connection);
-    return new AuditSearch(connection, new DecryptingRowReader(contentKeys, connection));
+    return new AuditSearch(connection, contentKeys);
   }
 
   private void setStatementTimeout(Connection connection) throws SQLException {
@@ -65,7 +66,7 @@ public record JdbcAuditArchive(
       throws IOException {
     runExport(
         connection ->
-            new AuditSearch(connection, new DecryptingRowReader(contentKeys, connection))
+            new AuditSearch(connection, contentKeys)
                 .<IOException>forEachMatch(
                     search,
                     found -> {
@@ -129,7 +130,13 @@ public record JdbcAuditArchive(
         latest
             .map(AuditCheckpoint.Signed::checkpoint)
             .orElseGet(() -> new AuditCheckpoint(0, Instant.EPOCH, "", 0, "", "0", 0));
-    journal.forEachRow(Optional.of(tenant), upTo, verifier::addRow);
+    journal.forEachRow(
+        Optional.of(tenant),
+        upTo,
+        row -> {
+          view.addLoggedCalls(row);
+          verifier.addRow(row);
+        });
     verifier.end();
     view.differences(connection, tenant).forEach(verifier::report);
     ObjectNode result = verifier.toJson();
@@ -255,7 +262,10 @@ public record JdbcAuditArchive(
 
   @Override
   public CompletionStage<Optional<String>> findHold(String tenant, String run) {
-    return database.call(connection -> LegalHoldTable.findCovering(connection, tenant, run));
+    // A hold on a namespace covers a logged call only once the call is listed.
+    return new RunJournalReader(database, contentKeys)
+        .findLoggedCall(new RunId(tenant, run))
+        .thenCompose(_ -> database.call(it -> LegalHoldTable.findCovering(it, tenant, run)));
   }
 
   @Override

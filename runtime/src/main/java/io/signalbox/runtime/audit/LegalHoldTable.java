@@ -70,7 +70,7 @@ public final class LegalHoldTable {
     String sql =
         """
             select h.name from legal_hold h where h.tenant = ? and h.run in ('', ?)
-              and (h.namespace = '' or h.namespace = (select v.namespace from run_view v
+              and (h.namespace = '' or h.namespace in (select v.namespace from any_run v
                 where v.tenant = h.tenant and v.id = ?)) limit 1
             """;
     return Sql.first(connection, sql, row -> row.getString("name"), tenant, run, run);

@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
@@ -68,15 +70,28 @@ record CallChainRow(String previous, byte[] calls) {
 
   /** Finds a call. Without its key, its content appears as erased. */
   Optional<LoggedCall> find(RunId run, Optional<ContentCipher> key) {
+    return lines()
+        .filter(line -> line.contains(run.id()))
+        .map(line -> read(line, id -> key.filter(_ -> id.equals(run))))
+        .filter(it -> it.start().run().equals(run))
+        .findFirst();
+  }
+
+  /** Returns all calls, with the content of those that have a key. */
+  List<LoggedCall> readAll(Function<RunId, Optional<ContentCipher>> keys) {
+    return lines().map(line -> read(line, keys)).toList();
+  }
+
+  private static LoggedCall read(String line, Function<RunId, Optional<ContentCipher>> keys) {
+    JournalRow<LoggedCall> row =
+        JournalRow.read(line.getBytes(StandardCharsets.UTF_8), LoggedCall.class);
+    Optional<ContentCipher> key = keys.apply(row.batch().start().run());
+    return toggleMask(key.map(it -> row.decrypted(LoggedCall.class, it)).orElse(row).batch(), key);
+  }
+
+  private Stream<String> lines() {
     try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(calls))) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(line -> line.contains(run.id()))
-          .map(line -> JournalRow.read(line.getBytes(StandardCharsets.UTF_8), LoggedCall.class))
-          .filter(row -> row.batch().start().run().equals(run))
-          .findFirst()
-          .map(row -> key.map(it -> row.decrypted(LoggedCall.class, it)).orElse(row).batch())
-          .map(call -> toggleMask(call, key));
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -87,7 +87,9 @@ public final class CallChainTable {
     List<byte[]> lines = new ArrayList<>();
     List<LoggedCallRows.Call> calls = new ArrayList<>();
     for (StagedEntry entry : ended) {
-      var position = new LoggedCallRows.Position(head.id(), head.row() + 1, UUID.randomUUID());
+      var position =
+          new LoggedCallRows.Position(
+              head.id(), head.row() + 1, UUID.randomUUID(), LoggedCallIndex.listing(entry.call()));
       lines.add(CallChainRow.line(entry.call(), CallChainRow.key(chainKey, position.secret())));
       calls.add(new LoggedCallRows.Call(entry.listedAttempts(), entry.response(), position));
     }

@@ -188,6 +188,7 @@ record CallLogApplier(
           connection, tenant, entries.stream().flatMap(it -> it.charges().stream()).toList());
     }
     new LoggedCallRows(threads, keys).insert(connection, calls);
+    LoggedCallIndex.storeAuditEntries(connection, ended.stream().map(StagedEntry::call).toList());
   }
 
   /** Counts some of a silent writer's calls in flight as lost, each with its estimate. */

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.calllog;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.calllog.LoggedCall;
 import io.signalbox.protocol.encryption.ContentCipher;
@@ -10,8 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 
 /** Finds a logged call by the id of its run. {@link CallLogBarrier} makes recent calls visible. */
 public final class LoggedCallReader {
@@ -55,5 +61,58 @@ public final class LoggedCallReader {
             run,
             Optional.ofNullable(row.getObject("log_secret", UUID.class))
                 .map(it -> CallChainRow.key(chainKey, it)));
+  }
+
+  /** Returns whether a journal is a chain of the call log. */
+  public static boolean isChain(String persistenceId) {
+    return persistenceId.startsWith("calls|");
+  }
+
+  /** Returns the calls in a row of a chain, without their content. */
+  public static List<LoggedCall> readMetadata(byte[] payload) throws SQLException {
+    return readAll(payload, _ -> Optional.empty());
+  }
+
+  /** Returns the calls in a row of a chain, with the content that has not been erased. */
+  public static List<LoggedCall> readRow(
+      Connection connection, ContentKeyStore keys, String chain, long row, byte[] payload)
+      throws SQLException {
+    Optional<ContentCipher> chainKey = keys.of(connection, chain);
+    Map<String, Optional<UUID>> secrets =
+        findSecrets(connection, chain, row, readMetadata(payload));
+    return readAll(
+        payload,
+        run ->
+            secrets
+                .getOrDefault(run.id(), Optional.empty())
+                .map(it -> CallChainRow.key(chainKey, it)));
+  }
+
+  /**
+   * Returns the secrets of a row's calls by run. A deleted call is left out, and an erased one has
+   * none.
+   */
+  public static Map<String, Optional<UUID>> findSecrets(
+      Connection connection, String chain, long row, List<LoggedCall> calls) throws SQLException {
+    Map<String, Optional<UUID>> secrets = new HashMap<>();
+    if (!calls.isEmpty()) {
+      Sql.forEach(
+          connection,
+          "select run, log_secret from model_call where run = any (?) and 'calls|' || tenant || '|' || log_chain = ? and log_row = ?",
+          it ->
+              secrets.put(
+                  it.getString("run"), Optional.ofNullable(it.getObject("log_secret", UUID.class))),
+          Sql.column(calls, it -> it.start().run().id()),
+          chain,
+          row);
+    }
+    return secrets;
+  }
+
+  /** The record of a chain's deletion has no calls. */
+  private static List<LoggedCall> readAll(
+      byte[] payload, Function<RunId, Optional<ContentCipher>> keys) throws SQLException {
+    JsonNode row = Sql.parseJson(new String(payload, StandardCharsets.UTF_8), JsonNode.class);
+    return row.has("calls") ? Json.fromTree(row, CallChainRow.class).readAll(keys) : List.of();
   }
 }

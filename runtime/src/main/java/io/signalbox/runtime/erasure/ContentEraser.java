@@ -9,6 +9,7 @@ import io.signalbox.protocol.audit.ErasureRequest;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.thread.CallLogBarrier;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -53,8 +54,9 @@ public final class ContentEraser {
     ObjectNode result = Json.object();
     result.putArray("erased");
     result.putArray("refused");
-    return database
-        .call(connection -> new ErasureTargetFinder(keys, connection).runs(request, MAX_RUNS))
+    return onVirtualThread(() -> CallLogBarrier.await(database))
+        .thenCompose(
+            _ -> database.call(it -> new ErasureTargetFinder(keys, it).runs(request, MAX_RUNS)))
         .thenCompose(
             found -> {
               result.put("more", found.size() > MAX_RUNS);

@@ -10,6 +10,7 @@ import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.audit.LegalHoldTable;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.erasure.JournalRemover.Requester;
+import io.signalbox.runtime.history.RunRowReader;
 import io.signalbox.runtime.recording.ReplayTable;
 import io.signalbox.runtime.storage.Database;
 import java.sql.Connection;
@@ -66,7 +67,10 @@ record RunContentEraser(
     if (hold.isPresent()) {
       return Optional.of("The legal hold " + hold.get() + " keeps this run.");
     }
-    if (keys.isErased(connection, "run|" + run.text()).isEmpty()) {
+    // A logged call gets its key when the command makes it a run.
+    boolean getsKey =
+        keys.isEnabled() && new RunRowReader(connection, keys).findCall(run).isPresent();
+    if (!getsKey && keys.isErased(connection, "run|" + run.text()).isEmpty()) {
       return Optional.of(
           "There is no such run, or it began without a content key and can only be deleted.");
     }

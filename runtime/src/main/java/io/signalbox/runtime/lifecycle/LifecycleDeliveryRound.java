@@ -5,7 +5,7 @@ import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.lifecycle.LifecycleEventMapper.TypedEvent;
 import io.signalbox.runtime.lifecycle.LifecycleSinkTable.Page;
 import io.signalbox.runtime.lifecycle.LifecycleSinkTable.Position;
-import io.signalbox.runtime.lifecycle.LifecycleSinkTable.RunBatch;
+import io.signalbox.runtime.lifecycle.LifecycleSinkTable.Row;
 import io.signalbox.runtime.storage.Database;
 import java.sql.SQLException;
 import java.util.List;
@@ -56,7 +56,7 @@ record LifecycleDeliveryRound(
             connection ->
                 LifecycleSinkTable.readNext(connection, keys, sink.name(), settings.batch()));
     int toSkip = skip;
-    for (RunBatch row : next.rows()) {
+    for (Row row : next.rows()) {
       Optional<Result.Refused> refused = sendRow(row, toSkip);
       if (refused.isPresent()) {
         return refused.get();
@@ -77,11 +77,15 @@ record LifecycleDeliveryRound(
                 connection, sink.name(), holder, place, settings.lease()));
   }
 
-  private Optional<Result.Refused> sendRow(RunBatch row, int toSkip)
+  private Optional<Result.Refused> sendRow(Row row, int toSkip)
       throws SQLException, InterruptedException {
     List<TypedEvent> events =
-        LifecycleEventMapper.of(settings.source(), row.run(), row.workflow(), row.eventBatch())
-            .stream()
+        row.batches().stream()
+            .flatMap(
+                it ->
+                    LifecycleEventMapper.of(
+                        settings.source(), it.run(), it.workflow(), it.eventBatch())
+                        .stream())
             .filter(it -> sink.accepts(it.type()))
             .toList();
     for (int i = toSkip; i < events.size(); i++) {

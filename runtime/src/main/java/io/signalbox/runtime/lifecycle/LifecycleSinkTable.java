@@ -2,13 +2,17 @@ package io.signalbox.runtime.lifecycle;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.calllog.CallEnd;
+import io.signalbox.protocol.calllog.LoggedCall;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.calllog.LoggedCallReader;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
+import io.signalbox.runtime.run.interpreter.LoggedCallHistory;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -39,8 +43,11 @@ final class LifecycleSinkTable {
   /** A position in the journal. */
   record Position(String xid, long ordering) {}
 
-  /** An event batch of a run and its journal position. */
-  record RunBatch(Position position, RunId run, WorkflowRef workflow, RunEventBatch eventBatch) {}
+  /** An event batch of a run. */
+  record RunBatch(RunId run, WorkflowRef workflow, RunEventBatch eventBatch) {}
+
+  /** A journal row. A run's row has one batch, and a row of the call log has two for each call. */
+  record Row(Position position, List<RunBatch> batches) {}
 
   /**
    * Acquires the sink's lease for this node, and returns false if another node holds it. A new sink
@@ -70,7 +77,7 @@ final class LifecycleSinkTable {
    * The next rows of runs. The {@code lastPosition} value is the position of the last row examined,
    * if any.
    */
-  record Page(List<RunBatch> rows, Optional<Position> lastPosition, boolean full) {
+  record Page(List<Row> rows, Optional<Position> lastPosition, boolean full) {
     Page {
       rows = List.copyOf(rows);
     }
@@ -79,14 +86,14 @@ final class LifecycleSinkTable {
   static Page readNext(Connection connection, ContentKeyStore keys, String sink, int batch)
       throws SQLException {
     DecryptingRowReader reader = new DecryptingRowReader(keys, connection);
-    List<RunBatch> rows = new ArrayList<>();
+    List<Row> rows = new ArrayList<>();
     Map<String, WorkflowRef> workflows = new HashMap<>();
     Optional<Position> lastPosition = Optional.empty();
     int count = 0;
     long bytes = 0;
     String sql =
         """
-            select j.xid::text, j.ordering, j.persistence_id, j.event_ser_manifest, j.event_payload
+            select j.xid::text, j.ordering, j.persistence_id, j.sequence_number, j.event_ser_manifest, j.event_payload
               from event_journal j
              where (j.xid, j.ordering) > (
                  select s.xid, s.ordering from lifecycle_sink s where s.name = ?)
@@ -100,8 +107,15 @@ final class LifecycleSinkTable {
         bytes += payload.length;
         Position position = new Position(row.getString("xid"), row.getLong("ordering"));
         lastPosition = Optional.of(position);
-        if (row.getString("event_ser_manifest").equals("turn")) {
-          String id = row.getString("persistence_id");
+        String id = row.getString("persistence_id");
+        if (LoggedCallReader.isChain(id)) {
+          long number = row.getLong("sequence_number");
+          UnreadableRows.read(
+                  "event_journal",
+                  id,
+                  () -> LoggedCallReader.readRow(connection, keys, id, number, payload))
+              .ifPresent(calls -> rows.add(new Row(position, batchesOf(calls))));
+        } else if (row.getString("event_ser_manifest").equals("turn")) {
           Optional<RunEventBatch> readable =
               UnreadableRows.read(
                   "event_journal", id, () -> reader.readBatch(id, payload, RunEventBatch.class));
@@ -117,12 +131,22 @@ final class LifecycleSinkTable {
             workflows.put(id, workflow);
           }
           if (!workflow.equals(REPLAY)) {
-            rows.add(new RunBatch(position, run, workflow, eventBatch));
+            rows.add(new Row(position, List.of(new RunBatch(run, workflow, eventBatch))));
           }
         }
       }
     }
     return new Page(rows, lastPosition, count == batch || bytes >= MAX_BATCH_BYTES);
+  }
+
+  private static List<RunBatch> batchesOf(List<LoggedCall> calls) {
+    return calls.stream()
+        .filter(call -> call.end().filter(CallEnd::continuedAsRun).isEmpty())
+        .flatMap(
+            call ->
+                LoggedCallHistory.of(call).stream()
+                    .map(it -> new RunBatch(call.start().run(), LoggedCallHistory.WORKFLOW, it)))
+        .toList();
   }
 
   /** Reads the run's workflow from its first row. */

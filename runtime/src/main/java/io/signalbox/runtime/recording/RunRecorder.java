@@ -25,7 +25,7 @@ import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.activity.ActivityStores;
-import io.signalbox.runtime.encryption.RunJournalReader;
+import io.signalbox.runtime.history.RunJournalReader;
 import io.signalbox.runtime.run.state.RunState;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -7,13 +7,16 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.policy.PolicyReplayRequest;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
-import io.signalbox.runtime.storage.EntityJournalReader;
+import io.signalbox.runtime.history.RunRowReader;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Evaluates the calls of a tenant's past runs again. The numbers of runs, rows, bytes and
@@ -29,7 +32,7 @@ public final class PolicyReplayer {
 
   /** Returns the calls that would have been decided differently, newest runs first. */
   public static ObjectNode replay(
-      DecryptingRowReader rows,
+      ContentKeyStore keys,
       Connection connection,
       String tenant,
       PolicyReplayRequest request,
@@ -46,7 +49,7 @@ public final class PolicyReplayer {
     ArrayNode changed = Json.MAPPER.createArrayNode();
     for (String run : more ? runs.subList(0, request.runs()) : runs) {
       List<RunEventBatch> batches = new ArrayList<>();
-      truncatedRuns += readJournal(rows, connection, new RunId(tenant, run), batches) ? 0 : 1;
+      truncatedRuns += readJournal(keys, connection, new RunId(tenant, run), batches) ? 0 : 1;
       for (PastCallReader.Call call :
           PastCallReader.of(run, batches, !request.taintRules().isEmpty())) {
         if (call.omitted().isPresent()) {
@@ -82,28 +85,39 @@ public final class PolicyReplayer {
 
   private static List<String> findRuns(
       Connection connection, String tenant, PolicyReplayRequest request) throws SQLException {
-    String sql =
-        "select id from run_view where tenant = ? and started_at >= ? and started_at < ?"
+    String newest = " order by started_at desc, id desc limit " + (request.runs() + 1);
+    String part =
+        "(select id, started_at from %s where tenant = ? and started_at >= ? and started_at < ?"
             + (request.namespace().isPresent() ? " and namespace = ?" : "")
             + (request.workflow().isPresent() ? " and workflow = ?" : "")
-            + " order by started_at desc, id desc limit ?";
+            + newest
+            + ")";
+    String sql =
+        Stream.of("run_view", "logged_run")
+            .map(part::formatted)
+            .collect(Collectors.joining(" union all ", "", newest));
     List<Object> parameters = new ArrayList<>(List.of(tenant, request.from(), request.to()));
     request.namespace().ifPresent(parameters::add);
     request.workflow().ifPresent(parameters::add);
-    parameters.add(request.runs() + 1);
-    return Sql.query(connection, sql, row -> row.getString("id"), parameters.toArray());
+    Sql.forceCustomPlans(connection);
+    return Sql.query(
+        connection,
+        sql,
+        row -> row.getString("id"),
+        Stream.concat(parameters.stream(), parameters.stream()).toArray());
   }
 
   /** Reads a run's event batches and returns whether all of them were read. */
   private static boolean readJournal(
-      DecryptingRowReader rows, Connection connection, RunId run, List<RunEventBatch> batches)
+      ContentKeyStore keys, Connection connection, RunId run, List<RunEventBatch> batches)
       throws SQLException {
     String id = "run|" + run.text();
+    DecryptingRowReader rows = new DecryptingRowReader(keys, connection);
     long bytes = 0;
     while (batches.size() < MAX_ROWS && bytes < MAX_BYTES) {
       List<byte[]> page =
-          EntityJournalReader.readFrom(
-              connection, id, batches.size() + 1, MAX_ROWS - batches.size());
+          new RunRowReader(connection, keys)
+              .readFrom(id, batches.size() + 1, MAX_ROWS - batches.size());
       if (page.isEmpty()) {
         return true;
       }

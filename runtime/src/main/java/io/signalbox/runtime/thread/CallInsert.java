@@ -24,7 +24,8 @@ final class CallInsert {
       started_at, cost_micros, input_tokens, cached_tokens, cache_write_tokens, long_write_tokens,
       output_tokens, reasoning_tokens, latency_ms, first_token_ms, status, passthrough, thread,
       request, response_key, id, tenant, run, caller, namespace, agent, api, requested_model, model,
-      error_code, tags, client_keys, response_held, team, end_user, log_chain, log_row, log_secret
+      error_code, tags, client_keys, response_held, team, end_user, log_chain, log_row, log_secret,
+      run_started_at, run_ended_at, run_status, run_target, run_audited
       """;
   private static final ColumnArrays.Layout CALLS =
       ColumnArrays.Layout.of(
@@ -37,7 +38,8 @@ final class CallInsert {
           agent text, api text, requested_model text, model text, error_code text, tags jsonb,
           client_keys uuid[],
           response_held boolean, team text, end_user text, generation bigint, response bytea,
-          log_chain bigint, log_row integer, log_secret uuid
+          log_chain bigint, log_row integer, log_secret uuid, run_started_at timestamptz,
+          run_ended_at timestamptz, run_status text, run_target text, run_audited boolean
           """);
 
   static final String SQL = sql(SHARD);
@@ -104,6 +106,7 @@ final class CallInsert {
         .tags()
         .forEach(
             (name, value) -> tags.put(ColumnArrays.storable(name), ColumnArrays.storable(value)));
+    Optional<LoggedCallRows.Listing> listing = position.map(LoggedCallRows.Position::listing);
     calls.add(
         number,
         call.result().startedAt(),
@@ -145,7 +148,14 @@ final class CallInsert {
         body,
         chain,
         position.map(LoggedCallRows.Position::row),
-        position.map(LoggedCallRows.Position::secret));
+        position.map(LoggedCallRows.Position::secret),
+        listing.map(LoggedCallRows.Listing::startedAt),
+        listing.map(LoggedCallRows.Listing::endedAt),
+        listing.map(it -> it.status().text()),
+        listing
+            .map(LoggedCallRows.Listing::target)
+            .filter(it -> !it.equals(origin.requestedModel())),
+        listing.map(LoggedCallRows.Listing::isAudited).filter(it -> it));
   }
 
   private static int millis(Duration duration) {

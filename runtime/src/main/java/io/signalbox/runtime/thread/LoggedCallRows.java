@@ -2,12 +2,14 @@ package io.signalbox.runtime.thread;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ThreadStore;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +38,15 @@ public record LoggedCallRows(PostgresThreadStore threads, ContentKeyStore keys) 
    *
    * @param secret a part of the entry's key, which erasure destroys
    */
-  public record Position(long chain, int row, UUID secret) {}
+  public record Position(long chain, int row, UUID secret, Listing listing) {}
+
+  /**
+   * The columns by which a call is listed as a run.
+   *
+   * @param isAudited whether the call's end has audit entries, which are deleted with the call
+   */
+  public record Listing(
+      Instant startedAt, Instant endedAt, RunStatus status, String target, boolean isAudited) {}
 
   /** The attempts of one call, the last of which has the response. */
   public record Call(

@@ -19,7 +19,8 @@ public record ThreadErasure(ContentKeyStore keys, Connection connection) {
       select r.run, exists (select 1 from legal_hold h where h.tenant = ?
           and h.namespace in ('', '%s') and h.run in ('', r.run)) as held,
         v.ended_at is not null or not exists (select 1 from event_journal j
-          where j.persistence_id = 'run|' || ? || '|' || r.run) as idle
+          where j.persistence_id = 'run|' || ? || '|' || r.run
+          union all select 1 from call_open o where o.run = r.run) as idle
       from (select substr(run, strpos(run, '|') + 1) as run from model_request where thread = ?
         union select run from model_call
         where thread = ? and run is not null and response is not null) r

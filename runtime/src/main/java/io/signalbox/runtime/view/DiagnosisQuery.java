@@ -19,6 +19,7 @@ import io.signalbox.runtime.diagnosis.DiagnosisHistory;
 import io.signalbox.runtime.diagnosis.RunDiagnoser;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.failover.AffectedRunTable;
+import io.signalbox.runtime.history.RunRowReader;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
@@ -109,15 +110,18 @@ final class DiagnosisQuery {
       return Optional.empty();
     }
     RunStartInfo start = history.startInfo().get();
+    boolean isLogged = new RunRowReader(connection, keys).findCall(run).isPresent();
     RunDiagnosis found =
         RunDiagnoser.diagnose(
             history,
             definition(run, start.digest()),
-            RunFailureProjection.findSimilar(connection, run, query.visibility()),
+            RunFailureProjection.findSimilar(connection, run, isLogged, query.visibility()),
             query.now());
     if (found.state() == State.FAILED || found.state() == State.STUCK) {
       String task = found.causes().getFirst().task();
-      List<RunEventBatch> successful = lastSuccessfulRun(run, task, query.visibility());
+      List<RunEventBatch> successful =
+          lastSuccessfulRun(
+              isLogged ? "logged_run" : "run_view", run, start, task, query.visibility());
       if (!successful.isEmpty()) {
         found =
             found
@@ -133,23 +137,27 @@ final class DiagnosisQuery {
    * Returns the key batches of the workflow's last successful run before this one. The list is
    * empty if there is none.
    */
-  private List<RunEventBatch> lastSuccessfulRun(RunId run, String task, Visibility visibility)
+  private List<RunEventBatch> lastSuccessfulRun(
+      String table, RunId run, RunStartInfo start, String task, Visibility visibility)
       throws SQLException {
     VisibilitySql.Condition searchable = OwnerColumns.SQL.searchable(visibility);
     List<String> ids =
         Sql.query(
             connection,
             """
-      select g.id from run_view r
-      join run_view g on g.tenant = r.tenant and g.namespace = r.namespace
-        and g.workflow = r.workflow and g.status = 'completed' and g.started_at < r.started_at
-      where r.tenant = ? and r.id = ?
-        and exists (select from run_view s where s.tenant = g.tenant and s.id = g.id and %s)
-      order by g.started_at desc limit 1
+      select id from %1$s where tenant = ? and namespace = ? and workflow = ? and status = 'completed'
+        and started_at < (select started_at from %1$s where tenant = ? and id = ? limit 1) and %2$s
+      order by started_at desc limit 1
       """
-                .formatted(searchable.sql()),
+                .formatted(table, searchable.sql()),
             row -> row.getString("id"),
-            OwnerColumns.parameters(searchable, run.tenant(), run.id()));
+            OwnerColumns.parameters(
+                searchable,
+                run.tenant(),
+                start.workflow().namespace(),
+                start.workflow().name(),
+                run.tenant(),
+                run.id()));
     return ids.isEmpty()
         ? List.of()
         : new RunHistoryQuery(connection, keys, new RunId(run.tenant(), ids.getFirst()))

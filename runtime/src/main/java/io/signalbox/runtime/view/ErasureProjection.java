@@ -6,7 +6,7 @@ import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.conversation.ConversationEventBatch;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
-import io.signalbox.runtime.audit.AuditEntryWriter;
+import io.signalbox.runtime.audit.entry.AuditEntryWriter;
 import io.signalbox.runtime.storage.BulkRows;
 import io.signalbox.runtime.thread.ThreadCleaner;
 import java.sql.Connection;

@@ -1,6 +1,6 @@
 package io.signalbox.runtime.view;
 
-import io.signalbox.runtime.audit.AuditEntryWriter;
+import io.signalbox.runtime.audit.entry.AuditEntryWriter;
 import io.signalbox.runtime.storage.BulkRows;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Reads one page of a tenant's table, newest first, starting after the end of the previous page.
@@ -17,6 +18,7 @@ final class PageQuery {
   static final int MAX_SIZE = 500;
 
   private final String table;
+  private final List<String> tables = new ArrayList<>();
   private final String timeColumn;
   private final List<String> conditions = new ArrayList<>();
   private final List<Object> values = new ArrayList<>();
@@ -24,7 +26,13 @@ final class PageQuery {
   PageQuery(String table, String timeColumn, String tenant) {
     this.table = table;
     this.timeColumn = timeColumn;
+    tables.add(table);
     where("tenant = ?", tenant);
+  }
+
+  /** Also lists the rows of a relation that has the same columns, under the table's name. */
+  void include(String relation) {
+    tables.add(relation + " as " + table);
   }
 
   void where(String condition, Object... parameters) {
@@ -59,9 +67,15 @@ final class PageQuery {
         .map(PageQuery::parseCursor)
         .ifPresent(from -> where("(" + timeColumn + ", id) < (?, ?)", from.at(), from.id()));
     int size = Math.clamp(limit, 1, MAX_SIZE);
+    String newest = " order by %s desc, id desc limit %d".formatted(timeColumn, size + 1);
     String sql =
-        "select id, %2$s, %3$s from %1$s where %4$s order by %2$s desc, id desc limit %5$d"
-            .formatted(table, timeColumn, columns, String.join(" and ", conditions), size + 1);
+        tables.stream()
+            .map(
+                it ->
+                    "(select id, %s, %s from %s where %s%s)"
+                        .formatted(
+                            timeColumn, columns, it, String.join(" and ", conditions), newest))
+            .collect(Collectors.joining(" union all ", "select * from (", ") page" + newest));
     List<PageCursor> cursors = new ArrayList<>();
     List<Optional<T>> rows =
         Sql.query(
@@ -71,7 +85,7 @@ final class PageQuery {
               cursors.add(new PageCursor(Sql.instant(row, timeColumn), row.getString("id")));
               return UnreadableRows.read(table, row.getString("id"), () -> mapper.map(row));
             },
-            values.toArray());
+            tables.stream().flatMap(_ -> values.stream()).toArray());
     List<T> items = new ArrayList<>();
     List<String> unreadable = new ArrayList<>();
     for (int i = 0; i < Math.min(size, rows.size()); i++) {

@@ -1,7 +1,7 @@
 package io.signalbox.runtime.view;
 
 import com.google.common.base.Throwables;
-import io.signalbox.runtime.audit.AuditEntryWriter;
+import io.signalbox.runtime.audit.entry.AuditEntryWriter;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;

@@ -20,6 +20,26 @@ final class RunFailureProjection {
   private static final int MAX_COUNTED = 1000;
   private static final int MAX_LISTED = 5;
 
+  private static final String SIMILAR_RUNS =
+      """
+      select o.run from run_failure f
+      join run_view v on v.tenant = f.tenant and v.id = f.run
+      join run_failure o on o.tenant = f.tenant and o.failure = f.failure and o.run <> f.run
+      join run_view w on w.tenant = o.tenant and w.id = o.run and w.namespace = v.namespace
+        and w.workflow = v.workflow and w.status = 'faulted'
+      where f.tenant = ? and f.run = ?
+        and exists (select from run_view s where s.tenant = w.tenant and s.id = w.id and %s)
+      order by w.started_at desc limit %d
+      """;
+
+  private static final String SIMILAR_CALLS =
+      """
+      with failed as (select tenant, id, error_code from logged_call where tenant = ? and id = ? and status = 'faulted')
+      select o.id as run from failed f join logged_run o on o.tenant = f.tenant and o.id <> f.id
+        and o.status = 'faulted' and o.error_code is not distinct from f.error_code
+      where %s order by o.started_at desc limit %d
+      """;
+
   private final Map<RunId, String> found = new HashMap<>();
 
   void add(RunId run, RunEventBatch batch) {
@@ -53,23 +73,14 @@ final class RunFailureProjection {
   }
 
   /** Finds other runs of the same workflow that faulted in the same way and are still faulted. */
-  static Alike findSimilar(Connection connection, RunId run, Visibility visibility)
+  static Alike findSimilar(
+      Connection connection, RunId run, boolean isLogged, Visibility visibility)
       throws SQLException {
     VisibilitySql.Condition searchable = OwnerColumns.SQL.searchable(visibility);
     List<String> others =
         Sql.query(
             connection,
-            """
-      select o.run from run_failure f
-      join run_view v on v.tenant = f.tenant and v.id = f.run
-      join run_failure o on o.tenant = f.tenant and o.failure = f.failure and o.run <> f.run
-      join run_view w on w.tenant = o.tenant and w.id = o.run and w.namespace = v.namespace
-        and w.workflow = v.workflow and w.status = 'faulted'
-      where f.tenant = ? and f.run = ?
-        and exists (select from run_view s where s.tenant = w.tenant and s.id = w.id and %s)
-      order by w.started_at desc limit %d
-      """
-                .formatted(searchable.sql(), MAX_COUNTED),
+            (isLogged ? SIMILAR_CALLS : SIMILAR_RUNS).formatted(searchable.sql(), MAX_COUNTED),
             row -> row.getString("run"),
             OwnerColumns.parameters(searchable, run.tenant(), run.id()));
     return new Alike(others.size(), others.subList(0, Math.min(MAX_LISTED, others.size())));

@@ -7,7 +7,7 @@ import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
-import io.signalbox.runtime.storage.EntityJournalReader;
+import io.signalbox.runtime.history.RunRowReader;
 import io.signalbox.runtime.storage.Sql;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -45,12 +45,14 @@ final class RunHistoryQuery {
 
   private final Connection connection;
   private final DecryptingRowReader reader;
+  private final RunRowReader stored;
   private final String persistenceId;
   private long bytes;
 
   RunHistoryQuery(Connection connection, ContentKeyStore keys, RunId run) {
     this.connection = connection;
     this.reader = new DecryptingRowReader(keys, connection);
+    this.stored = new RunRowReader(connection, keys);
     this.persistenceId = "run|" + run.text();
   }
 
@@ -64,7 +66,8 @@ final class RunHistoryQuery {
 
   /** Returns the sequence number of the last row, or 0 if the run is unknown. */
   long lastRow() throws SQLException {
-    return Sql.single(connection, LAST, row -> row.getLong("last_row"), persistenceId);
+    long last = Sql.single(connection, LAST, row -> row.getLong("last_row"), persistenceId);
+    return last > 0 ? last : stored.readFrom(persistenceId, 1, PAGE_SIZE).size();
   }
 
   /** Returns the size of the rows read so far. */
@@ -75,7 +78,7 @@ final class RunHistoryQuery {
   /** Reads the next event batches. The result is empty only if there are no more. */
   List<RunEventBatch> readBatches(long fromRow, int limit) throws SQLException {
     List<RunEventBatch> batches = new ArrayList<>();
-    for (byte[] payload : EntityJournalReader.readFrom(connection, persistenceId, fromRow, limit)) {
+    for (byte[] payload : stored.readFrom(persistenceId, fromRow, limit)) {
       batches.add(decode(payload));
     }
     return batches;
@@ -99,6 +102,9 @@ final class RunHistoryQuery {
             persistenceId,
             persistenceId,
             ("\"task\":" + ViewRows.toJson(task)).getBytes(StandardCharsets.UTF_8));
+    if (rows.isEmpty()) {
+      return readBatches(1, PAGE_SIZE); // A logged call has no stored rows.
+    }
     List<RunEventBatch> batches = new ArrayList<>();
     for (int i = 0; i < rows.size() && bytes < MAX_BYTES; i++) {
       batches.addAll(readBatches(rows.get(i), 1));
@@ -126,8 +132,7 @@ final class RunHistoryQuery {
     boolean ended = false;
     bytes = 0;
     while (row <= lastRow && events.size() < limit && bytes < MAX_BYTES) {
-      List<byte[]> payloads =
-          EntityJournalReader.readFrom(connection, persistenceId, row, Math.min(limit, PAGE_SIZE));
+      List<byte[]> payloads = stored.readFrom(persistenceId, row, Math.min(limit, PAGE_SIZE));
       // Decoding a row is most of the work, so no row beyond the page is decoded.
       for (int i = 0; i < payloads.size() && events.size() < limit; i++, row++) {
         RunEventBatch batch = decode(payloads.get(i));

@@ -33,9 +33,10 @@ final class RunListQuery {
   private static final String COLUMNS =
       """
       namespace, workflow, version, status, labels, ended_at, waiting_for, owner, owner_team, end_user,
-      (select actor from audit_entry e
+      coalesce((select actor from audit_entry e
         where e.persistence_id = 'run|' || run_view.tenant || '|' || run_view.id
-          and e.seq_nr = 1 and e.action = 'run.start' limit 1) as started_by,
+          and e.seq_nr = 1 and e.action = 'run.start' limit 1),
+        case when (namespace, workflow) = ('signalbox', 'ask-model') then owner end) as started_by,
       (select cast(sum(cost_micros) as bigint) from model_call c
         where c.run = run_view.id and c.tenant || '' = run_view.tenant) as cost_micros
       """;
@@ -47,6 +48,7 @@ final class RunListQuery {
   private static final String PARENT_LABEL = "parent=";
 
   private static final int RUN_NUMBER_LENGTH = 8;
+  private static final Pattern END_OF_CALL_ID = Pattern.compile("[0-9a-f-]{8,}");
   private static final Pattern RESPONSE_ID = Pattern.compile("(?:chatcmpl-|msg_|resp_)(.+)");
 
   private RunListQuery() {}
@@ -97,6 +99,12 @@ final class RunListQuery {
               it -> page.where("(not hidden or right(id, ?) = ?)", it.length(), it),
               () -> page.where("not hidden"));
     }
+    if (query.hidden()
+        || !calls.isEmpty()
+        || text.filter(END_OF_CALL_ID.asMatchPredicate()).isPresent()) {
+      Sql.forceCustomPlans(connection);
+      page.include("logged_run");
+    }
     return page.read(
         connection,
         COLUMNS,
@@ -110,17 +118,21 @@ final class RunListQuery {
   private static List<String> findRunsOfCall(Connection connection, String tenant, String id)
       throws SQLException {
     Matcher response = RESPONSE_ID.matcher(id);
+    String run = response.matches() ? response.group(1) : "";
     return Sql.query(
         connection,
         """
         select run from model_call where tenant = ? and id = ? and run is not null
         union all select id from run_view where tenant = ? and id = ? and hidden
+        union all select id from logged_call where tenant = ? and id = ?
         """,
         row -> row.getString("run"),
         tenant,
         id,
         tenant,
-        response.matches() ? response.group(1) : "");
+        run,
+        tenant,
+        response.matches() ? run : id);
   }
 
   /**

@@ -22,7 +22,7 @@ final class RunNamespaceQuery {
         connection,
         "select id, namespace, workflow, version, "
             + OwnerColumns.NAMES
-            + " from run_view where tenant = ? and id = any (?)",
+            + " from any_run where tenant = ? and id = any (?)",
         row -> {
           workflows.put(
               row.getString("id"),

@@ -12,13 +12,17 @@ import io.signalbox.protocol.view.ViewQuery;
 import io.signalbox.protocol.view.ViewQuery.Reply;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.failover.AffectedRunTable;
+import io.signalbox.runtime.history.RunJournalReader;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.thread.CallLogBarrier;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -63,6 +67,24 @@ public final class ViewActor {
   }
 
   private Behavior<ViewQuery> onQuery(ViewQuery query) {
+    // After a failure, the query shows what is known or reports the failure of the database.
+    var _ = awaitCallLog(query).whenComplete((_, _) -> dispatch(query));
+    return Behaviors.same();
+  }
+
+  /** A client may ask about a model call as soon as it has the response. */
+  private CompletionStage<?> awaitCallLog(ViewQuery query) {
+    RunJournalReader journal = new RunJournalReader(database, keys);
+    return switch (query) {
+      case ViewQuery.Trace it -> journal.findLoggedCall(it.run());
+      case ViewQuery.Diagnose it -> journal.findLoggedCall(it.run());
+      case ViewQuery.Summarize _ ->
+          CompletableFuture.runAsync(() -> CallLogBarrier.await(database), database.threads());
+      default -> CompletableFuture.completedStage(query);
+    };
+  }
+
+  private void dispatch(ViewQuery query) {
     switch (query) {
       case ViewQuery.ListRuns it ->
           enqueue(it.tenant(), it.replyTo(), connection -> RunListQuery.page(connection, it));
@@ -126,7 +148,6 @@ public final class ViewActor {
       // Readiness must not depend on how many queries are running.
       case ViewQuery.GetLag it -> execute(it.replyTo(), ViewActor::lag, () -> {});
     }
-    return Behaviors.same();
   }
 
   private void enqueue(String tenant, ActorRef<Reply> replyTo, Database.Work<Reply> work) {

@@ -4,12 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.blob.JsonBlob;
+import io.signalbox.protocol.calllog.LoggedCall;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.protocol.run.RunReply;
 import io.signalbox.runtime.catalog.DefinitionCache;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.interpreter.MigrationChecker;
@@ -70,6 +72,13 @@ sealed interface InternalRunCommand extends RunCommand {
 
   /** The source run could not be read. */
   record ForkSourceFailed(Fork command, Throwable cause) implements InternalRunCommand {}
+
+  /** The call log was searched for the id of a run that has no journal. */
+  record CallLogRead(LoggedCallHandler.Request request, Optional<LoggedCall> call)
+      implements InternalRunCommand {}
+
+  /** The call log could not be read. */
+  record CallLogFailed(ActorRef<RunReply> replyTo, Throwable cause) implements InternalRunCommand {}
 
   /** An event batch was decided on another thread. */
   record BatchDecided(BatchProcessor.DecidedBatch decided) implements InternalRunCommand {}

@@ -37,6 +37,7 @@ final class RunCommandRouter {
   private final BatchPipeline pipeline;
   private final RunLifecycle lifecycle;
   private final RunOriginHandler origin;
+  private final LoggedCallHandler loggedCalls;
 
   RunCommandRouter(
       RunEntityComponents components,
@@ -58,9 +59,35 @@ final class RunCommandRouter {
     this.pipeline = pipeline;
     this.lifecycle = lifecycle;
     this.origin = origin;
+    this.loggedCalls = new LoggedCallHandler(components);
   }
 
   ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> route(
+      PersistedRun persisted, RunCommand command) {
+    return isForCallLog(persisted, command) && loggedCalls.tryLookUp(command)
+        ? pekkoEffects.noReply()
+        : routeToRun(persisted, command);
+  }
+
+  /**
+   * While a run starts, only a read needs the call log, because other commands wait for the start.
+   */
+  private boolean isForCallLog(PersistedRun persisted, RunCommand command) {
+    return persisted.head().isEmpty()
+        && (command instanceof RunCommand.Get
+            || (queue.isEmpty() && !pipeline.phase().isBatchInProgress()));
+  }
+
+  /** A run may have started while the call log was read. */
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> onCallLogRead(
+      PersistedRun persisted, InternalRunCommand.CallLogRead read) {
+    responder.onReadEnded(read.request().replyTo());
+    return read.call().isPresent() && isForCallLog(persisted, read.request().command())
+        ? loggedCalls.onFound(read.request(), read.call().get())
+        : routeToRun(persisted, read.request().command());
+  }
+
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> routeToRun(
       PersistedRun persisted, RunCommand command) {
     RunState state = persisted.state();
     return switch (command) {
@@ -125,6 +152,9 @@ final class RunCommandRouter {
       case InternalRunCommand.ForkSourceFailed failed ->
           origin.onReadFailed(failed.command().replyTo(), failed.cause());
 
+      case InternalRunCommand.CallLogRead read -> onCallLogRead(persisted, read);
+      case InternalRunCommand.CallLogFailed failed ->
+          origin.onReadFailed(failed.replyTo(), failed.cause());
       case InternalRunCommand.Stop _ -> lifecycle.onStop(state);
       default -> {
         routeNotification(state, command);

@@ -8,7 +8,7 @@ import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.QuotaPrefetcher;
 import io.signalbox.runtime.catalog.DefinitionCache;
 import io.signalbox.runtime.catalog.TenantRulesCache;
-import io.signalbox.runtime.encryption.RunJournalReader;
+import io.signalbox.runtime.history.RunJournalReader;
 import io.signalbox.runtime.run.interpreter.RunInterpreter;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -1,4 +1,4 @@
-package io.signalbox.runtime.audit;
+package io.signalbox.runtime.audit.entry;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -12,7 +12,7 @@ import java.time.Instant;
  * @param about the run that another entity's row concerns; empty otherwise, as is {@code rule} if
  *     no rule decided
  */
-record AuditEntry(
+public record AuditEntry(
     String tenant,
     Instant at,
     String source,
@@ -27,19 +27,19 @@ record AuditEntry(
   private static final String RUN_PREFIX = "run|";
 
   /** Returns an id that sorts in journal order. */
-  String id() {
+  public String id() {
     return "%s#%010d#%04d".formatted(source, seq, place);
   }
 
   /** Returns the related run, or an empty string if there is none. */
-  String run() {
+  public String run() {
     return source.startsWith(RUN_PREFIX)
         ? source.substring(source.indexOf('|', RUN_PREFIX.length()) + 1)
         : about;
   }
 
   /** Returns the entry in the API's format, without its details. */
-  ObjectNode toJson() {
+  public ObjectNode toJson() {
     ObjectNode json =
         Json.object()
             .put("id", id())

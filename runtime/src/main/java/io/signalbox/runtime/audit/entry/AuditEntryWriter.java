@@ -1,4 +1,4 @@
-package io.signalbox.runtime.audit;
+package io.signalbox.runtime.audit.entry;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.run.RunEventBatch;

@@ -1,4 +1,4 @@
-package io.signalbox.runtime.audit;
+package io.signalbox.runtime.audit.entry;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -19,7 +19,7 @@ import java.util.Set;
  * Derives audit entries from journal rows. It is pure, so the search view can be compared with the
  * journal at any time.
  */
-final class AuditEntryExtractor {
+public final class AuditEntryExtractor {
   private static final int MAX_TEXT_LENGTH = 300;
 
   /** Events that are audited although they name no actor. */
@@ -52,7 +52,7 @@ final class AuditEntryExtractor {
    * @param id the persistence id, which consists of the kind, the tenant and the rest
    * @param startedBy the principal that started the run
    */
-  static List<AuditEntry> ofRun(String id, long seq, RunEventBatch batch, String startedBy) {
+  public static List<AuditEntry> ofRun(String id, long seq, RunEventBatch batch, String startedBy) {
     if (batch.copiedFrom().isPresent()) {
       return List.of();
     }
@@ -70,7 +70,7 @@ final class AuditEntryExtractor {
    * Returns the entries of any other row: audit log events and all other events that name an actor.
    * For sessions these are people's actions on them. A session's requests are in its run's journal.
    */
-  static List<AuditEntry> ofOther(String id, long seq, JsonNode batch) {
+  public static List<AuditEntry> ofOther(String id, long seq, JsonNode batch) {
     String[] parts = id.split("\\|", 3);
     Optional<Instant> at = parseTime(batch.path("at").asText());
     if (parts.length < 2 || at.isEmpty()) {
@@ -213,7 +213,7 @@ final class AuditEntryExtractor {
   /**
    * Returns the small scalar values of an event. Arguments and results stay only in the journal.
    */
-  static ObjectNode detail(JsonNode event) {
+  public static ObjectNode detail(JsonNode event) {
     ObjectNode detail = Json.object();
     (event.has("local") ? LocalCallFacts.flatten(event.deepCopy()) : event)
         .properties()
@@ -257,7 +257,8 @@ final class AuditEntryExtractor {
     return at.truncatedTo(ChronoUnit.MICROS);
   }
 
-  private static String truncate(String text) {
+  /** Returns a text as an entry stores it. */
+  public static String truncate(String text) {
     String plain = text.replace('\0', '\ufffd');
     return plain.length() <= MAX_TEXT_LENGTH ? plain : plain.substring(0, MAX_TEXT_LENGTH) + "...";
   }

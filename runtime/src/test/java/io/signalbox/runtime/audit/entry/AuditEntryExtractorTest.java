@@ -1,4 +1,4 @@
-package io.signalbox.runtime.audit;
+package io.signalbox.runtime.audit.entry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
