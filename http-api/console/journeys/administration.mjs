@@ -49,6 +49,8 @@ export const administrationJourneys = {
     await user.fill(page, 'Unfreeze …', [], /^Unfreeze$/)
     await user.fill(page, 'New budget …', [[/^Name/, name], [/^Scope/, `tool:${name}`], [/^Calls/, '7']], 'Save')
     await page.getByText(/^7 calls per month/).waitFor()
+    await user.fill(page, 'Correct …', [[/^Calls/, '2'], [/^Reason/, 'Made elsewhere']], 'Save')
+    await page.getByText('5 calls left of 7 calls').waitFor()
     assert.deepEqual((await env.request('GET', `/v1/budgets/${name}`)).scope, { tool: name })
     assert.deepEqual((await env.request('GET', '/v1/freezes')).items, [])
   },

@@ -13,6 +13,7 @@ import { Card, Table } from '../ui/Table'
 import { moment } from '../ui/time'
 import { useLongList } from '../ui/useLongList'
 import { BudgetBalance } from '../usage/BudgetBalance'
+import { BudgetCorrectionForm } from './BudgetCorrectionForm'
 import { BudgetForm } from './BudgetForm'
 import { describeLimits, describeScope } from './budgets'
 import { useLocalToolNames } from './localTools'
@@ -59,6 +60,7 @@ function Freeze() {
 function Budgets() {
   const all = useSuspenseQuery(wholeList('/v1/budgets')).data
   const budgets = useLongList(all, 'Search budgets', (budget) => `${budget.name} ${describeScope(budget.scope)}`, 10)
+  const mayCorrect = usePermissions()('admin:budget:write')
   const [saved, setSaved] = useState<unknown>()
   return (
     <Card title="Budgets" actions={<DialogButton button="New budget …" look="plain"><BudgetForm done={setSaved} /></DialogButton>}>
@@ -69,7 +71,10 @@ function Budgets() {
           { name: 'Name', wraps: true, show: (budget) => budget.name },
           { name: 'Scope', show: ({ scope }) => describeScope(scope) },
           { name: 'Limit', show: describeLimits },
-          { name: 'Left', show: (budget) => <BudgetBalance name={budget.name!} /> },
+          { name: 'Left', show: (budget) => <>
+            <BudgetBalance name={budget.name!} />
+            {mayCorrect && (budget.limits || budget.allowances) && <DialogButton button="Correct …"><BudgetCorrectionForm name={budget.name!} /></DialogButton>}
+          </> },
           { name: 'At the limit', show: ({ onLimit }) => (onLimit === 'wait' ? 'Runs wait' : 'Calls fail') },
           { name: 'Actions', acts: true, show: (budget) => budget.source === 'team' ? <Link to="/teams/$name" params={{ name: budget.name!.split(':')[1]! }}>Open the team</Link> : <>
             <DialogButton button="Edit …"><BudgetForm budget={budget} done={setSaved} /></DialogButton>

@@ -34,15 +34,20 @@ export function toDraft(budget?: Budget) {
 /** Returns whether a period starts at midnight, so that a time zone applies to it. */
 export const hasTimeZone = (period: string): boolean => /^P\d+[DWMY]$/.test(period)
 
-/** Converts the form to a budget, or throws an error that names the field to correct. */
-export function toBudget(draft: BudgetDraft, stored?: Budget): Budget {
+/** Reads the fields for a budget's totals, or throws an error that names the field to correct. */
+export function toTotals(draft: Pick<BudgetDraft, 'money' | 'calls' | 'tokens' | 'seconds'>): NonNullable<Budget['limits']> {
   const seconds = parseAmount('Call time', draft.seconds)
-  const limits = {
+  return {
     money: parseAmount('US dollars', draft.money),
     calls: parseAmount('Calls', draft.calls, 'whole'),
     tokens: parseAmount('Tokens', draft.tokens, 'whole'),
     time: seconds === undefined ? undefined : `PT${amountText(seconds)}S`,
   }
+}
+
+/** Converts the form to a budget, or throws an error that names the field to correct. */
+export function toBudget(draft: BudgetDraft, stored?: Budget): Budget {
+  const limits = toTotals(draft)
   const calls = parseAmount('Rate limit', draft.rateCalls, 'whole')
   const percent = parseAmount('Warn at', draft.percent, 'whole')
   if (percent !== undefined && draft.channels.length === 0) throw new Error('Choose a channel for the warning, or clear “Warn at”.')

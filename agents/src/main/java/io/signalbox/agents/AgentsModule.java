@@ -50,7 +50,6 @@ import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
-import io.signalbox.protocol.run.QuotaPrefetcher;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
 import io.signalbox.protocol.thread.ModelCallRecorder;
@@ -93,7 +92,7 @@ public final class AgentsModule {
    * sharding.
    *
    * @param inlineExecutor executes trivial calls on the caller's thread
-   * @param quotaPrefetch reserves quota for a call while its event batch is being written
+   * @param quotas reserves calls at the quota entities
    * @param dispatcher executes all other calls
    * @param builtins the tools that exist without being deployed
    * @param mcp sends read-only requests to MCP servers
@@ -107,7 +106,7 @@ public final class AgentsModule {
    */
   public record Services(
       InlineExecutor inlineExecutor,
-      QuotaPrefetcher quotaPrefetch,
+      QuotaAccounting quotas,
       ActorRef<Perform> dispatcher,
       ActorRef<McpDirectRequest> mcp,
       McpConnectionPool openMcpServers,

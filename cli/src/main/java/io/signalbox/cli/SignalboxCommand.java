@@ -2,6 +2,7 @@ package io.signalbox.cli;
 
 import io.signalbox.cli.admin.CallToolCommand;
 import io.signalbox.cli.admin.CallsCommand;
+import io.signalbox.cli.admin.CorrectBudgetCommand;
 import io.signalbox.cli.admin.IncidentCommand;
 import io.signalbox.cli.admin.KeysCommand;
 import io.signalbox.cli.admin.KnowledgeCommand;
@@ -63,6 +64,7 @@ import picocli.CommandLine.Spec;
       LoginCommand.class,
       KeysCommand.class,
       TeamsCommand.class,
+      CorrectBudgetCommand.class,
       PeopleCommand.class,
       SeparationCommand.class,
       CallsCommand.class,

@@ -15,9 +15,15 @@ import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.quota.Bill;
+import io.signalbox.protocol.quota.BudgetShare;
+import io.signalbox.protocol.quota.QuotaAmounts;
+import io.signalbox.protocol.quota.QuotaCapacity;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaMail;
 import io.signalbox.protocol.quota.QuotaReply;
+import io.signalbox.protocol.quota.ShareRecall;
+import io.signalbox.protocol.quota.ShareReport;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
@@ -74,6 +80,11 @@ class SerializationTest {
     RunId run = new RunId("default", "r-1");
     WorkflowRef workflow = new WorkflowRef("ns", "flow", "1.0.0");
     Usage usage = new Usage(1, 2, 3, 4);
+    QuotaCapacity capacity = new QuotaCapacity(new QuotaAmounts(1, 2, 3, 4), 5, 6);
+    BudgetShare share =
+        BudgetShare.empty(1, new BudgetShare.Terms(capacity, 7), capacity).plusSpare(capacity);
+    Bill bill =
+        new Bill("default", "k", Map.of(), capacity.amounts()).withEstimate(QuotaAmounts.NONE);
     ToolDefinition tool =
         new ToolDefinition(
             "jira.create",
@@ -105,6 +116,20 @@ class SerializationTest {
                 QuotaCommand.End.UNKNOWN,
                 Optional.empty(),
                 kit.<QuotaReply>createTestProbe().ref())),
+        new QuotaCommand.Report(
+            new ShareReport(
+                -7,
+                2,
+                Map.of("a", Optional.of(share), "b", Optional.empty()),
+                List.of(new ShareReport.Request(bill, true)),
+                List.of(bill)),
+            kit.<QuotaReply>createTestProbe().ref()),
+        new QuotaReply.Shares(
+            Map.of("a", new QuotaReply.Renewal(1, share.terms(), Optional.of(capacity), capacity)),
+            List.of(new QuotaReply.Promised(List.of("a")), new QuotaReply.Contested(List.of("b")))),
+        new QuotaReply.Corrected(Optional.of(bill.most())),
+        new ShareRecall(
+            "default", List.of("a"), Optional.of("b"), kit.<QuotaReply>createTestProbe().ref()),
         new RunMail(run, new RunCommand.Wake(7)),
         new RunCommand.Control(
             RunCommand.Verb.RETRY, "user:ada", Optional.empty(), Optional.of("/do/0/x"), replyTo),

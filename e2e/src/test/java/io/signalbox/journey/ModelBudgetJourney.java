@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.journey.RecordingService.Said;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -122,6 +123,35 @@ class ModelBudgetJourney {
         Eventually.get("too dear", () -> say("counted", "s"), reply -> reply.status() == 429);
     assertThat(dear.problem(429).path("detail").asText())
         .contains("budget dollars has a limit of $0.03", "Set a lower max_tokens");
+  }
+
+  @Test
+  void aCorrectionAppliesToTheNextCallAndIsAudited() throws Exception {
+    MODEL.on("/v1/chat", new GullibleModel()::answer);
+    budget("fixed", "{scope: 'model:openai/fixed', limits: {calls: 100}}");
+    String chat = "{model: openai/fixed, messages: [{role: user, content: Hello}]}";
+    client.post("/v1/chat/completions", chat).expect(200);
+    assertThat(used("fixed").at("/remaining/calls").asInt()).isEqualTo(99);
+
+    String path = "/v1/budgets/fixed/corrections";
+    for (String invalid :
+        List.of("{reason: r}", "{used: {calls: -1}, reason: r}", "{used: {calls: 1}}")) {
+      client.post(path, invalid).expect(422);
+    }
+    client.post(path, "{value: other, used: {calls: 1}, reason: r}").expect(404);
+    JsonNode result =
+        client
+            .post(path, "{used: {calls: 99, time: PT0S}, reason: Made elsewhere}")
+            .expect(200)
+            .json();
+    assertThat(result.at("/before/calls").asInt()).isOne();
+    assertThat(result.at("/used/tokens").asInt()).isEqualTo(15);
+    client.post("/v1/chat/completions", chat).expect(200);
+    client.post("/v1/chat/completions", chat).expect(429);
+    Eventually.get(
+        "the correction is audited",
+        () -> client.get("/v1/audit?action=budgets.correct").json().toString(),
+        it -> it.contains("Made elsewhere") && it.contains("before"));
   }
 
   @Test

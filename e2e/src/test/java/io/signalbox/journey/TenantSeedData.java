@@ -467,6 +467,7 @@ final class TenantSeedData {
           case "POST /v1/memory/{scope}", "POST /v1/runs/{id}/conversations/{conversation}" ->
               "{text: own}";
           case "PUT /v1/budgets/{name}" -> "{scope: 'tool:own', limits: {calls: 1}}";
+          case "POST /v1/budgets/{name}/corrections" -> "{used: {calls: 0}, reason: why}";
           case "POST /v1/freezes" -> "{scope: 'tool:own', reason: why}";
           case "POST /v1/keys" -> "{principal: 'service:own'}";
           case "PUT /scim/v2/Users/{user}" -> "{userName: own}";

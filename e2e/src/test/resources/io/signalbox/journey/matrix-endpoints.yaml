@@ -165,6 +165,7 @@ unrelated:
     /v1/grants/{name}: GET PUT DELETE
     /v1/budgets: GET
     /v1/budgets/{name}: GET PUT DELETE
+    /v1/budgets/{name}/corrections: POST
     /v1/freezes: GET POST
     /v1/freezes/{id}: GET DELETE
     /v1/guardrails: GET

@@ -2603,7 +2603,7 @@ paths:
       summary: Get a budget
       description: Returns the budget and its current usage. A caller without the permission can read the budgets that apply to it.
       tags: [budgets]
-      parameters: [{$ref: "#/components/parameters/BudgetsMine"}, {$ref: "#/components/parameters/BudgetsTeam"}, {$ref: "#/components/parameters/BudgetsPerson"}, {$ref: "#/components/parameters/Cursor"}]
+      parameters: [{$ref: "#/components/parameters/BudgetsMine"}, {$ref: "#/components/parameters/BudgetsTeam"}, {$ref: "#/components/parameters/BudgetsPerson"}]
       responses:
         "200": {description: The budget., content: {application/json: {schema: {$ref: "#/components/schemas/Budget"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -2613,7 +2613,7 @@ paths:
       description: >-
         Takes effect on every node within 2 s and keeps the existing usage. Each call in the scope reserves its cost before it
         starts and settles it afterwards. The reservation of a call that definitely failed is released. A call with an unknown
-        outcome stays counted. When the limit is reached, a call fails with 429 or waits.
+        outcome stays counted, a model call with an estimate. When the limit is reached, a call fails with 429 or waits.
       tags: [budgets]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Budget"}}}}
       responses:
@@ -2621,6 +2621,29 @@ paths:
         "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Budget"}}}}
         default: {$ref: "#/components/responses/Problem"}
     delete: {operationId: deleteBudget, summary: Delete a budget, description: Deletes the budget and its recorded usage., tags: [budgets], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/budgets/{name}/corrections:
+    parameters: [{name: name, in: path, required: true, description: "The name of a stored budget or of a team's budget.", schema: {type: string}}]
+    post:
+      operationId: correctBudget
+      summary: Correct what a budget has counted
+      description: >-
+        Sets the given totals of one counter in the current period. Calls in flight are added when they end. The usage report does
+        not change. The audit log records the action `budgets.correct` with the reason and the earlier totals.
+      tags: [budgets]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [used, reason]
+              properties:
+                value: {type: string, description: "The counter's `value` in the budget's usage, if values are counted separately."}
+                used: {type: object, description: At least one new total., properties: {calls: {type: integer, minimum: 0}, tokens: {type: integer, minimum: 0}, money: {type: number, minimum: 0}, time: {type: string, format: duration}}}
+                reason: {type: string, maxLength: 500}
+      responses:
+        "200": {description: The totals before and after the correction., content: {application/json: {schema: {type: object, required: [before, used], properties: {before: {$ref: "#/components/schemas/Amounts"}, used: {$ref: "#/components/schemas/Amounts"}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/freezes:
     post:
       operationId: freeze
@@ -5916,7 +5939,6 @@ components:
         onLimit: {enum: [fail, wait], default: fail, description: Whether a run fails or waits at the limit. Direct tool calls always fail with 429.}
         source: {enum: [team], readOnly: true, description: Present if a team defines the budget.}
         allowances: {type: object, readOnly: true, additionalProperties: {type: [number, "null"]}, description: "The dollars that replace `limits.money` for single people. Null means that their allowance has another period."}
-        nextCursor: {type: string, readOnly: true, description: "Continues `usage` if the budget has more than 1,000 counters."}
         version: {type: string, readOnly: true}
         digest: {type: string, readOnly: true}
         createdAt: {type: string, format: date-time, readOnly: true}

@@ -18,6 +18,7 @@ import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.QuotaCommand;
+import io.signalbox.protocol.quota.QuotaRequester;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.QuotaPrefetcher;
@@ -48,6 +49,7 @@ import io.signalbox.runtime.history.RunJournalReader;
 import io.signalbox.runtime.lifecycle.LifecyclePublisher;
 import io.signalbox.runtime.notify.ApprovalNotifier;
 import io.signalbox.runtime.oidc.OidcAuthenticator;
+import io.signalbox.runtime.quota.BudgetLeaseService;
 import io.signalbox.runtime.quota.QuotaEntity;
 import io.signalbox.runtime.recording.PostgresReplayStore;
 import io.signalbox.runtime.retention.RetentionActor;
@@ -147,6 +149,7 @@ public final class RuntimeModule {
       Predicate<String> secrets,
       Function<Perform, Optional<Outcome>> inlineExecutor,
       QuotaPrefetcher quotaReserver,
+      QuotaRequester quotaRequester,
       ActorRef<Perform> dispatcher,
       BlobStore blobs,
       Optional<AdminCredential> administrator,
@@ -155,6 +158,7 @@ public final class RuntimeModule {
       ExtensionEraser extensions) {
     InstantSource clock = InstantSource.system();
     ContentKeyStore keys = ContentKeyStore.of(Adapter.toClassic(system));
+    var _ = BudgetLeaseService.start(system, quotaRequester, clock);
     UnreadableEntityTable.start(system, database);
     Expressions.setLimits(settings.expressions());
     Catalog catalog =
@@ -209,6 +213,7 @@ public final class RuntimeModule {
                             catalog.tenantRules(),
                             database,
                             settings.quota(),
+                            (_, _) -> settings.retention().keepCompleted(),
                             clock,
                             context.getShard()))
                 .withStopMessage(QuotaEntity.stop())

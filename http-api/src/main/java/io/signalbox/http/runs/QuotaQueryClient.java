@@ -6,6 +6,10 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaReply;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -28,8 +32,45 @@ public record QuotaQueryClient(ActorSystem<?> system, Duration timeout) {
                 throw ProblemMapper.toProblem(busy.unreadable().get());
               }
               throw ProblemException.notReady(
-                      "The quota service is overloaded. Retry in a moment.", Duration.ofSeconds(2))
+                      reply instanceof QuotaReply.Contested
+                          ? "A node that holds a share of the budget does not answer. Retry in a moment."
+                          : "The quota service is overloaded. Retry in a moment.",
+                      Duration.ofSeconds(2))
                   .withCode(ErrorCode.OVERLOADED);
+            });
+  }
+
+  /**
+   * Returns all counters of a budget, however many messages that takes.
+   *
+   * @param containing texts of which a counter's value must contain one
+   */
+  public CompletionStage<QuotaReply.Gauges> usage(
+      String tenant, String budget, Optional<List<String>> containing) {
+    return collect(
+        from ->
+            ask(
+                tenant,
+                QuotaReply.Gauges.class,
+                to -> new QuotaCommand.Show(budget, containing, from, to)),
+        Optional.empty(),
+        new ArrayList<>());
+  }
+
+  /** Adds the pages from the given counter on to the counters that were read so far. */
+  private static CompletionStage<QuotaReply.Gauges> collect(
+      Function<Optional<String>, CompletionStage<QuotaReply.Gauges>> pages,
+      Optional<String> from,
+      List<QuotaReply.Gauge> all) {
+    return pages
+        .apply(from)
+        .thenCompose(
+            page -> {
+              all.addAll(page.gauges());
+              return page.next().isPresent()
+                  ? collect(pages, page.next(), all)
+                  : CompletableFuture.completedStage(
+                      new QuotaReply.Gauges(all, page.unpricedModels()));
             });
   }
 }

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  *     {@code most}
  * @param unpricedModel the called model, if it has no price
  * @param replay whether a replay makes the call
+ * @param estimate the amounts that count instead of {@code most} if the call is lost
  */
 public record Bill(
     String tenant,
@@ -31,7 +32,8 @@ public record Bill(
     Optional<List<Map<String, String>>> above,
     Optional<QuotaAmounts> needed,
     Optional<String> unpricedModel,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replay)
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replay,
+    Optional<QuotaAmounts> estimate)
     implements Sent {
   @JsonCreator
   public Bill {
@@ -41,7 +43,16 @@ public record Bill(
 
   /** Creates a bill that is charged to one path only. */
   public Bill(String tenant, String key, Map<String, String> path, QuotaAmounts most) {
-    this(tenant, key, path, most, Optional.empty(), Optional.empty(), Optional.empty(), false);
+    this(
+        tenant,
+        key,
+        path,
+        most,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        false,
+        Optional.empty());
   }
 
   /** Returns a copy that is granted only if this many times its tokens and cost are left. */
@@ -56,7 +67,8 @@ public record Bill(
             new QuotaAmounts(
                 most.calls(), factor * most.tokens(), factor * most.costMicros(), most.millis())),
         unpricedModel,
-        replay);
+        replay,
+        estimate);
   }
 
   /**
@@ -76,7 +88,8 @@ public record Bill(
         others.isEmpty() ? Optional.empty() : Optional.of(others),
         needed,
         unpricedModel,
-        replay);
+        replay,
+        estimate);
   }
 
   /**
@@ -98,7 +111,8 @@ public record Bill(
         Optional.of(others).filter(it -> !it.isEmpty()),
         needed,
         unpricedModel,
-        replay);
+        replay,
+        estimate);
   }
 
   private static Map<String, String> withOwner(Map<String, String> path, Owner owner) {
@@ -111,12 +125,18 @@ public record Bill(
 
   /** Returns a copy which states that the called model has no price. */
   public Bill withUnpricedModel(String model) {
-    return new Bill(tenant, key, path, most, above, needed, Optional.of(model), replay);
+    return new Bill(tenant, key, path, most, above, needed, Optional.of(model), replay, estimate);
   }
 
   /** Returns a copy which states whether a replay makes the call. */
   public Bill withReplay(boolean isReplay) {
-    return new Bill(tenant, key, path, most, above, needed, unpricedModel, isReplay);
+    return new Bill(tenant, key, path, most, above, needed, unpricedModel, isReplay, estimate);
+  }
+
+  /** Returns a copy that counts these amounts if the call is lost. */
+  public Bill withEstimate(QuotaAmounts amounts) {
+    return new Bill(
+        tenant, key, path, most, above, needed, unpricedModel, replay, Optional.of(amounts));
   }
 
   /** Returns whether the call is part of a replay or an evaluation, which notify no one. */

@@ -22,4 +22,10 @@ public record QuotaAmounts(long calls, long tokens, long costMicros, long millis
         costMicros - other.costMicros,
         millis - other.millis);
   }
+
+  /** Returns a copy without negative amounts, which a refund after a correction could cause. */
+  public QuotaAmounts atLeastZero() {
+    return new QuotaAmounts(
+        Math.max(0, calls), Math.max(0, tokens), Math.max(0, costMicros), Math.max(0, millis));
+  }
 }

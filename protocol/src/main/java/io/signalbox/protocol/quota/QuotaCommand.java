@@ -16,17 +16,42 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
   @JsonSubTypes.Type(name = "settle", value = QuotaCommand.Settle.class),
   @JsonSubTypes.Type(name = "drop", value = QuotaCommand.Drop.class),
   @JsonSubTypes.Type(name = "show", value = QuotaCommand.Show.class),
+  @JsonSubTypes.Type(name = "report", value = QuotaCommand.Report.class),
+  @JsonSubTypes.Type(name = "recall", value = QuotaCommand.Recall.class),
+  @JsonSubTypes.Type(name = "correct", value = QuotaCommand.Correct.class),
 })
 public interface QuotaCommand extends Sent {
   EntityTypeKey<QuotaCommand> KEY = EntityTypeKey.create(QuotaCommand.class, "quota");
+
+  /** A command that comes from outside the entity. */
+  sealed interface Request extends QuotaCommand {
+    ActorRef<QuotaReply> replyTo();
+  }
 
   /**
    * Reserves quota before a call. A key that was already granted is granted again and not counted
    * twice.
    *
    * @param until the time after which the call no longer counts as in flight
+   * @param recalled whether a {@link Recall} came first, so that the nodes' reservations are
+   *     current
    */
-  record Reserve(Bill bill, Instant until, ActorRef<QuotaReply> replyTo) implements QuotaCommand {}
+  record Reserve(Bill bill, Instant until, boolean recalled, ActorRef<QuotaReply> replyTo)
+      implements Request {}
+
+  /** Reports a node's shares, and asks for more. */
+  record Report(ShareReport report, ActorRef<QuotaReply> replyTo) implements Request {}
+
+  /** Takes back the nodes' spare capacity of these counters. */
+  record Recall(List<String> counters, ActorRef<QuotaReply> replyTo) implements Request {
+    public Recall {
+      counters = List.copyOf(counters);
+    }
+  }
+
+  /** Sets the usage of one of the budget's counters. */
+  record Correct(String budget, BudgetCorrection correction, ActorRef<QuotaReply> replyTo)
+      implements Request {}
 
   /**
    * Settles the reservation after a call.
@@ -34,7 +59,7 @@ public interface QuotaCommand extends Sent {
    * @param actual the actual consumption, if known
    */
   record Settle(String key, End end, Optional<QuotaAmounts> actual, ActorRef<QuotaReply> replyTo)
-      implements QuotaCommand {
+      implements Request {
     /** A key with this ending stands for all keys that start with the rest of it. */
     public static final String ANY_SUFFIX = "/*";
   }
@@ -45,26 +70,23 @@ public interface QuotaCommand extends Sent {
     DONE,
     /** The call certainly did not happen, so the reservation is refunded. */
     FAILED,
-    /** The outcome is unknown, so the reservation stays counted. */
+    /** The outcome is unknown, so the bill's estimate or else its maximum is counted. */
     UNKNOWN
   }
 
   /** Discards the counters of a deleted budget. */
-  record Drop(String budget, ActorRef<QuotaReply> replyTo) implements QuotaCommand {}
+  record Drop(String budget, ActorRef<QuotaReply> replyTo) implements Request {}
 
   /**
    * Requests the current usage of a budget, in the order of its counters' values.
    *
    * @param containing texts of which a counter's value must contain one
-   * @param from the first value to show
+   * @param from the first counter to show, as the previous page named it
    */
   record Show(
       String budget,
       Optional<List<String>> containing,
       Optional<String> from,
       ActorRef<QuotaReply> replyTo)
-      implements QuotaCommand {
-    /** A reply has this many counters, and then the first of the next page. */
-    public static final int MAX_GAUGES = 1000;
-  }
+      implements Request {}
 }

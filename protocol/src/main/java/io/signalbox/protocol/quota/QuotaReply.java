@@ -8,6 +8,7 @@ import io.signalbox.protocol.Sent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The replies of a tenant's quota entity. */
@@ -18,6 +19,10 @@ import java.util.Optional;
   @JsonSubTypes.Type(name = "busy", value = QuotaReply.Busy.class),
   @JsonSubTypes.Type(name = "done", value = QuotaReply.Done.class),
   @JsonSubTypes.Type(name = "gauges", value = QuotaReply.Gauges.class),
+  @JsonSubTypes.Type(name = "contested", value = QuotaReply.Contested.class),
+  @JsonSubTypes.Type(name = "promised", value = QuotaReply.Promised.class),
+  @JsonSubTypes.Type(name = "shares", value = QuotaReply.Shares.class),
+  @JsonSubTypes.Type(name = "corrected", value = QuotaReply.Corrected.class),
 })
 public sealed interface QuotaReply extends Sent {
   /** The call may be made; it is counted. */
@@ -51,14 +56,60 @@ public sealed interface QuotaReply extends Sent {
     }
   }
 
+  /** The call may fit once the shares of these counters are recalled; nothing was counted. */
+  record Contested(List<String> counters) implements QuotaReply {
+    public Contested {
+      counters = List.copyOf(counters);
+    }
+  }
+
+  /** The call may be made; the node's shares of these counters have grown by its maximum. */
+  record Promised(List<String> counters) implements QuotaReply {
+    public Promised {
+      counters = List.copyOf(counters);
+    }
+  }
+
+  /**
+   * The reply to a {@link ShareReport}.
+   *
+   * @param renewals the shares that go on, by counter; every other reported share has ended
+   * @param replies the reply to each request, in order
+   */
+  record Shares(Map<String, Renewal> renewals, List<QuotaReply> replies) implements QuotaReply {
+    public Shares {
+      renewals = Map.copyOf(renewals);
+      replies = List.copyOf(replies);
+    }
+  }
+
+  /**
+   * A share that begins or goes on.
+   *
+   * @param more the capacity to add to its spare part
+   * @param elsewhere the capacity of the counter that is left outside this share
+   */
+  record Renewal(
+      long id, BudgetShare.Terms terms, Optional<QuotaCapacity> more, QuotaCapacity elsewhere) {}
+
+  /** The usage before a correction. It is absent if there is no such counter. */
+  record Corrected(Optional<QuotaAmounts> before) implements QuotaReply {}
+
   record Done() implements QuotaReply {}
 
   /**
    * The usage of a budget, for each value that it counts separately.
    *
    * @param unpricedModels the models without a price that were called in the current period
+   * @param next the counter with which the next page begins, if there is one
    */
-  record Gauges(List<Gauge> gauges, Optional<List<String>> unpricedModels) implements QuotaReply {
+  record Gauges(List<Gauge> gauges, Optional<List<String>> unpricedModels, Optional<String> next)
+      implements QuotaReply {
+    public Gauges(List<Gauge> gauges, Optional<List<String>> unpricedModels) {
+      this(gauges, unpricedModels, Optional.empty());
+    }
+
+    @JsonCreator
     public Gauges {
       gauges = List.copyOf(gauges);
       unpricedModels = unpricedModels.map(List::copyOf);

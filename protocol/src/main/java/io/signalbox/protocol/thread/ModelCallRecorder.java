@@ -1,6 +1,7 @@
 package io.signalbox.protocol.thread;
 
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.quota.CallBudget;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,4 +28,11 @@ public interface ModelCallRecorder {
 
   /** Records attempts that have ended, and the response of the last one if it is to be stored. */
   void ended(List<ModelCallRecord> attempts, Optional<ThreadStore.Response> response);
+
+  /**
+   * Returns the account whose charges are recorded, unless the call reserves at the quota entity.
+   */
+  default Optional<CallBudget> budget() {
+    return Optional.empty();
+  }
 }

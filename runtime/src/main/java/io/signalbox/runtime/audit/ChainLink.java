@@ -37,6 +37,12 @@ public record ChainLink(String digest, Optional<String> previous, JsonNode batch
         || batch.at("/facts/0/deletion").isTextual();
   }
 
+  /** Returns whether the row repeats its entity's state, so that earlier rows may be deleted. */
+  boolean carriesStateOver() {
+    JsonNode events = batch.path("facts");
+    return events.path(events.size() - 1).path("fact").asText().equals("carriedOver");
+  }
+
   /** Returns whether the row records that the content of its run or session was erased. */
   boolean erasesContent() {
     String event = batch.at("/facts/0/fact").asText();

@@ -67,6 +67,7 @@ public final class ChainVerifier {
     private String digest = "";
     private boolean firstRowsMissing;
     private boolean hasDeletion;
+    private boolean carriedOver;
 
     EntityChain(String id, Optional<ChainHead> head) {
       this.id = id;
@@ -127,6 +128,7 @@ public final class ChainVerifier {
     // A deleted session can be used again, so its deletion need not be its last row.
     entity.hasDeletion =
         link.deletesEarlierRows() || (entity.hasDeletion && row.id().startsWith("session|"));
+    entity.carriedOver |= row.id().startsWith("quota|") && link.carriesStateOver();
     erased += link.erasesContent() ? 1 : 0;
     if (row.within()) {
       found.put(row.id(), new ChainHead(0, row.id(), row.seq(), link.digest()));
@@ -145,7 +147,7 @@ public final class ChainVerifier {
           if (entity.hasDeletion) {
             deleted++;
           }
-          if (entity.firstRowsMissing && !entity.hasDeletion) {
+          if (entity.firstRowsMissing && !entity.hasDeletion && !entity.carriedOver) {
             report(new Violation(entity.id, 1, "the first rows are missing"));
           }
           entity

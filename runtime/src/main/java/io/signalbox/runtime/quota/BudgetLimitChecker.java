@@ -5,6 +5,7 @@ import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.EvaluationRuns;
 import io.signalbox.protocol.quota.QuotaAmounts;
+import io.signalbox.protocol.quota.QuotaCapacity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -20,9 +21,15 @@ final class BudgetLimitChecker {
   /** The reason that a call does not fit, and the delay after which it may, if it ever will. */
   record Violation(ErrorCode code, String reason, Optional<Duration> retryAfter) {}
 
+  /** Checks a call against the counter, of which the nodes' shares take {@code leased}. */
   static Optional<Violation> check(
-      Budget budget, QuotaCounterId id, QuotaCounter counter, QuotaAmounts max, Instant now) {
-    QuotaAmounts projected = counter.committed().plus(max);
+      Budget budget,
+      QuotaCounterId id,
+      QuotaCounter counter,
+      QuotaCapacity leased,
+      QuotaAmounts max,
+      Instant now) {
+    QuotaAmounts projected = counter.committed().plus(leased.amounts()).plus(max);
     Optional<Duration> retryAfter = budget.periodEnd(now).map(it -> Duration.between(now, it));
     return checkTotal(
             budget.calls(),
@@ -62,8 +69,12 @@ final class BudgetLimitChecker {
                     it -> QuotaAmountFormat.duration(Duration.ofMillis(it)),
                     budget,
                     retryAfter))
-        .or(() -> budget.rate().flatMap(it -> checkRateLimit(budget, it, counter, now)))
-        .or(() -> checkConcurrency(budget, counter, now));
+        .or(
+            () ->
+                budget
+                    .rate()
+                    .flatMap(it -> checkRateLimit(budget, it, counter, leased.starts(), now)))
+        .or(() -> checkConcurrency(budget, counter, leased.permits(), now));
   }
 
   /** Refuses a model without a price if the budget limits its cost and asks for that. */
@@ -127,9 +138,9 @@ final class BudgetLimitChecker {
   }
 
   private static Optional<Violation> checkRateLimit(
-      Budget budget, Budget.Rate rate, QuotaCounter counter, Instant now) {
+      Budget budget, Budget.Rate rate, QuotaCounter counter, long leased, Instant now) {
     Instant burstLimit = now.plusNanos(rate.intervalNanos() * rate.burst());
-    Instant projected = recoveryTime(rate, counter, now);
+    Instant projected = recoveryTime(rate, counter, now).plusNanos(rate.intervalNanos() * leased);
     return projected.isAfter(burstLimit)
         ? Optional.of(
             new Violation(
@@ -144,11 +155,12 @@ final class BudgetLimitChecker {
   }
 
   private static Optional<Violation> checkConcurrency(
-      Budget budget, QuotaCounter counter, Instant now) {
+      Budget budget, QuotaCounter counter, long leased, Instant now) {
     return budget
         .concurrency()
         // Comparing the size first avoids counting permits while the limit is not reached.
-        .filter(max -> counter.places().size() >= max && counter.inFlight(now) >= max)
+        .filter(
+            max -> counter.places().size() + leased >= max && counter.inFlight(now) + leased >= max)
         .map(
             max ->
                 new Violation(

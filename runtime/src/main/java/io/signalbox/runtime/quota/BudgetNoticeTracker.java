@@ -64,14 +64,17 @@ final class BudgetNoticeTracker {
   /** Takes note of the reply to a reservation. */
   void onDecided(Bill bill, QuotaReply reply, List<Budget> budgets, QuotaState state, Instant now) {
     if (!(reply instanceof QuotaReply.Granted)) {
-      onRefused(bill, budgets, state, now);
+      checkCounters(bill, budgets, state, now);
     } else if (bill.unpricedModel().isPresent()) {
       unpricedCalls.put(bill.key(), bill);
     }
   }
 
-  /** Replays may have used a budget up, so that no further call is ever settled under it. */
-  private void onRefused(Bill bill, List<Budget> budgets, QuotaState state, Instant now) {
+  /**
+   * Checks a bill's counters. Replays may have used a budget up, so that no further call is ever
+   * settled under it.
+   */
+  void checkCounters(Bill bill, List<Budget> budgets, QuotaState state, Instant now) {
     for (Budget budget : budgets) {
       if (budget.warn().isPresent() && !bill.defersNotices()) {
         QuotaDecider.countersFor(budget, bill, now)
@@ -89,11 +92,16 @@ final class BudgetNoticeTracker {
     if (bill == null || end == End.FAILED) {
       return Optional.empty();
     }
+    onUnpriced(bill, budgets, now);
+    return bill.unpricedModel();
+  }
+
+  /** Takes note of an ended call of a model without a price. */
+  void onUnpriced(Bill bill, List<Budget> budgets, Instant now) {
     String model = bill.unpricedModel().orElseThrow();
     budgets.stream()
         .filter(it -> it.limitsCostOf(bill))
         .forEach(it -> addUnpriced(it, model, bill.defersNotices(), now));
-    return Optional.of(model);
   }
 
   /** Forgets the calls that ended without a settlement. */

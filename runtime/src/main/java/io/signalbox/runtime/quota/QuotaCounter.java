@@ -71,7 +71,23 @@ public record QuotaCounter(
 
   /** Refunds a counted call that turned out not to have happened. */
   QuotaCounter refund(QuotaAmounts refunded) {
-    return new QuotaCounter(used.minus(refunded), reserved, recovered, places, open, deferred);
+    return new QuotaCounter(
+        used.minus(refunded).atLeastZero(), reserved, recovered, places, open, deferred);
+  }
+
+  /** Adds the usage of a share. */
+  QuotaCounter add(QuotaAmounts consumed, Optional<Instant> rate) {
+    return new QuotaCounter(
+        used.plus(consumed).atLeastZero(),
+        reserved,
+        rate.or(() -> recovered),
+        places,
+        open,
+        deferred.filter(_ -> consumed.calls() == 0));
+  }
+
+  QuotaCounter withUsed(QuotaAmounts corrected) {
+    return new QuotaCounter(corrected, reserved, recovered, places, open, Optional.empty());
   }
 
   /** Returns a copy without expired permits. */

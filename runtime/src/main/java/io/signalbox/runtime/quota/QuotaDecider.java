@@ -3,10 +3,12 @@ package io.signalbox.runtime.quota;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
+import io.signalbox.protocol.quota.BudgetCorrection;
 import io.signalbox.protocol.quota.EvaluationRuns;
 import io.signalbox.protocol.quota.LimitExceeded;
 import io.signalbox.protocol.quota.OnLimit;
 import io.signalbox.protocol.quota.QuotaAmounts;
+import io.signalbox.protocol.quota.QuotaCapacity;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaCommand.End;
 import io.signalbox.protocol.quota.QuotaEvent;
@@ -24,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.BiFunction;
 
 /**
  * Decides a batch of quota requests in order. Each request sees the reservations of the earlier
@@ -68,57 +70,111 @@ final class QuotaDecider {
     return Collections.unmodifiableSet(settledCounters);
   }
 
-  private void record(QuotaEvent event) {
+  List<Budget> budgets() {
+    return budgets;
+  }
+
+  Optional<Budget> findBudget(String name) {
+    return budgets.stream().filter(it -> it.name().equals(name)).findFirst();
+  }
+
+  Instant now() {
+    return now;
+  }
+
+  void record(QuotaEvent event) {
     state = state.apply(event, now);
     events.add(event);
+    if (event instanceof QuotaEvent.Leased it) {
+      settledCounters.add(it.lease().counter());
+    }
   }
 
   QuotaReply reserve(Bill bill, Instant until) {
+    return reserve(bill, until, false, Optional.empty());
+  }
+
+  /** Reserves a call of the given node outside its shares. */
+  QuotaReply reserve(Bill bill, Instant until, boolean recalled, Optional<Long> node) {
     boolean replacing = chargedToOtherCounters(bill);
     if (state.wasGranted(bill.key()) && !replacing) {
       return new QuotaReply.Granted(bill.key());
     }
-    List<Budget> applicable =
-        Stream.concat(budgets.stream(), EvaluationRuns.findBudget(bill).stream()).toList();
-    for (Budget budget : applicable) {
-      Optional<Violation> unpriced = BudgetLimitChecker.checkPrice(budget, bill);
-      if (unpriced.isPresent()) {
-        return refusal(budget, OnLimit.FAIL, unpriced.get());
-      }
-    }
     QuotaEvent refund = new QuotaEvent.Returned(bill.key());
-    QuotaState baseState = replacing ? state.apply(refund, now) : state;
-    List<String> counters = new ArrayList<>();
-    Map<String, Instant> rates = new HashMap<>();
-    List<String> permits = new ArrayList<>();
-    for (Budget budget : applicable) {
-      for (QuotaCounterId id : countersFor(budget, bill, now)) {
-        QuotaCounter counter = baseState.counter(id.text());
-        Optional<Violation> violation =
-            BudgetLimitChecker.check(budget, id, counter, bill.needed().orElse(bill.most()), now)
-                .or(() -> checkCounterLimit(budget, id.text()));
-        if (violation.isPresent()) {
-          return refusal(budget, budget.onLimit(), violation.get());
-        }
-        counters.add(id.text());
-        budget
-            .rate()
-            .ifPresent(
-                it -> rates.put(id.text(), BudgetLimitChecker.recoveryTime(it, counter, now)));
-        if (budget.concurrency().isPresent()) {
-          permits.add(id.text());
-        }
-      }
+    List<ChargedCounter> charged = ChargedCounter.of(budgets, bill, now);
+    Optional<QuotaReply> obstacle =
+        check(replacing ? state.apply(refund, now) : state, charged, bill, recalled);
+    if (obstacle.isPresent()) {
+      return obstacle.get();
     }
     if (replacing) {
       record(refund);
     }
+    List<String> counters = new ArrayList<>();
+    Map<String, Instant> rates = new HashMap<>();
+    List<String> permits = new ArrayList<>();
+    for (ChargedCounter counter : charged) {
+      String id = counter.id().text();
+      counters.add(id);
+      counter
+          .budget()
+          .rate()
+          .ifPresent(
+              it -> rates.put(id, BudgetLimitChecker.recoveryTime(it, state.counter(id), now)));
+      counter.budget().concurrency().ifPresent(_ -> permits.add(id));
+    }
     if (!counters.isEmpty()) {
       record(
           new QuotaEvent.Reserved(
-              bill.key(), bill.most(), counters, rates, permits, until, bill.defersNotices()));
+              bill.key(),
+              bill.most(),
+              counters,
+              rates,
+              permits,
+              until,
+              bill.defersNotices(),
+              bill.estimate().map(it -> new QuotaEvent.Estimate(it, node))));
     }
     return new QuotaReply.Granted(bill.key());
+  }
+
+  /**
+   * Returns the reply to a call that cannot be granted now. Spare shares never cause a refusal, and
+   * the nodes' calls in flight do so only after a recall, because they may have ended.
+   */
+  Optional<QuotaReply> check(
+      QuotaState base, List<ChargedCounter> charged, Bill bill, boolean recalled) {
+    for (ChargedCounter it : charged) {
+      Optional<Violation> unpriced = BudgetLimitChecker.checkPrice(it.budget(), bill);
+      if (unpriced.isPresent()) {
+        return Optional.of(refusal(it.budget(), OnLimit.FAIL, unpriced.get()));
+      }
+    }
+    QuotaAmounts needed = bill.needed().orElse(bill.most());
+    List<String> contested = new ArrayList<>();
+    for (ChargedCounter it : charged) {
+      String id = it.id().text();
+      BiFunction<QuotaCapacity, QuotaAmounts, Optional<Violation>> checkBeside =
+          (leased, amounts) ->
+              BudgetLimitChecker.check(
+                  it.budget(), it.id(), base.counter(id), leased, amounts, now);
+      QuotaCapacity inFlight = base.leases().reserved(id);
+      Optional<Violation> violation =
+          checkBeside
+              .apply(recalled ? inFlight : QuotaCapacity.NONE, needed)
+              .or(() -> checkCounterLimit(it.budget(), id));
+      if (violation.isPresent()) {
+        return Optional.of(refusal(it.budget(), it.budget().onLimit(), violation.get()));
+      }
+      if (base.leases().hasOutdated(id, it.terms())
+          || checkBeside.apply(inFlight, needed).isPresent()
+          || checkBeside.apply(base.leases().held(id), bill.most()).isPresent()) {
+        contested.add(id);
+      }
+    }
+    return contested.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new QuotaReply.Contested(contested));
   }
 
   private static QuotaReply refusal(Budget budget, OnLimit onLimit, Violation violation) {
@@ -192,7 +248,8 @@ final class QuotaDecider {
     settledCounters.addAll(charge.counters());
     switch (end) {
       case DONE -> {
-        if (charge.stage() == Stage.OPEN) {
+        // The real usage of a call that was taken for lost replaces its estimate.
+        if (charge.stage() == Stage.OPEN || charge.ifLost().isPresent()) {
           record(new QuotaEvent.Settled(key, actual.orElse(charge.most())));
         }
       }
@@ -205,9 +262,66 @@ final class QuotaDecider {
     }
   }
 
+  /** Counts the estimates of the model calls whose nodes are not among these. */
+  void abandonCallsOutside(Set<Long> nodes) {
+    state
+        .calls()
+        .forEach(
+            (key, charge) -> {
+              if (charge.stage() == Stage.OPEN
+                  && charge
+                      .ifLost()
+                      .flatMap(QuotaEvent.Estimate::node)
+                      .filter(it -> !nodes.contains(it))
+                      .isPresent()) {
+                settleOne(key, End.UNKNOWN, Optional.empty());
+              }
+            });
+  }
+
+  /** Returns the counter that a correction is meant for. */
+  Optional<String> findCounter(String budget, String value) {
+    return findBudget(budget)
+        .map(it -> new QuotaCounterId(budget, value, QuotaCounterId.periodOf(it, now)).text());
+  }
+
+  /** Sets a counter's usage, unless a node could still spend what was left before. */
+  QuotaReply correct(String budget, BudgetCorrection correction) {
+    boolean isOnlyCounter =
+        correction.value().isEmpty()
+            && findBudget(budget).filter(it -> it.separateDimensions().isEmpty()).isPresent();
+    Optional<String> found =
+        findCounter(budget, correction.value())
+            .filter(it -> isOnlyCounter || state.counters().containsKey(it));
+    if (found.isEmpty()) {
+      return new QuotaReply.Corrected(Optional.empty());
+    }
+    String id = found.get();
+    if (state.leases().of(id).anyMatch(it -> it.share().spare().isPresent())) {
+      return new QuotaReply.Contested(List.of(id));
+    }
+    QuotaAmounts before = state.counter(id).used();
+    record(new QuotaEvent.Corrected(id, correction.applyTo(before)));
+    settledCounters.add(id);
+    return new QuotaReply.Corrected(Optional.of(before));
+  }
+
+  /** Removes the counters of ended runs, except those that still have a call in flight. */
+  void removeCounters(List<String> counters) {
+    List<String> idle =
+        counters.stream()
+            .filter(
+                it -> state.counter(it).open() == 0 && state.leases().reserved(it).permits() == 0)
+            // A counter that has just grown must first be checked for a warning.
+            .filter(it -> !settledCounters.contains(it))
+            .toList();
+    if (!idle.isEmpty()) {
+      record(new QuotaEvent.Swept(now.minus(bounds.remember()), idle));
+    }
+  }
+
   void drop(String budget) {
-    if (state.counters().keySet().stream()
-        .anyMatch(it -> QuotaCounterId.of(it).budget().equals(budget))) {
+    if (state.countersOf(budget).findAny().isPresent()) {
       record(new QuotaEvent.Dropped(budget));
     }
   }
@@ -217,8 +331,7 @@ final class QuotaDecider {
     List<String> expired = new ArrayList<>();
     for (Map.Entry<String, QuotaCounter> it : state.counters().entrySet()) {
       QuotaCounterId id = QuotaCounterId.of(it.getKey());
-      Optional<Budget> budget =
-          budgets.stream().filter(b -> b.name().equals(id.budget())).findFirst();
+      Optional<Budget> budget = findBudget(id.budget());
       boolean periodOver =
           id.periodStart()
               .flatMap(began -> budget.flatMap(b -> b.periodEnd(began)))

@@ -1,27 +1,28 @@
 package io.signalbox.runtime.quota;
 
 import io.signalbox.protocol.journal.JournalRow;
+import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaEventBatch;
 import io.signalbox.protocol.quota.QuotaReply;
-import io.signalbox.protocol.quota.QuotaReply.Gauge;
 import io.signalbox.protocol.support.cluster.RecoveryGuard;
 import io.signalbox.runtime.catalog.TenantRulesCache;
+import io.signalbox.runtime.quota.QuotaRequestHandler.PendingReply;
+import io.signalbox.runtime.quota.QuotaRequestHandler.RunsEnded;
 import io.signalbox.runtime.storage.Database;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
@@ -46,21 +47,10 @@ public final class QuotaEntity
   private static final Logger LOG = LoggerFactory.getLogger(QuotaEntity.class);
   private static final Duration SETTLE_DELAY = Duration.ofMillis(20);
   private static final Duration NOTICE_RETRY_DELAY = Duration.ofSeconds(5);
-  private static final QuotaReply UNAVAILABLE = new QuotaReply.Busy(Duration.ofSeconds(2));
+  private static final Duration TICK_INTERVAL = Duration.ofSeconds(5);
 
   /** The state and the digest of the last stored row. */
   public record Kept(QuotaState state, String head) {}
-
-  /** A reply that is sent once the batch is stored and the reply itself is complete. */
-  private record PendingReply(ActorRef<QuotaReply> replyTo, CompletionStage<QuotaReply> reply) {
-    static Optional<PendingReply> of(ActorRef<QuotaReply> replyTo, QuotaReply reply) {
-      return Optional.of(new PendingReply(replyTo, CompletableFuture.completedStage(reply)));
-    }
-
-    void send() {
-      reply.whenComplete((it, failure) -> replyTo.tell(failure == null ? it : UNAVAILABLE));
-    }
-  }
 
   /** A write of notices has ended. The list is empty if it failed. */
   private record NoticesWritten(List<BudgetNoticeTracker.Entry> stored) implements QuotaCommand {}
@@ -72,6 +62,7 @@ public final class QuotaEntity
   /** The timer and lifecycle messages of this actor, which never leave the node. */
   private enum InternalCommand implements QuotaCommand {
     FLUSH,
+    TICK,
     IDLE,
     STOP
   }
@@ -86,6 +77,11 @@ public final class QuotaEntity
   private final BudgetNoticeTracker notices = new BudgetNoticeTracker();
   private final BudgetNoticeReporter reporter;
   private final RecoveryGuard<QuotaEventBatch> recovery;
+  private final QuotaRequestHandler requests;
+  private final QuotaCleaner cleaner;
+  private final BudgetMetrics metrics;
+  private final TimerScheduler<QuotaCommand> timers;
+  private Instant lastRequestAt;
   private boolean ready;
   private boolean loading;
   private boolean flushing;
@@ -97,10 +93,16 @@ public final class QuotaEntity
       TenantRulesCache rulebooks,
       Database database,
       QuotaSettings settings,
+      QuotaJournalRetention retention,
       InstantSource clock,
       ActorRef<ClusterSharding.ShardCommand> shard) {
     return Behaviors.setup(
-        context -> new QuotaEntity(tenant, rulebooks, database, settings, clock, context, shard));
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new QuotaEntity(
+                        tenant, rulebooks, database, settings, retention, clock, context, timers,
+                        shard)));
   }
 
   /** Returns the message with which the shard stops the entity. */
@@ -113,8 +115,10 @@ public final class QuotaEntity
       TenantRulesCache rulebooks,
       Database database,
       QuotaSettings settings,
+      QuotaJournalRetention retention,
       InstantSource clock,
       ActorContext<QuotaCommand> context,
+      TimerScheduler<QuotaCommand> timers,
       ActorRef<ClusterSharding.ShardCommand> shard) {
     super(
         PersistenceId.ofUniqueId(QuotaCommand.KEY.name() + "|" + tenant),
@@ -122,6 +126,16 @@ public final class QuotaEntity
     this.tenant = tenant;
     this.rulebooks = rulebooks;
     this.reporter = new BudgetNoticeReporter(tenant, database, notices);
+    this.requests =
+        new QuotaRequestHandler(
+            new ShareHolders(tenant, context.getSystem(), database),
+            notices,
+            reporter,
+            context.getSelf());
+    this.cleaner = new QuotaCleaner(tenant, database, settings, retention);
+    this.metrics = new BudgetMetrics(tenant);
+    this.timers = timers;
+    this.lastRequestAt = clock.instant();
     this.settings = settings;
     this.clock = clock;
     this.context = context;
@@ -158,10 +172,11 @@ public final class QuotaEntity
         .onSignal(
             RecoveryCompleted.instance(),
             _ -> {
-              context.setReceiveTimeout(settings.idleTimeout(), InternalCommand.IDLE);
+              timers.startSingleTimer(InternalCommand.TICK, Duration.ofSeconds(1));
               ActorRef<QuotaCommand> self = context.getSelf();
               recovery.onRecovered(() -> self.tell(InternalCommand.IDLE));
             })
+        .onSignal(PostStop.instance(), _ -> metrics.clear())
         .build();
   }
 
@@ -172,10 +187,10 @@ public final class QuotaEntity
 
   private ReplyEffect<JournalRow<QuotaEventBatch>, Kept> handle(Kept stored, QuotaCommand command) {
     return switch (command) {
-      case QuotaCommand.Reserve it -> enqueue(it, it.replyTo());
       case QuotaCommand.Settle it -> enqueueSettle(it);
-      case QuotaCommand.Drop it -> enqueue(it, it.replyTo());
-      case QuotaCommand.Show it -> enqueue(it, it.replyTo());
+      case QuotaCommand.Request it -> enqueue(it, it.replyTo());
+      case QuotaRequestHandler.Refreshed _, RunsEnded _ -> addToBatch(command);
+      case InternalCommand.TICK -> tick(stored);
       case Ready _ -> {
         ready = true;
         loading = false;
@@ -212,6 +227,11 @@ public final class QuotaEntity
     if (queue.size() >= settings.maxQueuedRequests()) {
       return Effect().reply(replyTo, new QuotaReply.Busy(Duration.ofSeconds(1)));
     }
+    lastRequestAt = clock.instant();
+    return addToBatch(command);
+  }
+
+  private ReplyEffect<JournalRow<QuotaEventBatch>, Kept> addToBatch(QuotaCommand command) {
     queue.add(command);
     if (!flushing) {
       flushing = true;
@@ -233,6 +253,19 @@ public final class QuotaEntity
     return Effect().noReply();
   }
 
+  private ReplyEffect<JournalRow<QuotaEventBatch>, Kept> tick(Kept stored) {
+    timers.startSingleTimer(InternalCommand.TICK, TICK_INTERVAL);
+    Instant now = clock.instant();
+    if (ready && recovery.refusal().isEmpty()) {
+      metrics.publish(rulebooks.current(tenant).limits().budgets(), stored.state(), now);
+      requests.checkNodes(stored.state());
+    }
+    if (!metrics.isPublishing() && lastRequestAt.plus(settings.idleTimeout()).isBefore(now)) {
+      context.getSelf().tell(InternalCommand.IDLE);
+    }
+    return Effect().noReply();
+  }
+
   private ReplyEffect<JournalRow<QuotaEventBatch>, Kept> flush(Kept stored) {
     if (!ready) {
       if (!loading) {
@@ -249,7 +282,7 @@ public final class QuotaEntity
     var decider = new QuotaDecider(budgets, settings.bounds(), stored.state(), now);
     List<PendingReply> replies = new ArrayList<>(queue.size());
     for (QuotaCommand command : queue) {
-      decide(decider, command, budgets, now).ifPresent(replies::add);
+      requests.handle(decider, command).ifPresent(replies::add);
     }
     queue.clear();
     if (!now.isBefore(sweepAt) && !decider.events().isEmpty()) {
@@ -257,11 +290,25 @@ public final class QuotaEntity
       notices.retainCalls(decider.state());
       sweepAt = now.plus(settings.sweepEvery());
     }
+    long row = lastSequenceNumber(context) + 1;
+    boolean trims =
+        !decider.events().isEmpty()
+            && cleaner.trimsAt(row)
+            && LiveExchanges.of(context.getSystem()).allNodesReadCallLog();
+    if (trims) {
+      decider.record(decider.state().carryOver());
+    }
     Runnable afterWrite =
         () -> {
           replies.forEach(PendingReply::send);
           notices.checkThresholds(budgets, decider.state(), decider.settledCounters(), now);
           writeNotices();
+          if (trims) {
+            cleaner.trimJournal(persistenceId().id(), row, now);
+          }
+          cleaner
+              .startRound(budgets, decider.state(), now)
+              .ifPresent(it -> it.thenApply(RunsEnded::new).thenAccept(context.getSelf()::tell));
         };
     if (decider.events().isEmpty()) {
       afterWrite.run();
@@ -288,59 +335,13 @@ public final class QuotaEntity
     }
   }
 
-  private Optional<PendingReply> decide(
-      QuotaDecider decider, QuotaCommand command, List<Budget> budgets, Instant now) {
-    return switch (command) {
-      case QuotaCommand.Reserve it -> {
-        QuotaReply reply = decider.reserve(it.bill(), it.until());
-        notices.onDecided(it.bill(), reply, budgets, decider.state(), now);
-        yield PendingReply.of(it.replyTo(), reply);
-      }
-      case QuotaCommand.Settle it -> {
-        decider.settle(it.key(), it.end(), it.actual());
-        notices
-            .onSettled(it.key(), it.end(), budgets, now)
-            .ifPresent(BudgetNoticeReporter::countUnpricedCall);
-        yield PendingReply.of(it.replyTo(), new QuotaReply.Done());
-      }
-      case QuotaCommand.Drop it -> {
-        decider.drop(it.budget());
-        yield Optional.of(
-            new PendingReply(
-                it.replyTo(), reporter.delete(it.budget()).thenApply(_ -> new QuotaReply.Done())));
-      }
-      case QuotaCommand.Show it -> {
-        List<Gauge> gauges = QuotaGauges.of(decider.state(), it);
-        yield budgets.stream()
-            .filter(budget -> budget.name().equals(it.budget()) && budget.costMicros().isPresent())
-            .findFirst()
-            .map(
-                budget ->
-                    new PendingReply(
-                        it.replyTo(),
-                        reporter
-                            .unpricedModels(budget, now)
-                            .thenApply(
-                                models -> new QuotaReply.Gauges(gauges, Optional.of(models)))))
-            .or(
-                () ->
-                    PendingReply.of(it.replyTo(), new QuotaReply.Gauges(gauges, Optional.empty())));
-      }
-      default -> Optional.empty();
-    };
-  }
-
   private ReplyEffect<JournalRow<QuotaEventBatch>, Kept> onLoadFailed(NotReady it) {
     loading = false;
     flushing = false;
     context.getLog().warn("The quota entity could not load its tenant's budgets.", it.cause());
     for (QuotaCommand command : queue) {
-      switch (command) {
-        case QuotaCommand.Reserve r -> r.replyTo().tell(UNAVAILABLE);
-        case QuotaCommand.Settle s -> s.replyTo().tell(UNAVAILABLE);
-        case QuotaCommand.Drop d -> d.replyTo().tell(UNAVAILABLE);
-        case QuotaCommand.Show s -> s.replyTo().tell(UNAVAILABLE);
-        default -> {}
+      if (command instanceof QuotaCommand.Request request) {
+        request.replyTo().tell(QuotaRequestHandler.UNAVAILABLE);
       }
     }
     queue.clear();

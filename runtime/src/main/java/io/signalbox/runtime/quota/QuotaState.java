@@ -1,13 +1,17 @@
 package io.signalbox.runtime.quota;
 
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaEvent;
 import io.signalbox.protocol.quota.QuotaEventBatch;
+import io.signalbox.protocol.quota.ShareLease;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
@@ -21,9 +25,11 @@ import org.pcollections.PMap;
 public record QuotaState(
     Map<String, QuotaCounter> counters,
     Map<String, Charge> calls,
-    Optional<CompletedCallKeys> made) {
+    Optional<CompletedCallKeys> made,
+    LeaseLedger leases) {
   static final QuotaState EMPTY =
-      new QuotaState(HashTreePMap.empty(), HashTreePMap.empty(), Optional.empty());
+      new QuotaState(
+          HashTreePMap.empty(), HashTreePMap.empty(), Optional.empty(), LeaseLedger.EMPTY);
 
   /**
    * The extra retention of a call with an unknown outcome, which may still be reported as not made.
@@ -33,6 +39,7 @@ public record QuotaState(
   public QuotaState {
     counters = persistent(counters);
     calls = persistent(calls);
+    leases = Objects.requireNonNullElse(leases, LeaseLedger.EMPTY); // Old snapshots have none.
   }
 
   /** The stage of a granted call. */
@@ -43,13 +50,14 @@ public record QuotaState(
     UNKNOWN
   }
 
-  /** One call that was granted. */
+  /** One call that was granted. Once it has ended, {@code most} is the counted amount. */
   record Charge(
       QuotaAmounts most,
       List<String> counters,
       Stage stage,
       Instant at,
-      Optional<Boolean> deferred) {
+      Optional<Boolean> deferred,
+      Optional<QuotaEvent.Estimate> ifLost) {
     Charge {
       counters = List.copyOf(counters);
       // Only a replay's call has the field, so that older nodes can read all other snapshots.
@@ -61,7 +69,7 @@ public record QuotaState(
     }
   }
 
-  private static <V> PMap<String, V> persistent(Map<String, V> map) {
+  static <V> PMap<String, V> persistent(Map<String, V> map) {
     return map instanceof PMap<String, V> already ? already : HashTreePMap.from(map);
   }
 
@@ -82,7 +90,40 @@ public record QuotaState(
       case QuotaEvent.Returned returned -> refund(returned.key());
       case QuotaEvent.Dropped dropped -> drop(dropped.budget());
       case QuotaEvent.Swept swept -> sweep(swept, at);
+      case QuotaEvent.Leased leased -> lease(leased.lease(), leased.recovered());
+      case QuotaEvent.LeaseEnded ended ->
+          new QuotaState(counters, calls, made, leases.without(ended.counter(), ended.share()));
+      case QuotaEvent.Corrected it ->
+          new QuotaState(
+              persistent(counters).plus(it.counter(), counter(it.counter()).withUsed(it.used())),
+              calls,
+              made,
+              leases);
+      case QuotaEvent.CarriedOver it -> {
+        QuotaState carried = Json.MAPPER.convertValue(it.state(), QuotaState.class);
+        yield new QuotaState(carried.counters, carried.calls, made, carried.leases);
+      }
     };
+  }
+
+  /** Returns the event that repeats this state, without the many short-lived completed keys. */
+  QuotaEvent carryOver() {
+    return new QuotaEvent.CarriedOver(
+        Json.tree(new QuotaState(counters, calls, Optional.empty(), leases)));
+  }
+
+  private QuotaState lease(ShareLease lease, Optional<Instant> recovered) {
+    String id = lease.counter();
+    QuotaAmounts counted =
+        leases
+            .of(id)
+            .map(ShareLease::share)
+            .filter(it -> it.id() == lease.share().id())
+            .map(it -> it.used().amounts())
+            .findFirst()
+            .orElse(QuotaAmounts.NONE);
+    QuotaCounter next = counter(id).add(lease.share().used().amounts().minus(counted), recovered);
+    return new QuotaState(persistent(counters).plus(id, next), calls, made, leases.with(lease));
   }
 
   private QuotaState reserve(QuotaEvent.Reserved event, Instant at) {
@@ -108,31 +149,30 @@ public record QuotaState(
                     event.counters(),
                     Stage.OPEN,
                     at,
-                    Optional.of(event.defersNotices()))),
-        made);
+                    Optional.of(event.defersNotices()),
+                    event.ifLost())),
+        made,
+        leases);
   }
 
-  /** Ends a call. Without {@code consumed}, the whole reservation stays counted. */
+  /** Ends a call. Without {@code consumed}, its estimate or else its reservation is counted. */
   private QuotaState end(String key, Optional<QuotaAmounts> consumed, Stage stage, Instant at) {
     Charge charge = calls.get(key);
     if (charge == null) {
       return this;
     }
     PMap<String, QuotaCounter> next = persistent(counters);
-    if (charge.stage() == Stage.OPEN) {
-      for (String id : charge.counters()) {
-        // The counter may have been dropped in the meantime.
-        if (counters.containsKey(id)) {
-          next =
-              next.plus(
-                  id,
-                  counter(id)
-                      .settle(
-                          key,
-                          charge.most(),
-                          consumed.orElse(charge.most()),
-                          charge.defersNotices()));
-        }
+    QuotaAmounts counted =
+        consumed.or(() -> charge.ifLost().map(QuotaEvent.Estimate::amounts)).orElse(charge.most());
+    for (String id : charge.counters()) {
+      // The counter may have been dropped in the meantime.
+      if (counters.containsKey(id)) {
+        next =
+            next.plus(
+                id,
+                charge.stage() == Stage.OPEN
+                    ? counter(id).settle(key, charge.most(), counted, charge.defersNotices())
+                    : counter(id).refund(charge.most().minus(counted)));
       }
     }
     return stage == Stage.MADE
@@ -140,14 +180,17 @@ public record QuotaState(
             next,
             persistent(calls)
                 .minus(key), // A completed call is never refunded, so its key is enough.
-            Optional.of(made.orElse(CompletedCallKeys.NONE).plus(key, at)))
+            Optional.of(made.orElse(CompletedCallKeys.NONE).plus(key, at)),
+            leases)
         : new QuotaState(
             next,
             persistent(calls)
                 .plus(
                     key,
-                    new Charge(charge.most(), charge.counters(), stage, at, charge.deferred())),
-            made);
+                    new Charge(
+                        counted, charge.counters(), stage, at, charge.deferred(), charge.ifLost())),
+            made,
+            leases);
   }
 
   private QuotaState refund(String key) {
@@ -168,17 +211,18 @@ public record QuotaState(
                   ? counter.settle(key, charge.most(), QuotaAmounts.NONE, charge.defersNotices())
                   : counter.refund(charge.most()));
     }
-    return new QuotaState(next, persistent(calls).minus(key), made);
+    return new QuotaState(next, persistent(calls).minus(key), made, leases);
   }
 
   private QuotaState drop(String budget) {
-    PMap<String, QuotaCounter> next = persistent(counters);
-    for (String id : counters.keySet()) {
-      if (QuotaCounterId.of(id).budget().equals(budget)) {
-        next = next.minus(id);
-      }
-    }
-    return new QuotaState(next, calls, made);
+    List<String> dropped = countersOf(budget).toList();
+    return new QuotaState(
+        persistent(counters).minusAll(dropped), calls, made, leases.withoutCounters(dropped));
+  }
+
+  Stream<String> countersOf(String budget) {
+    String prefix = QuotaCounterId.prefixOf(budget);
+    return counters.keySet().stream().filter(it -> it.startsWith(prefix));
   }
 
   private QuotaState sweep(QuotaEvent.Swept event, Instant at) {
@@ -200,7 +244,11 @@ public record QuotaState(
         remembered = remembered.minus(it.getKey());
       }
     }
-    return new QuotaState(remaining, remembered, made.map(it -> it.since(event.before())));
+    return new QuotaState(
+        remaining,
+        remembered,
+        made.map(it -> it.since(event.before())),
+        leases.withoutCounters(event.counters()));
   }
 
   /** Whether a call was granted already. */

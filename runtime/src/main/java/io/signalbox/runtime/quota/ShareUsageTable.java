@@ -48,6 +48,7 @@ public final class ShareUsageTable {
   static Map<Long, QuotaAmounts> find(Connection connection, String tenant, Collection<Long> shares)
       throws SQLException {
     Map<Long, QuotaAmounts> totals = new HashMap<>();
+    shares.forEach(it -> totals.put(it, QuotaAmounts.NONE));
     Sql.forEach(
         connection,
         "select * from budget_share_usage where tenant = ? and share = any(?)",

@@ -103,7 +103,7 @@ public record RetentionSettings(
   }
 
   /** Returns how long completed runs are kept in a namespace without a rule of its own. */
-  Optional<Duration> keepCompleted() {
+  public Optional<Duration> keepCompleted() {
     return rules.stream()
         .filter(rule -> rule.namespace().isEmpty() && rule.status().equals("completed"))
         .findFirst()

@@ -23,7 +23,10 @@ class QuotaSnapshotSerializerTest {
     Kept kept =
         new Kept(
             new QuotaState(
-                QuotaState.EMPTY.counters(), QuotaState.EMPTY.calls(), Optional.of(made)),
+                QuotaState.EMPTY.counters(),
+                QuotaState.EMPTY.calls(),
+                Optional.of(made),
+                LeaseLedger.EMPTY),
             "head");
     QuotaState state = again(snapshots.toBinary(kept)).state();
     assertThat(state).isEqualTo(kept.state());

@@ -1,12 +1,14 @@
 package io.signalbox.agents.model.pipeline;
 
+import io.signalbox.agents.model.provider.ModelPrice;
 import io.signalbox.agents.model.provider.ModelPriceTable;
 import io.signalbox.agents.model.provider.ProviderResult;
 import io.signalbox.agents.model.provider.TenantPrices;
 import io.signalbox.agents.model.routing.ModelFallbackRouter.Attempt;
-import io.signalbox.agents.tool.quota.QuotaAccounting;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.quota.Bill;
+import io.signalbox.protocol.quota.CallBudget;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaCommand.End;
 import io.signalbox.protocol.quota.TenantLimits;
@@ -27,13 +29,16 @@ final class BudgetReservation implements AutoCloseable {
    */
   private static final int HEADROOM = 4;
 
-  private final QuotaAccounting quotas;
+  private static final long LOST_OUTPUT_TOKENS = 1000;
+  private static final long LOST_MILLIS = 30_000;
+
+  private final CallBudget quotas;
   private Optional<Bill> reserved = Optional.empty();
   private Optional<Integer> limit = Optional.empty();
   private End end = End.FAILED;
   private Optional<QuotaAmounts> actual = Optional.empty();
 
-  BudgetReservation(QuotaAccounting quotas) {
+  BudgetReservation(CallBudget quotas) {
     this.quotas = quotas;
   }
 
@@ -71,24 +76,38 @@ final class BudgetReservation implements AutoCloseable {
   private static Bill bill(
       ModelCaller caller, Attempt attempt, AttemptDemand demand, ModelPriceTable prices) {
     String model = attempt.target().model();
+    Optional<ModelPrice> price = prices.find(model);
     Optional<Long> cost =
         demand
             .fixedCostMicros()
             .or(
                 () ->
-                    prices
-                        .find(model)
-                        .map(it -> it.maxCostMicros(demand.inputTokens(), demand.outputTokens())));
+                    price.map(it -> it.maxCostMicros(demand.inputTokens(), demand.outputTokens())));
     Bill bill =
-        caller.bill(
-            attempt.number(),
-            model,
-            new QuotaAmounts(
-                1,
-                demand.inputTokens() + demand.outputTokens(),
-                cost.orElse(0L),
-                demand.time().toMillis()));
+        caller
+            .bill(
+                attempt.number(),
+                model,
+                new QuotaAmounts(
+                    1,
+                    demand.inputTokens() + demand.outputTokens(),
+                    cost.orElse(0L),
+                    demand.time().toMillis()))
+            .withEstimate(estimate(demand, price));
     return cost.isPresent() ? bill : bill.withUnpricedModel(model);
+  }
+
+  /** Returns what a lost attempt counts. A reservation assumes about twice the usual input. */
+  private static QuotaAmounts estimate(AttemptDemand demand, Optional<ModelPrice> price) {
+    TokenUsage tokens =
+        TokenUsage.of(
+            Math.ceilDiv(demand.inputTokens(), 2),
+            Math.min(demand.outputTokens(), LOST_OUTPUT_TOKENS));
+    return new QuotaAmounts(
+        1,
+        tokens.input() + tokens.output(),
+        demand.fixedCostMicros().or(() -> price.map(it -> it.costMicros(tokens))).orElse(0L),
+        Math.min(demand.time().toMillis(), LOST_MILLIS));
   }
 
   /** Returns the output limit that the budgets impose on the request. */

@@ -63,7 +63,7 @@ public record ModelPipeline(
       ModelCall<T, ?> call, Attempt attempt, TenantLimits limits, ModelCallRecorder recorder) {
     ProviderResult<T> result;
     ModelCallRecord entry;
-    try (BudgetReservation budgets = new BudgetReservation(quotas)) {
+    try (BudgetReservation budgets = new BudgetReservation(recorder.budget().orElse(quotas))) {
       Optional<ModelAnswer.Failed> refusal = budgets.reserve(call, attempt, limits, prices);
       if (refusal.isPresent()) {
         return ProviderResult.unsent(refusal.get());

@@ -2,13 +2,16 @@ package io.signalbox.agents.tool.quota;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Comparators;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.LegacyErrorPhrases;
 import io.signalbox.protocol.quota.Bill;
+import io.signalbox.protocol.quota.CallBudget;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaCommand.End;
 import io.signalbox.protocol.quota.QuotaReply;
+import io.signalbox.protocol.quota.QuotaRequester;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.QuotaPrefetcher;
@@ -24,8 +27,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,9 +39,10 @@ import org.slf4j.LoggerFactory;
  * not made. Except for the methods of {@link QuotaPrefetcher}, methods may block, so call them on a
  * virtual thread.
  */
-public final class QuotaAccounting implements QuotaPrefetcher {
+public final class QuotaAccounting implements QuotaPrefetcher, CallBudget, QuotaRequester {
   private static final Logger LOG = LoggerFactory.getLogger(QuotaAccounting.class);
   private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
+  private static final Duration RECALL_PAUSE = Duration.ofMillis(200);
 
   /**
    * The maximum number of advance reservations. Further calls reserve quota when they are executed.
@@ -63,7 +69,8 @@ public final class QuotaAccounting implements QuotaPrefetcher {
     } else {
       request
           .bill()
-          .ifPresent(bill -> prefetched.put(bill, requestReservation(bill, request.leaseUntil())));
+          .ifPresent(
+              bill -> prefetched.put(bill, requestReservation(bill, request.leaseUntil(), false)));
     }
   }
 
@@ -76,13 +83,15 @@ public final class QuotaAccounting implements QuotaPrefetcher {
         .ifPresent(bill -> settle(bill, End.FAILED, Optional.empty()));
   }
 
-  private CompletableFuture<QuotaReply> requestReservation(Bill bill, Instant until) {
-    return quotas
-        .ask(
-            bill.tenant(),
-            to -> new QuotaCommand.Reserve(bill, until, to),
-            timeouts.attemptTimeout())
-        .toCompletableFuture();
+  private CompletableFuture<QuotaReply> requestReservation(
+      Bill bill, Instant until, boolean recalled) {
+    return ask(bill.tenant(), to -> new QuotaCommand.Reserve(bill, until, recalled, to));
+  }
+
+  @Override
+  public CompletableFuture<QuotaReply> ask(
+      String tenant, Function<ActorRef<QuotaReply>, QuotaCommand> command) {
+    return quotas.ask(tenant, command, timeouts.attemptTimeout()).toCompletableFuture();
   }
 
   /** Executes the call if no budget applies to it or if its quota can be reserved. */
@@ -92,7 +101,11 @@ public final class QuotaAccounting implements QuotaPrefetcher {
     }
     Bill bill = request.bill().get();
     if (request.mode() == Perform.Mode.SEND) {
-      Optional<Outcome.Failed> refusal = reserve(bill, request.leaseUntil());
+      // An earlier attempt with an unknown outcome has the same key, and must stay counted.
+      Optional<Outcome.Failed> refusal =
+          request.doubted()
+              ? awaitReservation(bill, request.leaseUntil())
+              : reserve(bill, request.leaseUntil());
       if (refusal.isPresent()) {
         return refusal.get();
       }
@@ -105,17 +118,35 @@ public final class QuotaAccounting implements QuotaPrefetcher {
     return outcome;
   }
 
-  /** Reserves quota for the bill. Returns the failure if that is not possible. */
+  @Override
   public Optional<Outcome.Failed> reserve(Bill bill, Instant until) {
-    Instant deadline = clock.instant().plus(timeouts.totalTimeout());
-    String reason = "it did not answer";
-    while (clock.instant().isBefore(deadline)) {
-      try {
-        QuotaReply reply =
+    Optional<Outcome.Failed> failure = awaitReservation(bill, until);
+    if (failure.filter(it -> it.errorCode() == ErrorCode.UNAVAILABLE).isPresent()) {
+      // The entity may still grant a request whose reply came too late.
+      settle(bill, End.FAILED, Optional.empty());
+    }
+    return failure;
+  }
+
+  private Optional<Outcome.Failed> awaitReservation(Bill bill, Instant until) {
+    return repeat(
+        bill.tenant(),
+        Duration.ZERO,
+        recalled ->
             Optional.ofNullable(prefetched.asMap().remove(bill))
                 .filter(prefetchedReply -> !isStaleRefusal(prefetchedReply))
-                .orElseGet(() -> requestReservation(bill, until))
-                .get(timeouts.totalTimeout().toMillis(), TimeUnit.MILLISECONDS);
+                .orElseGet(() -> requestReservation(bill, until, recalled)));
+  }
+
+  @Override
+  public Optional<Outcome.Failed> repeat(String tenant, Duration minWait, Attempt attempt) {
+    Duration timeout = Comparators.max(minWait, timeouts.totalTimeout());
+    Instant deadline = clock.instant().plus(timeout);
+    String reason = "it did not answer";
+    boolean recalled = false;
+    while (clock.instant().isBefore(deadline)) {
+      try {
+        QuotaReply reply = attempt.make(recalled).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         switch (reply) {
           case QuotaReply.Granted _ -> {
             return Optional.empty();
@@ -130,10 +161,24 @@ public final class QuotaAccounting implements QuotaPrefetcher {
                     .withCode(ErrorCode.ENTITY_UNREADABLE));
           }
           case QuotaReply.Busy busy -> {
-            reason = "it is overloaded";
+            reason = "it is overloaded or did not answer";
             pause(busy.retryAfter());
           }
-          case QuotaReply.Done _, QuotaReply.Gauges _ -> reason = "it sent an unexpected reply";
+          case QuotaReply.Contested contested -> {
+            reason = "a node that does not answer holds the rest of the budget";
+            if (recalled) {
+              pause(RECALL_PAUSE);
+            }
+            ask(tenant, to -> new QuotaCommand.Recall(contested.counters(), to))
+                .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            recalled = true;
+          }
+          case QuotaReply.Done _,
+              QuotaReply.Gauges _,
+              QuotaReply.Promised _,
+              QuotaReply.Shares _,
+              QuotaReply.Corrected _ ->
+              reason = "it sent an unexpected reply";
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -187,13 +232,14 @@ public final class QuotaAccounting implements QuotaPrefetcher {
    * Reports in the background how the call ended. If the report cannot be delivered, the
    * reservation remains counted.
    */
+  @Override
   public void settle(Bill bill, End end, Optional<QuotaAmounts> actual) {
     var _ = settle(bill.tenant(), bill.key(), end, actual);
   }
 
   /**
    * Ends the open reservations whose keys start with the prefix, because their executor was lost.
-   * Their amounts remain counted, and their places in concurrency limits become free.
+   * Their estimates are counted, and their places in concurrency limits become free.
    */
   public void abandon(String tenant, String keyPrefix) {
     CompletableFuture<Done> settled =

@@ -24,6 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -114,5 +116,21 @@ class QuotaAccountingTest {
     accounts.prefetch(ORDER);
     assertThat(accounts.executeWithinQuota(ORDER, () -> MADE)).isEqualTo(MADE);
     assertThat(told).containsExactly("reserve", "reserve", "DONE");
+  }
+
+  @Test
+  void aReservationWithoutAReplyIsCancelled() {
+    AtomicLong seconds = new AtomicLong();
+    QuotaAccounting unanswered =
+        new QuotaAccounting(
+            (_, question, _) -> {
+              seconds.addAndGet(40);
+              answer(question.apply(TestInbox.<QuotaReply>create().getRef()));
+              return CompletableFuture.failedStage(new TimeoutException());
+            },
+            new QuotaTimeouts(Duration.ofMinutes(1), Duration.ofMinutes(1), 1),
+            () -> Instant.ofEpochSecond(seconds.get()));
+    assertThat(unanswered.executeWithinQuota(ORDER, () -> MADE)).isInstanceOf(Outcome.Failed.class);
+    assertThat(told).containsExactly("reserve", "reserve", "FAILED");
   }
 }

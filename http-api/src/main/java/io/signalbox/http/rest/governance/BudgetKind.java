@@ -25,6 +25,7 @@ import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Budgets and rate limits. {@link BudgetRoutes} reads them. */
 public record BudgetKind(BudgetScopeValidator scopes, ModelDirectory models, InstantSource clock)
@@ -42,7 +43,7 @@ public record BudgetKind(BudgetScopeValidator scopes, ModelDirectory models, Ins
 
   @Override
   public ObjectNode toSpec(ObjectNode response) {
-    return response.remove(List.of("usage", "unpricedModels", "nextCursor"));
+    return response.remove(List.of("usage", "unpricedModels"));
   }
 
   @Override
@@ -52,7 +53,10 @@ public record BudgetKind(BudgetScopeValidator scopes, ModelDirectory models, Ins
 
   @Override
   public List<HttpEndpoint> extraEndpoints(ModuleClients modules) {
-    return new BudgetRoutes(modules, models, clock).endpoints();
+    return Stream.concat(
+            new BudgetRoutes(modules, models, clock).endpoints().stream(),
+            Stream.of(new BudgetCorrectionRoute(modules).endpoint()))
+        .toList();
   }
 
   @Override

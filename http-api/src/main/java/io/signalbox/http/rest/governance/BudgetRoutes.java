@@ -22,7 +22,6 @@ import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.quota.QuotaAmounts;
-import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaReply;
 import io.signalbox.protocol.quota.TeamBudgets;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -65,7 +64,7 @@ record BudgetRoutes(ModuleClients modules, ModelDirectory directory, InstantSour
     List<Budget> page = budgets.stream().limit(QueryParameters.limit(call)).toList();
     List<CompletionStage<ObjectNode>> items =
         page.stream()
-            .map(it -> withUsage(call.tenant(), toJson(it, viewers), it, viewers, Optional.empty()))
+            .map(it -> withUsage(call.tenant(), toJson(it, viewers), it, viewers))
             .toList();
     return QueryParameters.pageResponse(
         items.stream().map(Blocking::await).toList(), nextCursor(budgets, page));
@@ -121,12 +120,11 @@ record BudgetRoutes(ModuleClients modules, ModelDirectory directory, InstantSour
   }
 
   private ApiResponse get(ApiCall call) {
-    QueryParameters.requireOnly(call, "cursor", "mine", "team", "person");
+    QueryParameters.requireOnly(call, "mine", "team", "person");
     String name = call.path("name");
     ModelCallRules rules = Blocking.await(directory.rules(call.tenant()));
     List<BudgetViewer> viewers = viewers(call, rules);
     Optional<Budget> cached = byName(rules, "").filter(it -> it.name().equals(name)).findFirst();
-    Optional<String> from = QueryParameters.cursor(call);
     if (viewers.isEmpty() && cached.filter(TeamBudgets::isOfTeam).isEmpty()) {
       CatalogResource stored =
           Blocking.await(resources().find(call, ResourceNames.validOrNotFound("budget", name)));
@@ -136,8 +134,7 @@ record BudgetRoutes(ModuleClients modules, ModelDirectory directory, InstantSour
                   call.tenant(),
                   BudgetKind.storedToJson(stored),
                   BudgetKind.toBudget(stored),
-                  viewers,
-                  from)));
+                  viewers)));
     }
     Budget budget =
         cached
@@ -147,7 +144,7 @@ record BudgetRoutes(ModuleClients modules, ModelDirectory directory, InstantSour
                     ProblemException.notFound("There is no budget with this name.")
                         .withCode(ErrorCode.forMissing("budget")));
     return ApiResponse.ok(
-        Blocking.await(withUsage(call.tenant(), toJson(budget, viewers), budget, viewers, from)));
+        Blocking.await(withUsage(call.tenant(), toJson(budget, viewers), budget, viewers)));
   }
 
   /**
@@ -202,28 +199,16 @@ record BudgetRoutes(ModuleClients modules, ModelDirectory directory, InstantSour
   }
 
   private CompletionStage<ObjectNode> withUsage(
-      String tenant,
-      ObjectNode json,
-      Budget budget,
-      List<BudgetViewer> viewers,
-      Optional<String> from) {
+      String tenant, ObjectNode json, Budget budget, List<BudgetViewer> viewers) {
     Optional<List<String>> hints =
         viewers.reversed().stream().flatMap(it -> it.counterHints(budget).stream()).findFirst();
     return modules
         .quotas()
-        .ask(
-            tenant,
-            QuotaReply.Gauges.class,
-            replyTo -> new QuotaCommand.Show(budget.name(), hints, from, replyTo))
+        .usage(tenant, budget.name(), hints)
         .thenApply(
             all -> {
               List<QuotaReply.Gauge> gauges = new ArrayList<>(all.gauges());
-              if (gauges.size() > QuotaCommand.Show.MAX_GAUGES) {
-                String next = gauges.removeLast().value();
-                if (viewers.stream().allMatch(it -> it.sees(budget, next))) {
-                  json.put("nextCursor", next);
-                }
-              } else if (from.isEmpty() && !viewers.isEmpty()) {
+              if (!viewers.isEmpty()) {
                 viewers
                     .getLast()
                     .ownCounter(budget)

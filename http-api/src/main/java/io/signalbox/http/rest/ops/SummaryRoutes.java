@@ -17,7 +17,6 @@ import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.QuotaAmounts;
-import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaReply;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.view.ViewQuery;
@@ -136,12 +135,7 @@ public final class SummaryRoutes {
     CompletionStage<Map<String, ObjectNode>> all = completedStage(new HashMap<>());
     for (Budget budget : closest.values().stream().distinct().toList()) {
       CompletionStage<QuotaReply.Gauges> gauges =
-          quotas.ask(
-              tenant,
-              QuotaReply.Gauges.class,
-              replyTo ->
-                  new QuotaCommand.Show(
-                      budget.name(), Optional.empty(), Optional.empty(), replyTo));
+          quotas.usage(tenant, budget.name(), Optional.empty());
       all =
           all.thenCombine(
               gauges,

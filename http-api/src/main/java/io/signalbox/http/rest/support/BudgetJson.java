@@ -7,6 +7,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.Budget.Rate;
+import io.signalbox.protocol.quota.BudgetCorrection;
 import io.signalbox.protocol.quota.OnLimit;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaReply;
@@ -125,6 +126,26 @@ public final class BudgetJson {
           }
         });
     return scope;
+  }
+
+  /** Reads the fields {@code value} and {@code used}. The caller must validate the reader. */
+  public static BudgetCorrection parseCorrection(JsonFieldReader fields) {
+    JsonFieldReader used = fields.nestedObject("used");
+    Optional<Duration> time = used.duration("time");
+    if (time.filter(it -> it.isNegative() || it.toDays() > 3660).isPresent()) {
+      used.addError("time", "must be from zero to ten years");
+    }
+    if (Stream.of("calls", "tokens", "money", "time")
+        .flatMap(it -> used.any(it).stream())
+        .allMatch(JsonNode::isNull)) {
+      fields.addError("used", "must set calls, tokens, money or time");
+    }
+    return new BudgetCorrection(
+        fields.text("value").orElse(""),
+        wholeNumber(used, "calls"),
+        wholeNumber(used, "tokens"),
+        parseMoneyMicros(used),
+        time);
   }
 
   private static Budget.Warning parseWarning(JsonFieldReader warn) {

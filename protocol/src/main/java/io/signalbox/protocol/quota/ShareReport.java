@@ -1,0 +1,29 @@
+package io.signalbox.protocol.quota;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A node's report on its shares of one tenant's budgets. It states whole shares instead of changes,
+ * so the next report repairs the loss of a report or of its reply.
+ *
+ * @param shares the node's share of each reported counter, or empty if it has none
+ * @param requests the calls that do not fit into the node's shares
+ * @param unpriced examples of the ended calls whose models have no price
+ */
+public record ShareReport(
+    long node,
+    long sequence,
+    Map<String, Optional<BudgetShare>> shares,
+    List<Request> requests,
+    List<Bill> unpriced) {
+  public ShareReport {
+    shares = Map.copyOf(shares);
+    requests = List.copyOf(requests);
+    unpriced = List.copyOf(unpriced);
+  }
+
+  /** Asks for the capacity of one call, like {@link QuotaCommand.Reserve}. */
+  public record Request(Bill bill, boolean recalled) {}
+}

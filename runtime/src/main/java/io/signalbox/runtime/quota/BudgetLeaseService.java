@@ -1,0 +1,108 @@
+package io.signalbox.runtime.quota;
+
+import io.signalbox.protocol.outage.DatabaseOutage;
+import io.signalbox.protocol.quota.BudgetLeases;
+import io.signalbox.protocol.quota.QuotaCommand;
+import io.signalbox.protocol.quota.QuotaReply;
+import io.signalbox.protocol.quota.QuotaRequester;
+import io.signalbox.protocol.quota.ShareRecall;
+import io.signalbox.protocol.quota.TenantLimits;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.typed.Cluster;
+
+/** Holds this node's budget shares, reports their usage regularly and answers recalls. */
+public final class BudgetLeaseService implements BudgetLeases {
+
+  /** The name of the system actor that receives each {@link ShareRecall}. */
+  static final String RECEIVER = "signalbox-budget-shares";
+
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
+
+  private final Map<String, ShareReporter> reporters = new ConcurrentHashMap<>();
+  private final Cluster cluster;
+  private final QuotaRequester requester;
+  private final DatabaseOutage outage;
+  private final InstantSource clock;
+
+  private BudgetLeaseService(ActorSystem<?> system, QuotaRequester requester, InstantSource clock) {
+    this.cluster = Cluster.get(system);
+    this.requester = requester;
+    this.outage = DatabaseOutage.of(system);
+    this.clock = clock;
+  }
+
+  /** Starts the service of this node. */
+  public static BudgetLeases start(
+      ActorSystem<?> system, QuotaRequester requester, InstantSource clock) {
+    BudgetLeaseService service = new BudgetLeaseService(system, requester, clock);
+    Behavior<ShareRecall> receiver =
+        Behaviors.receiveMessage(
+            recall -> {
+              service.answer(recall);
+              return Behaviors.same();
+            });
+    var _ = system.systemActorOf(receiver, RECEIVER, Props.empty());
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            REPORT_INTERVAL,
+            REPORT_INTERVAL,
+            () -> service.flushAll(it -> it.giveBackIdle(clock.instant())),
+            system.executionContext());
+    return service;
+  }
+
+  @Override
+  public Account open(TenantLimits limits) {
+    return new LeasedCallAccount(
+        limits.budgets(), this::reporter, requester, outage.settings().maxWait(), clock);
+  }
+
+  private ShareReporter reporter(String tenant) {
+    return reporters.computeIfAbsent(
+        tenant,
+        _ ->
+            new ShareReporter(
+                cluster.selfMember().uniqueAddress().longUid(),
+                report -> requester.ask(tenant, to -> new QuotaCommand.Report(report, to)),
+                this::nodesInOutage,
+                clock));
+  }
+
+  private Optional<Integer> nodesInOutage() {
+    return outage.allowsContinuing()
+        ? Optional.of(Math.max(1, cluster.state().members().size()))
+        : Optional.empty();
+  }
+
+  private void flushAll(Consumer<NodeShares> giveBack) {
+    for (ShareReporter reporter : reporters.values()) {
+      var _ = reporter.flush(giveBack);
+    }
+  }
+
+  private void answer(ShareRecall recall) {
+    var _ =
+        reporter(recall.tenant())
+            .flush(
+                shares -> {
+                  shares.giveBack(recall.counters());
+                  recall.budget().map(QuotaCounterId::prefixOf).ifPresent(shares::giveBackAll);
+                })
+            .thenAccept(
+                stored ->
+                    recall
+                        .replyTo()
+                        .tell(
+                            stored ? new QuotaReply.Done() : new QuotaReply.Busy(REPORT_INTERVAL)));
+  }
+}

@@ -1,0 +1,44 @@
+package io.signalbox.runtime.quota;
+
+import io.signalbox.protocol.quota.Bill;
+import io.signalbox.protocol.quota.Budget;
+import io.signalbox.protocol.quota.BudgetShare;
+import io.signalbox.protocol.quota.EvaluationRuns;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A counter in which a call counts, with its budget. */
+record ChargedCounter(Budget budget, QuotaCounterId id) {
+
+  /** Returns the bill's counters in these budgets and in that of its evaluation. */
+  static List<ChargedCounter> of(List<Budget> budgets, Bill bill, Instant now) {
+    return Stream.concat(budgets.stream(), EvaluationRuns.findBudget(bill).stream())
+        .flatMap(
+            budget ->
+                QuotaDecider.countersFor(budget, bill, now).stream()
+                    .map(id -> new ChargedCounter(budget, id)))
+        .toList();
+  }
+
+  /** Returns the counters of a logged call that need a share. */
+  static List<ChargedCounter> leased(List<Budget> budgets, Bill bill, Instant now) {
+    return of(budgets, bill, now).stream().filter(it -> !isPrivateToCall(it.budget())).toList();
+  }
+
+  static boolean isPerRun(Budget budget) {
+    return Budget.EACH.equals(budget.scope().get(Budget.RUN));
+  }
+
+  /**
+   * Returns whether a logged call checks this budget by itself. The call is the whole of its run,
+   * so the quota entity is needed only to send a warning.
+   */
+  static boolean isPrivateToCall(Budget budget) {
+    return isPerRun(budget) && budget.warn().isEmpty();
+  }
+
+  BudgetShare.Terms terms() {
+    return BudgetShare.Terms.of(budget, id.value());
+  }
+}

@@ -1,0 +1,128 @@
+package io.signalbox.runtime.quota;
+
+import io.signalbox.protocol.quota.Bill;
+import io.signalbox.protocol.quota.Budget;
+import io.signalbox.protocol.quota.BudgetLeases;
+import io.signalbox.protocol.quota.QuotaAmounts;
+import io.signalbox.protocol.quota.QuotaCommand.End;
+import io.signalbox.protocol.quota.QuotaReply;
+import io.signalbox.protocol.quota.QuotaRequester;
+import io.signalbox.protocol.quota.ShareCharge;
+import io.signalbox.protocol.run.Outcome;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Charges the attempts of one logged call to this node's shares. Not thread-safe. */
+final class LeasedCallAccount implements BudgetLeases.Account {
+
+  private static final QuotaDecider.Bounds UNBOUNDED =
+      new QuotaDecider.Bounds(Integer.MAX_VALUE, Duration.ZERO);
+
+  private final List<Budget> budgets;
+  private final Function<String, ShareReporter> reporters;
+  private final QuotaRequester requester;
+  private final Duration maxWait;
+  private final InstantSource clock;
+  private final Map<String, ShareCharge> charges = new LinkedHashMap<>();
+  private QuotaState privateCounters = QuotaState.EMPTY;
+  private Optional<CompletableFuture<ShareReporter.Result>> reservation = Optional.empty();
+
+  LeasedCallAccount(
+      List<Budget> budgets,
+      Function<String, ShareReporter> reporters,
+      QuotaRequester requester,
+      Duration maxWait,
+      InstantSource clock) {
+    this.budgets = budgets;
+    this.reporters = reporters;
+    this.requester = requester;
+    this.maxWait = maxWait;
+    this.clock = clock;
+  }
+
+  @Override
+  public Optional<Outcome.Failed> reserve(Bill bill, Instant until) {
+    Optional<Outcome.Failed> failure =
+        requester.repeat(bill.tenant(), maxWait, recalled -> attempt(bill, until, recalled));
+    if (failure.isPresent()) {
+      release(bill, QuotaAmounts.NONE);
+      return failure;
+    }
+    QuotaDecider own = privateDecider();
+    own.reserve(bill, until);
+    privateCounters = own.state();
+    reservation
+        .flatMap(it -> it.resultNow().hold())
+        .filter(it -> !it.shares().isEmpty())
+        .ifPresent(it -> charges.put(bill.key(), it.charge(bill.estimate().orElse(bill.most()))));
+    return Optional.empty();
+  }
+
+  private CompletableFuture<QuotaReply> attempt(Bill bill, Instant until, boolean recalled) {
+    release(bill, QuotaAmounts.NONE);
+    if (privateDecider().reserve(bill, until) instanceof QuotaReply.Refused refusal) {
+      return CompletableFuture.completedFuture(refusal);
+    }
+    var result =
+        reporters
+            .apply(bill.tenant())
+            .reserve(ChargedCounter.leased(budgets, bill, clock.instant()), bill, recalled);
+    reservation = Optional.of(result);
+    return result.thenApply(ShareReporter.Result::reply);
+  }
+
+  @Override
+  public void settle(Bill bill, End end, Optional<QuotaAmounts> actual) {
+    QuotaAmounts counted =
+        switch (end) {
+          case DONE -> actual.orElse(bill.most());
+          case FAILED -> QuotaAmounts.NONE;
+          case UNKNOWN -> bill.estimate().orElse(bill.most());
+        };
+    if (bill.unpricedModel().isPresent() && end != End.FAILED) {
+      BudgetNoticeReporter.countUnpricedCall(bill.unpricedModel().get());
+      reporters
+          .apply(bill.tenant())
+          .noteUnpriced(
+              bill,
+              budgets.stream().filter(it -> it.limitsCostOf(bill)).map(Budget::name).toList());
+    }
+    release(bill, counted);
+    charges.computeIfPresent(bill.key(), (_, it) -> new ShareCharge(it.shares(), counted));
+    QuotaDecider own = privateDecider();
+    own.settle(bill.key(), end, actual);
+    privateCounters = own.state();
+  }
+
+  @Override
+  public List<ShareCharge> charges() {
+    return List.copyOf(charges.values());
+  }
+
+  /** Ends the latest reservation, even if it is granted only after the call has stopped waiting. */
+  private void release(Bill bill, QuotaAmounts counted) {
+    if (reservation.isPresent()) {
+      ShareReporter reporter = reporters.apply(bill.tenant());
+      var _ =
+          reservation
+              .get()
+              .thenAccept(result -> result.hold().ifPresent(it -> reporter.settle(it, counted)));
+      reservation = Optional.empty();
+    }
+  }
+
+  private QuotaDecider privateDecider() {
+    return new QuotaDecider(
+        budgets.stream().filter(ChargedCounter::isPrivateToCall).toList(),
+        UNBOUNDED,
+        privateCounters,
+        clock.instant());
+  }
+}

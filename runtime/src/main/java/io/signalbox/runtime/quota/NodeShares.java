@@ -1,0 +1,218 @@
+package io.signalbox.runtime.quota;
+
+import io.signalbox.protocol.quota.Bill;
+import io.signalbox.protocol.quota.BudgetShare;
+import io.signalbox.protocol.quota.QuotaAmounts;
+import io.signalbox.protocol.quota.QuotaCapacity;
+import io.signalbox.protocol.quota.QuotaReply;
+import io.signalbox.protocol.quota.ShareCharge;
+import io.signalbox.protocol.quota.ShareReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * One node's shares of one tenant's budgets. It sends nothing and reads no clock. The caller must
+ * end each report with {@link #accept} or {@link #fail} before it makes the next. Not thread-safe.
+ */
+final class NodeShares {
+
+  /** Keeps a report within the size of one message between nodes. */
+  static final int MAX_REPORTED = 80;
+
+  private static final Duration MAX_IDLE = Duration.ofHours(8);
+
+  /** The reservation of one attempt, with the ID of its share of each counter. */
+  record Hold(Map<String, Long> shares, QuotaAmounts most) {
+    ShareCharge charge(QuotaAmounts amounts) {
+      return new ShareCharge(List.copyOf(shares.values()), amounts);
+    }
+  }
+
+  private static final class Slot {
+    private BudgetShare share;
+    private QuotaCapacity elsewhere = QuotaCapacity.NONE;
+    private QuotaCapacity refillBelow = QuotaCapacity.NONE;
+    private Instant usedAt;
+    private Instant refilledAt;
+
+    Slot(BudgetShare share, Instant now) {
+      this.share = share;
+      this.usedAt = now;
+      this.refilledAt = now;
+    }
+  }
+
+  private final long node;
+  private final Map<String, Slot> slots = new HashMap<>();
+  private final Set<String> unreported = new LinkedHashSet<>();
+  private final Set<String> toGiveBack = new HashSet<>();
+  private long sequence;
+  private boolean runningLow;
+
+  NodeShares(long node) {
+    this.node = node;
+  }
+
+  /** Reserves the call if it fits into the spare part of the share of each counter. */
+  Optional<Hold> tryReserve(List<ChargedCounter> counters, Bill bill, Instant now) {
+    if (!counters.stream().allMatch(it -> fits(it, bill))) {
+      return Optional.empty();
+    }
+    List<String> ids = counters.stream().map(it -> it.id().text()).toList();
+    for (String id : ids) {
+      Slot slot = Objects.requireNonNull(slots.get(id));
+      QuotaCapacity spare =
+          slot.share.spare().orElseThrow().without(slot.share.terms().call(bill.most()));
+      slot.share = slot.share.withSpare(Optional.of(spare));
+      runningLow |= !spare.covers(slot.refillBelow);
+    }
+    return Optional.of(start(ids, bill, now));
+  }
+
+  private boolean fits(ChargedCounter counter, Bill bill) {
+    Slot slot = slots.get(counter.id().text());
+    if (slot == null || BudgetLimitChecker.checkPrice(counter.budget(), bill).isPresent()) {
+      return false;
+    }
+    BudgetShare.Terms terms = counter.terms();
+    QuotaCapacity spare = slot.share.spare().orElse(QuotaCapacity.NONE);
+    return slot.share.terms().equals(terms)
+        && spare.covers(terms.call(bill.most()))
+        && spare.plus(slot.elsewhere).covers(terms.call(bill.needed().orElse(bill.most())));
+  }
+
+  /**
+   * Refills the shares of rate limits at this node's part of their rates. That is safe only during
+   * a database outage, in which the entity can grant nothing.
+   */
+  void refillRates(List<ChargedCounter> counters, int nodes, Instant now) {
+    for (ChargedCounter counter : counters) {
+      Slot slot = slots.get(counter.id().text());
+      if (slot != null
+          && slot.share.spare().isPresent()
+          && slot.share.terms().intervalNanos() > 0) {
+        Duration interval =
+            Duration.ofNanos(slot.share.terms().intervalNanos()).multipliedBy(nodes);
+        long earned = Duration.between(slot.refilledAt, now).dividedBy(interval);
+        long room =
+            Math.ceilDiv(slot.share.terms().limits().starts(), nodes) - slot.share.held().starts();
+        slot.refilledAt = slot.refilledAt.plus(interval.multipliedBy(earned));
+        slot.share =
+            slot.share.plusSpare(
+                new QuotaCapacity(QuotaAmounts.NONE, 0, Math.max(0, Math.min(earned, room))));
+      }
+    }
+  }
+
+  /** Starts a call that the reply just accepted has promised in these counters. */
+  Hold start(List<String> counters, Bill bill, Instant now) {
+    Map<String, Long> shares = new HashMap<>();
+    for (String counter : counters) {
+      Slot slot = Objects.requireNonNull(slots.get(counter));
+      slot.share = slot.share.start(bill.most(), now);
+      slot.usedAt = now;
+      shares.put(counter, slot.share.id());
+      unreported.add(counter);
+    }
+    return new Hold(shares, bill.most());
+  }
+
+  void settle(Hold hold, QuotaAmounts actual) {
+    hold.shares()
+        .forEach(
+            (counter, id) -> {
+              Slot slot = slots.get(counter);
+              // The counter may have been dropped in the meantime.
+              if (slot != null && slot.share.id() == id) {
+                slot.share = slot.share.end(hold.most(), actual);
+                unreported.add(counter);
+              }
+            });
+  }
+
+  /** Gives back spare capacity with a coming report, so that no earlier reply can refill it. */
+  void giveBack(Collection<String> counters) {
+    toGiveBack.addAll(counters);
+    unreported.addAll(counters);
+  }
+
+  void giveBackAll(String prefix) {
+    giveBack(slots.keySet().stream().filter(it -> it.startsWith(prefix)).toList());
+  }
+
+  void giveBackIdle(Instant now) {
+    Instant limit = now.minus(MAX_IDLE);
+    giveBack(
+        slots.entrySet().stream()
+            .filter(it -> it.getValue().usedAt.isBefore(limit))
+            .map(Map.Entry::getKey)
+            .toList());
+  }
+
+  boolean hasUnreported() {
+    return !unreported.isEmpty();
+  }
+
+  /** Returns whether half of a share has gone since its last renewal. */
+  boolean isRunningLow() {
+    return runningLow;
+  }
+
+  /** Reports the counters that the requests need, and those that have waited longest. */
+  ShareReport report(Set<String> needed, List<ShareReport.Request> requests, List<Bill> unpriced) {
+    Map<String, Optional<BudgetShare>> shares = new HashMap<>();
+    for (String counter :
+        Stream.concat(needed.stream(), unreported.stream().limit(MAX_REPORTED)).toList()) {
+      Slot slot = slots.get(counter);
+      if (toGiveBack.remove(counter) && slot != null) {
+        slot.share = slot.share.withSpare(Optional.empty());
+      }
+      shares.put(counter, Optional.ofNullable(slot).map(it -> it.share));
+      unreported.remove(counter);
+    }
+    runningLow = false;
+    return new ShareReport(node, ++sequence, shares, requests, unpriced);
+  }
+
+  void accept(ShareReport report, QuotaReply.Shares reply, Instant now) {
+    report.shares().keySet().stream()
+        .filter(it -> !reply.renewals().containsKey(it))
+        .forEach(slots::remove);
+    reply
+        .renewals()
+        .forEach(
+            (counter, renewal) -> {
+              Slot slot = slots.get(counter);
+              if (slot == null || slot.share.id() != renewal.id()) {
+                slot =
+                    new Slot(
+                        BudgetShare.empty(renewal.id(), renewal.terms(), QuotaCapacity.NONE), now);
+                slots.put(counter, slot);
+              }
+              slot.share =
+                  renewal
+                      .more()
+                      .map(slot.share::plusSpare)
+                      .orElse(slot.share)
+                      .withTerms(renewal.terms());
+              slot.refilledAt = now;
+              slot.elsewhere = renewal.elsewhere();
+              slot.refillBelow = slot.share.spare().orElse(QuotaCapacity.NONE).dividedBy(2);
+            });
+  }
+
+  /** Notes that the report had no reply. The next one frees whatever the entity has granted. */
+  void fail(ShareReport report) {
+    unreported.addAll(report.shares().keySet());
+  }
+}

@@ -1,0 +1,119 @@
+package io.signalbox.runtime.quota;
+
+import io.signalbox.protocol.quota.Budget;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a tenant's counters, share totals and quota journal small. Only the quota entity may call
+ * it, and no method blocks. Work that fails is done by a later round.
+ */
+final class QuotaCleaner {
+  private static final Logger LOG = LoggerFactory.getLogger(QuotaCleaner.class);
+
+  private static final int MAX_DELETED_ROWS = 50_000;
+
+  private final String tenant;
+  private final Database database;
+  private final QuotaSettings settings;
+  private final QuotaJournalRetention retention;
+  private volatile boolean hasRetention;
+  private CompletableFuture<List<String>> round = CompletableFuture.completedFuture(List.of());
+  private Instant nextRoundAt = Instant.MIN;
+  private int fewestCounters;
+
+  QuotaCleaner(
+      String tenant, Database database, QuotaSettings settings, QuotaJournalRetention retention) {
+    this.tenant = tenant;
+    this.database = database;
+    this.settings = settings;
+    this.retention = retention;
+  }
+
+  /**
+   * Starts a round if one is due, which returns the counters of ended runs. They stay readable for
+   * a while, unless the tenant has used half of its counters.
+   */
+  Optional<CompletionStage<List<String>>> startRound(
+      List<Budget> budgets, QuotaState state, Instant now) {
+    int counters = state.counters().size();
+    fewestCounters = Math.min(fewestCounters, counters);
+    boolean crowded = counters >= settings.counters() / 2;
+    boolean urgent = crowded && counters - fewestCounters > settings.counters() / 20;
+    if (!round.isDone() || (now.isBefore(nextRoundAt) && !urgent)) {
+      return Optional.empty();
+    }
+    fewestCounters = counters;
+    nextRoundAt = now.plus(settings.sweepEvery().dividedBy(crowded ? 10 : 1));
+    Instant endedBefore = crowded ? now : now.minus(settings.deduplicationWindow());
+    round =
+        run(
+            List.of(),
+            connection -> {
+              hasRetention = retention.find(connection, tenant).isPresent();
+              LeaseLedger leases = state.leases();
+              ShareUsageTable.deleteClosed(
+                  connection,
+                  tenant,
+                  leases.lastId(),
+                  leases.all().map(it -> it.share().id()).toList());
+              return EndedRunCounters.find(
+                  connection, tenant, budgets, state, endedBefore, !crowded);
+            });
+    return Optional.of(round);
+  }
+
+  /** Returns whether the row with this number should carry the state over. */
+  boolean trimsAt(long row) {
+    return hasRetention && row % settings.snapshotEvery() == 0;
+  }
+
+  /** Deletes expired rows before one that carries the state over, once the views have read them. */
+  void trimJournal(String entity, long carriedAt, Instant now) {
+    var _ =
+        run(
+            0,
+            connection ->
+                Sql.update(
+                    connection,
+                    """
+        delete from event_journal_live where persistence_id = ? and sequence_number <= (
+          select max(sequence_number) from (
+            select j.sequence_number, j.write_timestamp
+            from event_journal_live j join entity_head h using (persistence_id)
+            where j.persistence_id = ? and j.sequence_number < least(?, h.seq_nr)
+            order by j.sequence_number limit ?) oldest
+          where write_timestamp < ?)
+        """,
+                    entity,
+                    entity,
+                    carriedAt,
+                    MAX_DELETED_ROWS,
+                    retention
+                        .find(connection, tenant)
+                        .map(now::minus)
+                        .orElse(Instant.EPOCH)
+                        .toEpochMilli()));
+  }
+
+  private <T> CompletableFuture<T> run(T ifFailed, Database.Work<T> work) {
+    return database
+        .call(work)
+        .exceptionally(
+            failure -> {
+              LOG.warn(
+                  "The quota data of tenant {} cannot be cleaned up now: {}",
+                  tenant,
+                  failure.toString());
+              return ifFailed;
+            })
+        .toCompletableFuture();
+  }
+}
