@@ -30,7 +30,8 @@ interface WalkthroughChecks {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"A model call", "A tool call", "A crew message"})
+  @ValueSource(
+      strings = {"A model call without a run", "A model call", "A tool call", "A crew message"})
   default void eachStepOfAPathIsReachedFromAnEarlierOneOrFromTheRunLoop(String heading)
       throws IOException {
     assertThat(unreached(steps(RUN_LOOP), steps(heading))).isEmpty();

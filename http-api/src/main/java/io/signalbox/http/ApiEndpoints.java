@@ -73,6 +73,7 @@ final class ApiEndpoints {
             streamLimiter,
             dependencies.models(),
             dependencies.sharedServices().threads(),
+            dependencies.directCalls(),
             clock);
     RouteContext context =
         new RouteContext(

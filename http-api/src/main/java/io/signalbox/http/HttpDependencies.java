@@ -14,6 +14,7 @@ import io.signalbox.protocol.access.SignOnServices;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.calllog.DirectModelCalls;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.event.EventCommand;
@@ -64,6 +65,7 @@ public record HttpDependencies(
     ResourceKindRegistry resourceKinds,
     Function<RouteContext, List<HttpEndpoint>> extensionRoutes,
     ModelDirectory models,
+    DirectModelCalls directCalls,
     ExternalResources externalResources,
     Supplier<String> prometheus,
     Supplier<List<HealthCheck>> health,

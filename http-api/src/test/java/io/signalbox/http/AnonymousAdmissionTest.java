@@ -55,6 +55,7 @@ class AnonymousAdmissionTest {
             dependencies.resourceKinds(),
             dependencies.extensionRoutes(),
             dependencies.models(),
+            dependencies.directCalls(),
             dependencies.externalResources(),
             dependencies.prometheus(),
             dependencies.health(),

@@ -9,6 +9,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.audit.GateCommand;
+import io.signalbox.protocol.calllog.DirectModelCalls;
 import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.reference.ExternalResources;
 import io.signalbox.protocol.run.RunCommand;
@@ -104,6 +105,7 @@ final class TestHttpServer {
             () -> Map.of("ticket", new TicketDetectorSpec()), Set.of("openai")),
         _ -> List.of(),
         ModelDirectory.EMPTY,
+        DirectModelCalls.NONE,
         ExternalResources.NONE,
         () -> "# metrics\n",
         () -> List.of(new HealthCheck("database", true, "")),

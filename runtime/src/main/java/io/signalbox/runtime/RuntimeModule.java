@@ -9,13 +9,17 @@ import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.audit.GateCommand;
 import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.calllog.CallJournal;
+import io.signalbox.protocol.calllog.DirectModelCalls;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.guardrail.PseudonymStore;
+import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.notify.ApprovalLinkCommand;
 import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.outage.DatabaseOutage;
+import io.signalbox.protocol.quota.BudgetLeases;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaRequester;
@@ -24,6 +28,7 @@ import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.QuotaPrefetcher;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.CpuScheduler;
+import io.signalbox.protocol.thread.ModelCallRecorder;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer;
 import io.signalbox.protocol.view.ViewQuery;
@@ -53,6 +58,7 @@ import io.signalbox.runtime.quota.BudgetLeaseService;
 import io.signalbox.runtime.quota.QuotaEntity;
 import io.signalbox.runtime.recording.PostgresReplayStore;
 import io.signalbox.runtime.retention.RetentionActor;
+import io.signalbox.runtime.run.direct.DirectCallService;
 import io.signalbox.runtime.run.entity.CrashLoopDetector;
 import io.signalbox.runtime.run.entity.RunDependencies;
 import io.signalbox.runtime.run.entity.RunEntity;
@@ -71,6 +77,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -110,6 +117,7 @@ public final class RuntimeModule {
       AuditArchive audit,
       Function<String, CompletionStage<ModelCallRules>> modelCallRules,
       TenantConnectionSource connections,
+      DirectModelCalls directCalls,
       Supplier<Set<String>> continuingTenants,
       TranscriptAnalyzer transcripts) {}
 
@@ -135,6 +143,7 @@ public final class RuntimeModule {
    *     others
    * @param quotaReserver reserves quota for calls while their event batch is being written
    * @param dispatcher executes external calls
+   * @param modelCalls executes the model calls that have no run
    * @param blobs stores large values
    * @param administrator the admin key, if there is one
    * @param isHomedElsewhere tests whether a tenant's home is another cluster
@@ -151,6 +160,8 @@ public final class RuntimeModule {
       QuotaPrefetcher quotaReserver,
       QuotaRequester quotaRequester,
       ActorRef<Perform> dispatcher,
+      BiFunction<Perform, ModelCallRecorder, RunCommand.Performed> modelCalls,
+      CallJournal callJournal,
       BlobStore blobs,
       Optional<AdminCredential> administrator,
       Predicate<String> isHomedElsewhere,
@@ -158,7 +169,7 @@ public final class RuntimeModule {
       ExtensionEraser extensions) {
     InstantSource clock = InstantSource.system();
     ContentKeyStore keys = ContentKeyStore.of(Adapter.toClassic(system));
-    var _ = BudgetLeaseService.start(system, quotaRequester, clock);
+    BudgetLeases leases = BudgetLeaseService.start(system, quotaRequester, clock);
     UnreadableEntityTable.start(system, database);
     Expressions.setLimits(settings.expressions());
     Catalog catalog =
@@ -234,7 +245,8 @@ public final class RuntimeModule {
                 .withSettings(withoutAutoPassivation(system)));
     AffectedRunMonitor.start(system, database);
     SharedServicesModule.scheduleMaintenance(system, "erasure hooks", extensions::cleanBatch);
-    if (Cluster.get(system).selfMember().hasRole(NodeRole.RUNTIME.text())) {
+    boolean executesCalls = Cluster.get(system).selfMember().hasRole(NodeRole.RUNTIME.text());
+    if (executesCalls) {
       startBackgroundWork(system, database, settings, clock);
     }
     return new Services(
@@ -266,6 +278,15 @@ public final class RuntimeModule {
                 .load(tenant)
                 .thenApply(it -> it.forModelCalls(settings.isMetadataOnly(tenant))),
         catalog.tenantRules().connections(),
+        executesCalls
+            ? new DirectCallService(
+                parts,
+                callJournal,
+                leases,
+                modelCalls,
+                LiveExchanges.of(system),
+                DatabaseOutage.of(system))
+            : DirectModelCalls.NONE,
         () -> catalog.tenantRules().continuingTenants(DatabaseOutage.of(system).settings()),
         new BackgroundTranscriptAnalyzer(catalog.tenantRules()::load));
   }

@@ -15,6 +15,7 @@ import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.thread.HeldReplyStore;
 import io.signalbox.protocol.thread.ThreadStore;
 import java.time.Duration;
@@ -84,6 +85,13 @@ record DeliveredResponseFinder(
   }
 
   private List<LocalCallDecision> decisions(HeldReplyStore.Call call) {
+    if (call.number() == 0) {
+      // A logged call can be read as a run, but it cannot be followed.
+      return Blocking.await(runs.get(call.run()).thenCompose(it -> runs.loadBlobs(call.run(), it)))
+          .output()
+          .flatMap(LocalCallDecisions::find)
+          .orElseThrow(ModelProblems::previousResponseNotFound);
+    }
     RunReply.IsCall state =
         runs.askCall(
                 call.run(),

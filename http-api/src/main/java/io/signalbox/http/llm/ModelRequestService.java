@@ -13,12 +13,14 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResponseRenderer;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.llm.exchange.AdmittedRequest;
+import io.signalbox.http.llm.exchange.DirectCallClient;
 import io.signalbox.http.llm.exchange.HeldReplyTenants;
 import io.signalbox.http.llm.exchange.InlineExchangeFinder;
 import io.signalbox.http.llm.exchange.ModelExchangeService;
 import io.signalbox.http.runs.FreezeGuard;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.ModelPermissions;
+import io.signalbox.protocol.calllog.DirectModelCalls;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
@@ -54,6 +56,7 @@ public final class ModelRequestService {
       LongLivedConnectionLimiter streamLimiter,
       ModelDirectory directory,
       ThreadStore threads,
+      DirectModelCalls directCalls,
       InstantSource clock) {
     this.system = system;
     this.exchanges =
@@ -61,6 +64,7 @@ public final class ModelRequestService {
             jobs,
             threads,
             LiveExchanges.of(system),
+            new DirectCallClient(system, directCalls),
             ClientConnections.of(system),
             directory,
             new HeldReplyTenants(system, threads.heldReplies()),

@@ -5,6 +5,8 @@ import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.calllog.AdoptCall;
+import io.signalbox.protocol.calllog.CallStart;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
@@ -174,6 +176,24 @@ public final class RunEntityClient {
                 return awaitStarted(run, deadline, timedOut);
               }
               throw new CompletionException(StageFailures.unwrap(failure));
+            });
+  }
+
+  /**
+   * Makes a run of a logged call that must wait, and returns it once it has settled. The command is
+   * repeated until the time is up, because the call's reply has been paid for.
+   */
+  public CompletionStage<RunView> adopt(
+      CallStart start, RunCommand.Performed answer, Duration maxWait) {
+    long begin = System.nanoTime();
+    return ask(start.run(), answer, (stored, replyTo) -> new AdoptCall(start, stored, replyTo))
+        .exceptionallyCompose(
+            failure -> {
+              Duration remaining = maxWait.minusNanos(System.nanoTime() - begin).minus(RETRY_DELAY);
+              return StageFailures.unwrap(failure) instanceof TimeoutException
+                      && remaining.isPositive()
+                  ? Patterns.after(RETRY_DELAY, system, () -> adopt(start, answer, remaining))
+                  : CompletableFuture.failedStage(failure);
             });
   }
 

@@ -11,6 +11,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.catalog.CatalogCommand;
@@ -247,13 +248,16 @@ public final class RunStarter {
         call.caller().id(),
         startRequest.hidden(),
         Optional.empty(),
-        Optional.of(
-            call.caller()
-                .caller()
-                .withOwner(
-                    call.request().getAttribute(INHERITED_OWNER).orElseGet(call.caller()::owner))),
+        Optional.of(callerOf(call)),
         found.catalog(),
         call.request().getAttribute(ApiCall.SPAN));
+  }
+
+  /** Returns the caller that a run records for this request. */
+  public static Caller callerOf(ApiCall call) {
+    return call.caller()
+        .caller()
+        .withOwner(call.request().getAttribute(INHERITED_OWNER).orElseGet(call.caller()::owner));
   }
 
   private CompletionStage<RunView> startRun(

@@ -57,6 +57,11 @@ public record CallStart(
         request.tags());
   }
 
+  /** Returns the same start with another target. */
+  public CallStart withTarget(String other) {
+    return new CallStart(run, at, caller, trace, model, other, node, request);
+  }
+
   /** Returns the same start with another request. */
   public CallStart with(Request other) {
     return new CallStart(run, at, caller, trace, model, target, node, other);

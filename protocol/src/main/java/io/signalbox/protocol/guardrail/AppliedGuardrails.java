@@ -13,6 +13,13 @@ public record AppliedGuardrails(Guardrail.Location where, List<Guardrail> rules,
     rules = List.copyOf(rules);
   }
 
+  /** Returns whether any check may replace a value with a pseudonym. */
+  public boolean redacts() {
+    return rules.stream()
+        .flatMap(rule -> rule.checks().stream())
+        .anyMatch(it -> it.action() == GuardrailAction.REDACT);
+  }
+
   /** Returns whether any check inspects the stage. */
   public boolean inspects(GuardrailStage stage) {
     return rules.stream()

@@ -13,18 +13,12 @@ import java.util.Optional;
 public interface ModelCallRecorder {
 
   /**
-   * An attempt that is about to be sent.
-   *
-   * @param number counts from 1, including the models that were skipped or refused
-   * @param model {@code provider/model}
-   */
-  record AttemptStart(int number, String model) {}
-
-  /**
    * Records an attempt whose budgets are reserved. If this throws, nothing is sent and the
    * reservation is returned. A run or a session has journalled the start already.
+   *
+   * @param ifLost the entries that count if the call never ends; the last is this attempt's
    */
-  default void started(AttemptStart attempt) {}
+  default void started(List<ModelCallRecord> ifLost) {}
 
   /** Records attempts that have ended, and the response of the last one if it is to be stored. */
   void ended(List<ModelCallRecord> attempts, Optional<ThreadStore.Response> response);

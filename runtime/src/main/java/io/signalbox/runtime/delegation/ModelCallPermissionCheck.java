@@ -12,7 +12,6 @@ import io.signalbox.protocol.model.ModelNames;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.thread.ModelCallReference;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -34,18 +33,25 @@ public final class ModelCallPermissionCheck {
 
   public static Result check(
       Permissions rights, Set<String> routes, String model, JsonNode request) {
-    List<String> meanings = meanings(routes, model, request);
+    Result result = checkModel(rights, routes, model, apiOf(request));
+    if (result instanceof Result.Denied) {
+      return result;
+    }
+    return providerTools(request)
+        .filter(type -> !ModelPermissions.allowsProviderTool(rights, type))
+        .findFirst()
+        .<Result>map(type -> new Result.Denied(ModelPermissions.providerToolPermission(type)))
+        .orElse(result);
+  }
+
+  /** Checks only the model, for a request whose endpoint has checked its provider tools. */
+  public static Result checkModel(
+      Permissions rights, Set<String> routes, String model, ModelApi api) {
+    List<String> meanings = meanings(routes, model, api);
     List<String> permitted =
         meanings.stream().filter(it -> ModelPermissions.allows(rights, model, it)).toList();
     if (permitted.isEmpty()) {
       return new Result.Denied(ModelPermissions.permission(model));
-    }
-    Optional<String> tool =
-        providerTools(request)
-            .filter(type -> !ModelPermissions.allowsProviderTool(rights, type))
-            .findFirst();
-    if (tool.isPresent()) {
-      return new Result.Denied(ModelPermissions.providerToolPermission(tool.get()));
     }
     // The executor chooses among the meanings. Unless all are permitted, it gets a permitted one.
     return new Result.Allowed(permitted.equals(meanings) ? model : permitted.getFirst());
@@ -53,11 +59,17 @@ public final class ModelCallPermissionCheck {
 
   /** Returns the qualified names for which the model's name can stand in this request. */
   public static List<String> meanings(Set<String> routes, String model, JsonNode request) {
+    return meanings(routes, model, apiOf(request));
+  }
+
+  private static List<String> meanings(Set<String> routes, String model, ModelApi api) {
     return routes.contains(model)
         ? List.of(ModelRoute.PREFIX + model)
-        : ModelNames.candidates(
-            ModelCallReference.find(request).map(ModelCallReference::api).orElse(ModelApi.CHAT),
-            model);
+        : ModelNames.candidates(api, model);
+  }
+
+  private static ModelApi apiOf(JsonNode request) {
+    return ModelCallReference.find(request).map(ModelCallReference::api).orElse(ModelApi.CHAT);
   }
 
   /** A stored request has no such tools here, because its endpoint checked them. */

@@ -103,6 +103,10 @@ record PostgresHeldReplyStore(Database database) implements HeldReplyStore {
   @Override
   public boolean handOut(
       Call call, String responseId, boolean isExclusive, Owner owner, List<String> clientIds) {
+    if (!isExclusive) {
+      // The reply may be that of a logged call, whose row is written a moment after its end.
+      CallLogBarrier.await(database);
+    }
     String tenant = call.run().tenant();
     String keys =
         ColumnArrays.literal(clientIds.stream().map(it -> CallInsert.clientKey(tenant, owner, it)));

@@ -61,8 +61,8 @@ final class ModelCallReport implements ModelCallRecorder, AutoCloseable {
   }
 
   @Override
-  public void started(AttemptStart attempt) {
-    recorder.started(attempt);
+  public void started(List<ModelCallRecord> ifLost) {
+    recorder.started(Stream.concat(attempts.stream(), ifLost.stream()).toList());
   }
 
   @Override

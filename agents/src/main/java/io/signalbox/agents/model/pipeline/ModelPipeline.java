@@ -7,8 +7,10 @@ import io.signalbox.agents.model.routing.ModelFallbackRouter.Attempt;
 import io.signalbox.agents.model.routing.ModelFallbackRouter.RoutingRequest;
 import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.agents.tool.quota.QuotaAccounting;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -68,8 +70,7 @@ public record ModelPipeline(
       if (refusal.isPresent()) {
         return ProviderResult.unsent(refusal.get());
       }
-      recorder.started(
-          new ModelCallRecorder.AttemptStart(attempt.number(), attempt.target().model()));
+      recorder.started(List.of(toLostEntry(call, attempt)));
       Instant startedAt = clock.instant();
       budgets.markSent();
       result = call.send(attempt, budgets.limit());
@@ -79,6 +80,22 @@ public record ModelPipeline(
     observe(call, attempt, entry, result);
     recorder.ended(List.of(entry), Optional.empty());
     return result;
+  }
+
+  private ModelCallRecord toLostEntry(ModelCall<?, ?> call, Attempt attempt) {
+    ModelCallRecord.Result lost =
+        new ModelCallRecord.Result(
+            ModelCallRecord.LOST_STATUS,
+            ErrorCode.NODE_LOST.asField(),
+            clock.instant(),
+            Duration.ZERO,
+            Optional.empty(),
+            false);
+    return call.caller()
+        .entry(
+            attempt.target().model(),
+            lost,
+            new ProviderResult.Consumption(TokenUsage.NONE, Optional.empty()));
   }
 
   private <T> ModelCallRecord toEntry(

@@ -1,8 +1,11 @@
 package io.signalbox.http.llm.exchange;
 
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.thread.ThreadStore;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
@@ -41,6 +44,10 @@ public record AdmittedRequest(
 
   AdmittedRequest withRequest(ClientRequest other) {
     return new AdmittedRequest(other, form, threadName, tags, keepContent, replacedResponseId);
+  }
+
+  ThreadStore.Submission toSubmission(RunId run, Owner owner) {
+    return new ThreadStore.Submission(run, owner, threadName, request, keepContent);
   }
 
   boolean isForAgent() {

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
  * meanwhile. Methods block, and only one thread may use an instance.
  */
 final class ModelCallFollower {
-  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(5);
+  static final Duration POLL_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RETRY_AFTER = Duration.ofSeconds(10);
 
   private final RunEntityClient runs;

@@ -215,7 +215,7 @@ final class ModelExchange implements ExchangeChannel {
         begun
             ? now - lastWriteNanos > KEEP_ALIVE_INTERVAL.toNanos()
             : beginNow || now - startNanos > MAX_WAIT_FOR_STATUS.toNanos();
-    if (!isDue) {
+    if (!isDue || ended.isDone()) {
       return;
     }
     ClientRequest request = admitted.request();

@@ -17,6 +17,7 @@ import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Sha256;
+import io.signalbox.protocol.calllog.DirectModelCalls;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
@@ -34,6 +35,7 @@ import io.signalbox.protocol.thread.ModelCallReference.Delivery;
 import io.signalbox.protocol.thread.ModelCallReference.StoredResponse;
 import io.signalbox.protocol.thread.StoredRequest;
 import io.signalbox.protocol.thread.ThreadStore;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,18 +45,22 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 
 /**
- * Starts model and agent calls, either inside a job or as runs of their own, and delivers their
- * responses. A response's tool calls and final events are sent only after its outcome is
+ * Starts model and agent calls, inside a job, as runs of their own or without a run, and delivers
+ * their responses. A response's tool calls and final events are sent only after its outcome is
  * journalled, so a client never acts on a response that could still be lost.
  */
 public record ModelExchangeService(
     JobService jobs,
     ThreadStore threads,
     LiveExchanges live,
+    DirectCallClient direct,
     ClientConnections connections,
     ModelDirectory directory,
     HeldReplyTenants heldTenants,
     InstantSource clock) {
+
+  /** A run can take over a held call for this long, which outlasts the loss of its node. */
+  private static final Duration ADOPTION_TIMEOUT = Duration.ofMinutes(2);
 
   /** A job can have the same approved reply made anew this often. */
   private static final int MAX_REPETITIONS = 100;
@@ -120,14 +126,15 @@ public record ModelExchangeService(
 
     Optional<ModelRequestHold> hold =
         inJob ? ModelRequestHold.find(jobs, threads, call, admitted.request()) : Optional.empty();
+    boolean isDirect = delivery == Delivery.ONCE && direct.accepts(admitted);
     // A request that is held can be stored only when it has its tool results.
     Optional<JsonNode> input =
-        hold.isEmpty() && joined.isEmpty()
+        hold.isEmpty() && joined.isEmpty() && !isDirect
             ? Optional.of(store(call, admitted, target, exchange))
             : Optional.empty();
 
     CompletionStage<Done> closed = exchange.closed();
-    live.register(run, id, exchange, exchange::abort, closed);
+    var cancellation = live.register(run, id, exchange, exchange::abort, closed);
     connections.watch(call.request(), exchange::isSilent, exchange::onClientGone, closed);
     boolean hasOutcome = false;
     try {
@@ -138,12 +145,22 @@ public record ModelExchangeService(
       if (admitted.isForAgent() && delivery != Delivery.IDEMPOTENT) {
         exchange.setAgentRun(Optional.of(run));
       }
-      Concluded concluded =
-          inJob
-              ? askInJob(call, complete, with.get(), exchange, wait)
-              : joined.isPresent()
-                  ? join(run, complete, exchange, wait)
-                  : askInOwnRun(call, run, complete, with.get(), exchange, wait);
+      Concluded concluded;
+      if (inJob) {
+        concluded = askInJob(call, complete, with.get(), exchange, wait);
+      } else if (joined.isPresent()) {
+        concluded = join(run, complete, exchange, wait);
+      } else {
+        DirectModelCalls.Result result =
+            isDirect
+                ? direct.call(call, run, complete, exchange, cancellation)
+                : new DirectModelCalls.Result.Unsent();
+        concluded =
+            continueInRun(
+                result,
+                () -> startRun(call, run, complete, with.get()),
+                follower(run, complete, exchange, wait));
+      }
       hasOutcome = true;
       if (admitted.isForAgent()) {
         exchange.setAgentRun(Optional.of(ReplyDelivery.agentRun(run, concluded.call())));
@@ -189,13 +206,7 @@ public record ModelExchangeService(
         counts || inline || admitted.isForAgent()
             ? new ThreadStore.Receipt(
                 new StoredRequest("", ""), CompletableFuture.completedStage(Done.getInstance()))
-            : threads.store(
-                new ThreadStore.Submission(
-                    target.run(),
-                    call.caller().owner(),
-                    admitted.threadName(),
-                    admitted.request(),
-                    admitted.keepContent()));
+            : threads.store(admitted.toSubmission(target.run(), call.caller().owner()));
     TranslationLosses losses = new TranslationLosses();
     JsonNode input =
         admitted.isForAgent()
@@ -237,18 +248,26 @@ public record ModelExchangeService(
     return new Concluded(follower(run, admitted, exchange, wait).followRun(current), 0);
   }
 
-  private Concluded askInOwnRun(
-      ApiCall call,
-      RunId run,
-      AdmittedRequest admitted,
-      JsonNode input,
-      ModelExchange exchange,
-      HeldReplyWait wait) {
-    CompletionStage<RunView> settled =
-        jobs.starter()
-            .startAs(
-                call, run, workflow(admitted, input), Optional.of(ChatFormat.MAX_CALL_DURATION));
-    return new Concluded(follower(run, admitted, exchange, wait).followRun(settled), 0);
+  /** Has a run finish the call, unless it has ended without one. */
+  private Concluded continueInRun(
+      DirectModelCalls.Result result,
+      Supplier<CompletionStage<RunView>> start,
+      ModelCallFollower follower) {
+    Outcome outcome =
+        switch (result) {
+          case DirectModelCalls.Result.Ended it -> it.outcome();
+          case DirectModelCalls.Result.Held it ->
+              follower.followRun(
+                  jobs.modules().runs().adopt(it.start(), it.answer(), ADOPTION_TIMEOUT));
+          case DirectModelCalls.Result.Unsent _ -> follower.followRun(start.get());
+        };
+    return new Concluded(outcome, 0);
+  }
+
+  private CompletionStage<RunView> startRun(
+      ApiCall call, RunId run, AdmittedRequest admitted, JsonNode input) {
+    return jobs.starter()
+        .startAs(call, run, workflow(admitted, input), Optional.of(ChatFormat.MAX_CALL_DURATION));
   }
 
   private Concluded askInJob(

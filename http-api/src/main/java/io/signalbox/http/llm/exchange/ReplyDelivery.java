@@ -80,7 +80,9 @@ record ReplyDelivery(
     boolean isExclusive =
         LocalCallDecisions.hasApproval(decisions)
             || (hold.hasBegun() && decisions.stream().anyMatch(LocalCallDecision::allowed));
-    if (stored.isPresent() && (isExclusive || hold.hasBegun() || rewriter.changesReply())) {
+    // Only the Responses API can refer to a reply, and must then get it as it was changed.
+    boolean keepsChanges = rewriter.changesReply() && rewriter.api() == ModelApi.RESPONSES;
+    if (stored.isPresent() && (isExclusive || hold.hasBegun() || keepsChanges)) {
       boolean isFirst =
           hold.handOut(
               origin, stored.get().id(), isExclusive, clientIds(rewriter), this::requireClient);

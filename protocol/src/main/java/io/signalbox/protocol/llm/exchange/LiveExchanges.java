@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.Done;
@@ -187,10 +188,20 @@ public final class LiveExchanges implements Extension {
 
   /** Executes a model call, which counts among {@link #calls} meanwhile. */
   public void whileCalling(Runnable call) {
+    var _ =
+        countAsCall(
+            () -> {
+              call.run();
+              return Done.getInstance();
+            });
+  }
+
+  /** Like {@link #whileCalling}, but returns the call's result. */
+  public <T> T countAsCall(Supplier<T> call) {
     CompletableFuture<Done> work = calls.begin();
     callingThreads.add(Thread.currentThread());
     try {
-      call.run();
+      return call.get();
     } finally {
       callingThreads.remove(Thread.currentThread());
       work.complete(Done.getInstance());

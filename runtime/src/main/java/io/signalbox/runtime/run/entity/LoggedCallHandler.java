@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.entity;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.calllog.AdoptCall;
 import io.signalbox.protocol.calllog.CallEnd;
 import io.signalbox.protocol.calllog.CallStart;
 import io.signalbox.protocol.calllog.LoggedCall;
@@ -142,6 +143,28 @@ final class LoggedCallHandler {
           Patterns.after(POLL_INTERVAL, context.getSystem(), () -> journal.findLoggedCall(run)));
     }
     return pekkoEffects.noReply();
+  }
+
+  /** Journals the start of a call that must wait, and then decides its answer like any other. */
+  ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> adopt(AdoptCall request) {
+    RunEventBatch first = LoggedCallHistory.started(request.start());
+    // The due time wakes the run if this node is lost before the answer is journalled.
+    RunEventBatch batch =
+        new RunEventBatch(
+            first.firstSeq(),
+            first.at(),
+            "",
+            first.facts(),
+            first.status(),
+            Optional.of(first.at()));
+    return pekkoEffects
+        .persist(cipher.encrypt(batch, true))
+        .thenRun(
+            (PersistedRun _) -> {
+              responder.await(request.replyTo());
+              context.getSelf().tell(request.answer());
+            })
+        .thenNoReply();
   }
 
   /** The rows are one write, so the journal never holds a call that seems to be in flight. */

@@ -4,6 +4,7 @@ import static io.signalbox.runtime.run.entity.RunInputMapper.toInput;
 
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.calllog.AdoptCall;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -95,6 +96,14 @@ final class RunCommandRouter {
           when request.order().replaces().isPresent() && state.begun().isEmpty() ->
           origin.readPredecessor(request);
       case RunCommand.Start request -> origin.start(persisted, request, Optional.empty());
+      case AdoptCall request -> {
+        calls.onOutcome(state, request.answer());
+        if (persisted.head().isEmpty()) {
+          yield loggedCalls.adopt(request);
+        }
+        queue.add(toInput(request.answer()));
+        yield await(state, request.replyTo());
+      }
       // "Not found" would tell a cancelling parent that this run will never start.
       case RunCommand.Control request
           when responder.isReadInProgress() && state.begun().isEmpty() ->

@@ -27,7 +27,7 @@ import kamon.trace.SpanBuilder;
  * Records metrics and spans for the runs and agent messages that a journalled batch has ended.
  * Spans use the journal's times, whichever node saw them begin. It never blocks.
  */
-final class RunTelemetry {
+public final class RunTelemetry {
   private static final Metric.Counter ENDED =
       Kamon.counter("signalbox.runs.ended", "Runs that ended, by final status");
   private static final Metric.Counter UNKNOWN_OUTCOMES =
@@ -65,8 +65,7 @@ final class RunTelemetry {
     }
     endedCalls.forEach((id, error) -> finishAgentSpan(run, before, id, error, batch.at()));
     if (batch.status().ended() && !RunViews.status(before).ended()) {
-      ENDED.withTag("status", batch.status().text()).increment();
-      finishRunSpan(run, after.startInfo(), batch.status(), batch.at());
+      recordEnd(run, after.startInfo(), batch.status(), batch.at());
     }
   }
 
@@ -85,8 +84,10 @@ final class RunTelemetry {
     }
   }
 
-  private static void finishRunSpan(
+  /** Counts the end of a run or of a logged call, and reports its span. */
+  public static void recordEnd(
       RunId run, RunStartInfo startInfo, RunStatus status, Instant endedAt) {
+    ENDED.withTag("status", status.text()).increment();
     SpanId id = startInfo.span(run);
     SpanBuilder span =
         span("invoke_workflow", startInfo.workflow().name(), run, id)

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.entity;
 
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.calllog.AdoptCall;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -39,6 +40,7 @@ final class UnreadableRunCommands {
           case RunCommand.Fork it -> it.replyTo();
           case RunCommand.Drive it -> it.replyTo();
           case RunCommand.Follow it -> it.replyTo();
+          case AdoptCall it -> it.replyTo();
           default -> null;
         });
   }

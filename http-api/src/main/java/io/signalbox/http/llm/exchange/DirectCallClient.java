@@ -1,0 +1,58 @@
+package io.signalbox.http.llm.exchange;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.runs.RunStarter;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.calllog.DirectModelCalls;
+import io.signalbox.protocol.llm.exchange.ExchangeRelayCommand;
+import io.signalbox.protocol.llm.exchange.LiveExchanges;
+import io.signalbox.protocol.run.RunEvent;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** Makes a call without a run for a waiting client, and keeps its connection open meanwhile. */
+public record DirectCallClient(ActorSystem<?> system, DirectModelCalls calls) {
+
+  /** Returns whether the call of a client that cannot come back may go without a run. */
+  boolean accepts(AdmittedRequest admitted) {
+    return !admitted.isForAgent()
+        && admitted.form() != AdmittedRequest.Form.TOKEN_COUNT
+        && LiveExchanges.of(system).allNodesReadCallLog();
+  }
+
+  /** Makes the call on this thread. */
+  DirectModelCalls.Result call(
+      ApiCall call,
+      RunId run,
+      AdmittedRequest admitted,
+      ModelExchange exchange,
+      CompletionStage<ExchangeRelayCommand.Step.Cancel> cancellation) {
+    CompletionStage<RunEvent.RunCancelled> cancelled =
+        cancellation.thenApply(it -> new RunEvent.RunCancelled(it.by(), it.reason()));
+    var _ = cancelled.thenRun(exchange::cancel);
+    Duration interval = ModelCallFollower.POLL_TIMEOUT;
+    Cancellable keepAlive =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(
+                interval, interval, () -> exchange.keepAlive(false), system.executionContext());
+    try {
+      return calls.call(
+          new DirectModelCalls.Request(
+              admitted.toSubmission(run, call.caller().owner()),
+              RunStarter.callerOf(call),
+              call.request().getAttribute(ApiCall.SPAN),
+              admitted.tags(),
+              cancelled),
+          stored -> {
+            exchange.addHeader("Signalbox-Thread", stored.thread());
+            exchange.offer(admitted.request(), CompletableFuture.completedStage(stored));
+          });
+    } finally {
+      keepAlive.cancel();
+    }
+  }
+}
