@@ -12,7 +12,7 @@ tests:
       - { series: 'signalbox_cluster_members{job="signalbox",instance="b"}', values: '1x60' }
       # A second, healthy cluster. Its size must not affect the alerts of the first.
       - { series: 'signalbox_cluster_members{job="other signalbox",instance="c"}', values: '3x60' }
-      - { series: 'signalbox_views_lag{job="signalbox",instance="a"}', values: '20000x60' }
+      - { series: 'signalbox_views_age_seconds{job="signalbox",instance="a"}', values: '90x60' }
       - { series: 'signalbox_http_requests_total{job="signalbox",status="503"}', values: '0+10x60' }
       - { series: 'signalbox_http_requests_total{job="signalbox",status="500"}', values: '0+1x60' }
       - { series: 'signalbox_http_requests_total{job="signalbox",status="200"}', values: '0+100x60' }
@@ -28,6 +28,45 @@ tests:
       - { series: 'signalbox_runs_unsettled{job="signalbox",instance="a"}', values: '1x60' }
       - { series: 'signalbox_runs_ended_total{job="signalbox",status="faulted"}', values: '0+2x60' }
       - { series: 'signalbox_runs_ended_total{job="signalbox",status="completed"}', values: '0+8x60' }
+      - { series: 'signalbox_model_time_to_first_token_seconds_bucket{job="signalbox",model="m",le="30"}', values: '0+1x60' }
+      - { series: 'signalbox_model_time_to_first_token_seconds_bucket{job="signalbox",model="m",le="60"}', values: '0+10x60' }
+      - { series: 'signalbox_model_time_to_first_token_seconds_bucket{job="signalbox",model="m",le="+Inf"}', values: '0+10x60' }
+      - { series: 'signalbox_database_operation_duration_seconds_bucket{job="signalbox",le="0.25"}', values: '0+50x60' }
+      - { series: 'signalbox_database_operation_duration_seconds_bucket{job="signalbox",le="1"}', values: '0+100x60' }
+      - { series: 'signalbox_database_operation_duration_seconds_bucket{job="signalbox",le="+Inf"}', values: '0+100x60' }
+      - { series: 'signalbox_model_cost_microdollars_total{job="signalbox",team="t"}', values: '0+1000000x60' }
+      - { series: 'signalbox_budget_remaining_ratio{job="signalbox",budget="b"}', values: '0.05x60' }
+      - { series: 'signalbox_calllog_backlog{job="signalbox",instance="a"}', values: '20000x60' }
+      - { series: 'signalbox_calllog_spool_bytes{job="signalbox",instance="a"}', values: '1x60' }
+      - { series: 'signalbox_calllog_lost_total{job="signalbox",instance="a"}', values: '0+1x60' }
+      - { series: 'signalbox_calllog_rejected_total{job="signalbox",instance="a"}', values: '0+1x60' }
+      - { series: 'signalbox_retention_overdue_seconds{job="signalbox",kind="calls"}', values: '30000x60' }
+      # The healthy cluster stays within every threshold.
+      - { series: 'signalbox_model_time_to_first_token_seconds_bucket{job="other signalbox",model="m",le="30"}', values: '0+9x60' }
+      - { series: 'signalbox_model_time_to_first_token_seconds_bucket{job="other signalbox",model="m",le="60"}', values: '0+10x60' }
+      - { series: 'signalbox_model_time_to_first_token_seconds_bucket{job="other signalbox",model="m",le="+Inf"}', values: '0+10x60' }
+      - { series: 'signalbox_database_operation_duration_seconds_bucket{job="other signalbox",le="0.25"}', values: '0+99x60' }
+      - { series: 'signalbox_database_operation_duration_seconds_bucket{job="other signalbox",le="1"}', values: '0+100x60' }
+      - { series: 'signalbox_database_operation_duration_seconds_bucket{job="other signalbox",le="+Inf"}', values: '0+100x60' }
+      - { series: 'signalbox_model_cost_microdollars_total{job="other signalbox",team="t"}', values: '0+1000x60' }
+      - { series: 'signalbox_budget_remaining_ratio{job="other signalbox",budget="b"}', values: '0.5x60' }
+      - { series: 'signalbox_calllog_backlog{job="other signalbox",instance="a"}', values: '100x60' }
+      - { series: 'signalbox_calllog_spool_bytes{job="other signalbox",instance="a"}', values: '0x60' }
+      - { series: 'signalbox_calllog_lost_total{job="other signalbox",instance="a"}', values: '3x60' }
+      - { series: 'signalbox_calllog_rejected_total{job="other signalbox",instance="a"}', values: '0x60' }
+      - { series: 'signalbox_retention_overdue_seconds{job="other signalbox",kind="calls"}', values: '60x60' }
+      - { series: 'signalbox_model_calls_total{job="other signalbox",model="m",result="499"}', values: '0+5x60' }
     promql_expr_test:
-      - { expr: 'count by (alertstate) (count by (alertname, alertstate) (ALERTS))', eval_time: 14m, exp_samples: [{ labels: '{alertstate="firing"}', value: 16 }] }
+      - { expr: 'count by (alertstate) (count by (alertname, alertstate) (ALERTS))', eval_time: 14m, exp_samples: [{ labels: '{alertstate="firing"}', value: 25 }] }
       - { expr: 'count(ALERTS{job!="signalbox"}) or vector(0)', eval_time: 14m, exp_samples: [{ labels: '{}', value: 0 }] }
+  # Steady spending is no jump, however high it is.
+  - interval: 5m
+    input_series:
+      - { series: 'signalbox_model_cost_microdollars_total{job="signalbox",team="steady"}', values: '0+9000000x48' }
+      - { series: 'signalbox_model_cost_microdollars_total{job="signalbox",team="loop"}', values: '0+1000x40 40000+9000000x7' }
+    alert_rule_test:
+      - alertname: SignalboxSpendingJumps
+        eval_time: 4h
+        exp_alerts:
+          - exp_labels: { job: signalbox, team: loop, severity: warning }
+            exp_annotations: { summary: "loop spent more in an hour than in the whole day before." }

@@ -34,11 +34,11 @@ groups:
         annotations:
           summary: "The nodes of {{ $labels.job }} report different cluster sizes."
       - alert: SignalboxViewsBehind
-        expr: signalbox_views_lag > 10000
-        for: 5m
+        expr: signalbox_views_age_seconds > 60
+        for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "The views of {{ $labels.job }} lag {{ $value }} rows behind the journal."
+          summary: "The views of {{ $labels.job }} lag {{ $value | humanizeDuration }} behind the journal."
       - alert: SignalboxTurnsAway
         expr: sum by (job) (rate(signalbox_http_requests_total{status="503"}[5m])) > 0.01 * sum by (job) (rate(signalbox_http_requests_total[5m]))
         for: 5m
@@ -58,11 +58,11 @@ groups:
         annotations:
           summary: "The circuit breaker of tool {{ $labels.tool }} in {{ $labels.job }} is open."
       - alert: SignalboxModelsFail
-        expr: sum by (job, model) (rate(signalbox_model_calls_total{result!~"text|tool_calls"}[10m])) > 0.1 * sum by (job, model) (rate(signalbox_model_calls_total[10m]))
+        expr: sum by (job, provider, model) (rate(signalbox_model_calls_total{result!~"text|tool_calls|499"}[10m])) > 0.1 * sum by (job, provider, model) (rate(signalbox_model_calls_total[10m]))
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "More than 10% of the calls from {{ $labels.job }} to model {{ $labels.model }} are failing."
+          summary: "More than 10% of the calls from {{ $labels.job }} to model {{ $labels.provider }}/{{ $labels.model }} are failing."
       - alert: SignalboxHeapFull
         expr: signalbox_jvm_heap_used_bytes / signalbox_jvm_heap_max_bytes > 0.9
         for: 10m
@@ -98,3 +98,55 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "More than 10% of the runs in {{ $labels.job }} are failing."
+      - alert: SignalboxModelsSlow
+        expr: histogram_quantile(0.5, sum by (job, provider, model, le) (rate(signalbox_model_time_to_first_token_seconds_bucket[10m]))) > 30
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Half of the streams from {{ $labels.provider }}/{{ $labels.model }} take more than 30 seconds to begin."
+      - alert: SignalboxSpendingJumps
+        expr: sum by (job, team) (increase(signalbox_model_cost_microdollars_total[1h])) / 1e6 > 10 unless sum by (job, team) (increase(signalbox_model_cost_microdollars_total[1h])) < sum by (job, team) (increase(signalbox_model_cost_microdollars_total[1d] offset 1h))
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ or $labels.team \"Callers without a team\" }} spent more in an hour than in the whole day before."
+      - alert: SignalboxBudgetLow
+        expr: min by (job, tenant, budget, unit) (signalbox_budget_remaining_ratio) < 0.1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Budget {{ $labels.budget }} of tenant {{ $labels.tenant }} has less than 10% of its {{ $labels.unit }} left."
+      - alert: SignalboxDatabaseSlow
+        expr: histogram_quantile(0.9, sum by (job, pool, le) (rate(signalbox_database_operation_duration_seconds_bucket[5m]))) > 0.25
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "More than 10% of the database operations of {{ $labels.job }} take longer than 250 ms."
+      - alert: SignalboxCallLogBehind
+        expr: signalbox_calllog_backlog > 10000
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value }} call log entries that lists and usage do not show yet."
+      - alert: SignalboxCallsSpooled
+        expr: signalbox_calllog_spool_bytes > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} holds model calls that only its own disk has."
+      - alert: SignalboxCallsLost
+        expr: sum by (job) (increase(signalbox_calllog_lost_total[15m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Model calls of {{ $labels.job }} were lost with their node."
+      - alert: SignalboxCallLogRejects
+        expr: sum by (job) (increase(signalbox_calllog_rejected_total[15m])) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.job }} could not apply entries of its call log."
+      - alert: SignalboxRetentionBehind
+        expr: max by (job, kind) (signalbox_retention_overdue_seconds) > 21600
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} keeps {{ $labels.kind }} more than six hours beyond their retention time."

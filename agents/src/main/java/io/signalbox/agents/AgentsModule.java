@@ -47,6 +47,7 @@ import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.mcp.McpDirectRequest;
 import io.signalbox.protocol.notify.Notification;
+import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -172,7 +173,7 @@ public final class AgentsModule {
             accounts,
             models.providers().prices(),
             new ModelFallbackRouter(InstantSource.system()),
-            new ThreadStoreRecorder(sharedServices.threads(), () -> false),
+            new ThreadStoreRecorder(sharedServices.threads(), DatabaseOutage.of(system)::isAway),
             InstantSource.system());
     GuardrailEnforcer guardrails =
         GuardrailEnforcer.create(

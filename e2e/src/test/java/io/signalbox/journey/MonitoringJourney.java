@@ -21,10 +21,29 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that alerts and the dashboard query metrics that a running gateway exposes. */
 class MonitoringJourney {
   private static final Path MONITORING = Path.of("../deploy/monitoring");
+  private static final StubOpenAiModel MODEL = StubOpenAiModel.open();
 
   @RegisterExtension
   static final LiveGateway GATEWAY =
-      new LiveGateway("signalbox.agents.tools.egress.loopback = allowed");
+      new LiveGateway("signalbox.agents.tools.egress.loopback = allowed\n" + MODEL.settings());
+
+  @BeforeAll
+  static void streamWithinATeamsBudget() throws Exception {
+    try (RecordingService _ = MODEL.outside()) {
+      MODEL.answers(_ -> StubOpenAiModel.streams("Hello"));
+      Client admin = GATEWAY.client();
+      admin.put("/v1/teams/watched", "{members: ['user:ann'], models: ['openai/*']}").expect(201);
+      admin.put("/v1/budgets/watched", "{scope: 'team:watched', limits: {calls: 10}}").expect(201);
+      admin
+          .keyFor("user:ann", "")
+          .post(
+              "/v1/chat/completions",
+              Client.yaml(
+                      "{model: openai/m, stream: true, messages: [{role: user, content: xyzzy}]}")
+                  .toString())
+          .expect(200);
+    }
+  }
 
   @BeforeAll
   static void work() throws Exception {
@@ -66,6 +85,17 @@ class MonitoringJourney {
     try (Prometheus prometheus =
         Prometheus.start(folder, GATEWAY.client(), MONITORING.resolve("alerts.yaml"))) {
       prometheus.shows("ALERTS{alertname='SignalboxUnknownOutcome'}");
+      for (String sample :
+          List.of(
+              "cost_microdollars_total{LABELS} == 1e6",
+              "tokens_total{LABELS, direction='in'} == 90",
+              "cache_tokens_total{LABELS, direction='read'} == 40",
+              "time_to_first_token_seconds_count{LABELS} == 1",
+              "call_duration_seconds_bucket{LABELS, le='3600.0'} == 1")) {
+        prometheus.shows(
+            "signalbox_model_"
+                + sample.replace("LABELS", "provider='openai', model='m', team='watched'"));
+      }
       List<String> alerts = alerts().findValuesAsText("expr");
       for (String query : queries()) {
         assertThat(prometheus.ask(query).path("status").asText()).as(query).isEqualTo("success");

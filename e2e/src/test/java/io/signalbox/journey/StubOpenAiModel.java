@@ -41,6 +41,19 @@ record StubOpenAiModel(RecordingService outside) {
     return message("{content: '" + text + "'}");
   }
 
+  /** Returns a stream of which 40 input tokens came from the cache. */
+  static RecordingService.Said streams(String text) throws IOException {
+    String chunk =
+        """
+        {id: reply-1, model: m-1, choices: [{index: 0, delta: {content: '%s'}, finish_reason: stop}],
+         usage: {prompt_tokens: 90, completion_tokens: 10, prompt_tokens_details: {cached_tokens: 40}}}
+        """.formatted(text);
+    return new RecordingService.Said(
+        200,
+        "text/event-stream",
+        "data: " + Client.yaml(chunk) + "\n\ndata: [DONE]\n\n");
+  }
+
   static RecordingService.Said calls(String tool, String arguments) throws IOException {
     return message(
         "{tool_calls: [{function: {name: %s, arguments: '%s'}}]}"

@@ -3,6 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.journey.RecordingService.Said;
@@ -13,15 +14,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import kamon.Kamon;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Checks that an OpenTelemetry collector receives metrics and traces, and that tools receive the
  * trace context.
+ *
+ * <p>Longer than 300 lines because a process has one tracer, so these tests share one collector.
  */
 class TelemetryJourney {
   private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
@@ -30,6 +35,7 @@ class TelemetryJourney {
       open()
           .on("/v1/metrics", _ -> Said.json(200, "{}"))
           .on("/v1/traces", _ -> Said.json(200, "{}"))
+          .on("/chat", _ -> StubOpenAiModel.streams("xyzzy"))
           .on("/weather", _ -> Said.json(200, "{\"sky\": \"blue\"}"));
 
   @RegisterExtension
@@ -39,7 +45,8 @@ class TelemetryJourney {
           signalbox.telemetry { endpoint = "%s", headers = "x-team=edge%%20one" }
           signalbox.agents.tools.egress.loopback = allowed
           """
-              .formatted(OUTSIDE.url()));
+                  .formatted(OUTSIDE.url())
+              + new StubOpenAiModel(OUTSIDE).settings());
 
   private final Client client = GATEWAY.client();
 
@@ -131,6 +138,97 @@ class TelemetryJourney {
     assertThat(OUTSIDE.received("/v1/traces"))
         .allMatch(it -> !it.body().contains("xyzzy"))
         .allMatch(it -> it.header("x-team").orElse("").equals("edge one"));
+  }
+
+  private void askModel(String trace) throws Exception {
+    client
+        .post(
+            "/v1/chat/completions",
+            Client.yaml("{model: openai/m, stream: true, messages: [{role: user, content: xyzzy}]}")
+                .toString(),
+            "traceparent",
+            "00-" + trace + "-00f067aa0ba902b7-01")
+        .expect(200);
+  }
+
+  private static JsonNode modelSpan(String trace) throws Exception {
+    return found(
+            "/v1/traces",
+            SPANS,
+            it ->
+                it.path("traceId").asText().equals(trace)
+                    && it.path("name").asText().equals("chat m"))
+        .getFirst();
+  }
+
+  @Test
+  void aModelCallFollowsTheConventionsAndProbesAreNotTraced() throws Exception {
+    client.get("/health/ready").expect(200);
+    client.get("/metrics").expect(200);
+    askModel("6".repeat(32));
+
+    ObjectNode all = Json.object();
+    modelSpan("6".repeat(32))
+        .path("attributes")
+        .forEach(it -> all.set(it.path("key").asText(), it.path("value")));
+    assertThat(all.properties())
+        .containsAll(
+            Client.yaml(
+                    """
+        gen_ai.provider.name: {stringValue: openai}
+        gen_ai.response.model: {stringValue: m-1}
+        gen_ai.response.id: {stringValue: reply-1}
+        gen_ai.response.finish_reasons: {arrayValue: {values: [{stringValue: stop}]}}
+        gen_ai.usage.input_tokens: {intValue: '90'}
+        gen_ai.usage.cache_read.input_tokens: {intValue: '40'}
+        server.address: {stringValue: 127.0.0.1}
+        """)
+                .properties());
+    assertThat(all.at("/gen_ai.response.time_to_first_chunk/doubleValue").doubleValue())
+        .isPositive();
+    assertThat(all.toString()).contains("signalbox.caller").doesNotContain("xyzzy");
+    assertThat(OUTSIDE.received("/v1/traces"))
+        .noneMatch(it -> it.body().contains("GET /health") || it.body().contains("GET /metrics"));
+  }
+
+  @Test
+  @Tag("long")
+  void samplingKeepsOrDropsWholeTraces() throws Exception {
+    client
+        .put(
+            "/v1/agents/sampled",
+            "{model: scripted/sampled, tools: [echo], script: [{tool: echo, arguments: {}}, {reply: ok}]}")
+        .expect(201);
+    Config before = Kamon.config();
+    Kamon.reconfigure(
+        ConfigFactory.parseString("signalbox.telemetry.sample-ratio = 0.5").withFallback(before));
+    try {
+      for (int i = 0; i < 20; i++) {
+        client
+            .post(
+                "/v1/agents/sampled/sessions/s" + i + "/messages",
+                "{content: Hi}",
+                "traceparent",
+                "00-77777777%024d-00f067aa0ba902b7-01".formatted(i))
+            .expect(200);
+      }
+      Map<String, Long> sizes =
+          Eventually.get(
+              "whole traces",
+              () ->
+                  found(
+                          "/v1/traces",
+                          SPANS,
+                          it -> it.path("traceId").asText().startsWith("77777777"))
+                      .stream()
+                      .collect(
+                          Collectors.groupingBy(
+                              it -> it.path("traceId").asText(), Collectors.counting())),
+              it -> it.size() > 4 && it.values().stream().allMatch(spans -> spans == 6));
+      assertThat(sizes).hasSizeLessThan(16);
+    } finally {
+      Kamon.reconfigure(before);
+    }
   }
 
   /** How long requests took, where there were some of the kind. */

@@ -1,8 +1,11 @@
 package io.signalbox.http;
 
 import io.signalbox.http.core.ApiCall;
+import io.signalbox.protocol.trace.SpanId;
 import io.signalbox.protocol.trace.Traces;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 import kamon.Kamon;
 import kamon.context.Context;
 import kamon.metric.Metric;
@@ -32,13 +35,27 @@ final class RequestMetrics {
 
   private final Span span;
 
+  /**
+   * The work of a request inherits this id even if sampling drops the trace, and is dropped too.
+   */
+  private final Optional<SpanId> parentOfWork;
+
   private RequestMetrics(HttpRequest request) {
     this.method = request.method().value();
     // Joins the caller's trace if the request names one.
-    this.span =
-        Kamon.serverSpanBuilder(method, "signalbox.http")
-            .context(TRACE_PROPAGATION.read(new TraceHeaderReader(request), Context.Empty()))
-            .start();
+    Span started =
+        isProbe(request)
+            ? Span.Key().emptyValue()
+            : Kamon.serverSpanBuilder(method, "signalbox.http")
+                .context(TRACE_PROPAGATION.read(new TraceHeaderReader(request), Context.Empty()))
+                .start();
+    this.parentOfWork = Traces.sampledId(started);
+    this.span = Traces.sample(started);
+  }
+
+  private static boolean isProbe(HttpRequest request) {
+    String path = request.getUri().path();
+    return path.equals("/metrics") || path.startsWith("/health/");
   }
 
   static RequestMetrics begin(HttpRequest request) {
@@ -47,7 +64,12 @@ final class RequestMetrics {
 
   /** Attaches the span to the request, so that work started by the request is traced below it. */
   HttpRequest withSpan(HttpRequest request) {
-    return Traces.sampledId(span).map(id -> request.addAttribute(ApiCall.SPAN, id)).orElse(request);
+    return parentOfWork.map(id -> request.addAttribute(ApiCall.SPAN, id)).orElse(request);
+  }
+
+  /** Runs work whose log lines are to name the request's trace. */
+  <T> T inSpan(Supplier<T> work) {
+    return Kamon.runWithSpan(span, false, work::get);
   }
 
   private void finishSpan(String route, int status) {

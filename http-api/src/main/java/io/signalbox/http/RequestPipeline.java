@@ -117,7 +117,7 @@ final class RequestPipeline {
     }
     CompletionStage<HttpResponse> result =
         authenticateAndServe(metrics.withSpan(request), match)
-            .exceptionallyCompose(failure -> errorResponse(request, failure))
+            .exceptionallyCompose(failure -> metrics.inSpan(() -> errorResponse(request, failure)))
             .thenApply(response -> metrics.end(match.endpoint().pattern(), response));
     if (isModelCall(request)) {
       // A stopping node also waits for a request that has no exchange yet, such as during its

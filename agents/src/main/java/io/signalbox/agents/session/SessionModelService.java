@@ -26,6 +26,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import kamon.Kamon;
+import kamon.context.Context;
+import kamon.trace.Span;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,10 +57,21 @@ record SessionModelService(
       Supplier<ModelRequest> prompt,
       BiFunction<ModelRequest, ModelAnswer, ModelAnswer> finish) {
     CompletableFuture<ModelAnswer> result = new CompletableFuture<>();
+    var parent =
+        message
+            .origin()
+            .flatMap(MessageOrigin::trace)
+            .map(Traces::parent)
+            .orElseGet(Kamon::currentSpan);
     Thread thread =
         Thread.ofVirtual()
             .name("model")
-            .start(() -> call(key, message, spans, prompt, finish, result));
+            .start(
+                () -> {
+                  try (var _ = Kamon.storeContext(Context.of(Span.Key(), parent))) {
+                    call(key, message, spans, prompt, finish, result);
+                  }
+                });
     var _ =
         result
             .orTimeout(settings.modelTimeout().toMillis(), TimeUnit.MILLISECONDS)
@@ -75,14 +88,8 @@ record SessionModelService(
       CompletableFuture<ModelAnswer> result) {
     try {
       ModelRequest request = prompt.get();
-      var parent =
-          message
-              .origin()
-              .flatMap(MessageOrigin::trace)
-              .map(Traces::parent)
-              .orElseGet(Kamon::currentSpan);
       HostedModelCall call = new HostedModelCall(modelCalls, model, key, message, request);
-      ModelAnswer answer = Kamon.runWithSpan(parent, false, () -> spans.apply(call::execute));
+      ModelAnswer answer = spans.apply(call::execute);
       result.complete(finish.apply(request, answer));
     } catch (CancellationException e) {
       result.cancel(false);

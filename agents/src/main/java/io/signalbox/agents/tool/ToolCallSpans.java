@@ -32,7 +32,7 @@ final class ToolCallSpans {
             .start();
     Outcome outcome;
     try {
-      outcome = Kamon.runWithSpan(span, false, () -> action.apply(request));
+      outcome = Kamon.runWithSpan(Traces.sample(span), false, () -> action.apply(request));
     } catch (RuntimeException | Error e) {
       span.finish();
       throw e;

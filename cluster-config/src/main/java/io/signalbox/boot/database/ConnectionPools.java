@@ -25,6 +25,7 @@ public final class ConnectionPools {
       String name, PrimaryConnections connections, int size, DatabaseSettings settings) {
     HikariConfig config = new HikariConfig();
     config.setPoolName(name);
+    config.setMetricsTrackerFactory((pool, _) -> new PoolMetrics(pool));
     config.setDataSource(connections.dataSource());
     return open(config, size, settings);
   }

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
@@ -39,7 +40,7 @@ public final class LoggingSetup {
     root.setLevel(Level.toLevel(settings.level(), Level.INFO));
     root.addAppender(fileAppender(context, file, settings));
     if (foreground) {
-      root.addAppender(consoleAppender(context));
+      root.addAppender(consoleAppender(context, settings));
     }
     context.getLogger("com.zaxxer.hikari").setLevel(Level.WARN);
     context.getLogger("org.flywaydb").setLevel(Level.WARN);
@@ -59,13 +60,14 @@ public final class LoggingSetup {
     context.reset();
     var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.setLevel(Level.toLevel(settings.level(), Level.INFO));
-    root.addAppender(consoleAppender(context));
+    root.addAppender(consoleAppender(context, settings));
   }
 
-  private static OutputStreamAppender<ILoggingEvent> consoleAppender(LoggerContext context) {
+  private static OutputStreamAppender<ILoggingEvent> consoleAppender(
+      LoggerContext context, LogSettings settings) {
     ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
     console.setTarget("System.err");
-    return startAppender(context, console);
+    return startAppender(context, console, settings);
   }
 
   private static OutputStreamAppender<ILoggingEvent> fileAppender(
@@ -86,18 +88,23 @@ public final class LoggingSetup {
     size.start();
     appender.setRollingPolicy(window);
     appender.setTriggeringPolicy(size);
-    return startAppender(context, appender);
+    return startAppender(context, appender, settings);
   }
 
   private static OutputStreamAppender<ILoggingEvent> startAppender(
-      LoggerContext context, OutputStreamAppender<ILoggingEvent> appender) {
-    PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+      LoggerContext context, OutputStreamAppender<ILoggingEvent> appender, LogSettings settings) {
+    Encoder<ILoggingEvent> encoder = settings.isJson() ? new JsonLogEncoder() : textEncoder();
     encoder.setContext(context);
-    encoder.setPattern(PATTERN);
     encoder.start();
     appender.setContext(context);
     appender.setEncoder(encoder);
     appender.start();
     return appender;
+  }
+
+  private static Encoder<ILoggingEvent> textEncoder() {
+    PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+    encoder.setPattern(PATTERN);
+    return encoder;
   }
 }

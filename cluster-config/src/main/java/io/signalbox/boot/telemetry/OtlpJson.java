@@ -30,7 +30,9 @@ final class OtlpJson {
    * model calls.
    */
   private static final List<Double> BOUNDS =
-      List.of(0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 30.0, 60.0);
+      List.of(
+          0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 20.0, 30.0, 60.0, 120.0,
+          300.0, 600.0, 1800.0, 3600.0);
 
   private OtlpJson() {}
 
@@ -136,6 +138,10 @@ final class OtlpJson {
       switch (Tag.unwrapValue(tag)) {
         case Long number -> value.put("intValue", number.toString());
         case Boolean bool -> value.put("boolValue", bool);
+        case String text when tag.key().equals(Traces.FINISH_REASONS) ->
+            value.putObject("arrayValue").putArray("values").addObject().put("stringValue", text);
+        case String text when tag.key().equals(Traces.FIRST_CHUNK) ->
+            value.put("doubleValue", Double.parseDouble(text));
         case Object text -> value.put("stringValue", text.toString());
       }
     }

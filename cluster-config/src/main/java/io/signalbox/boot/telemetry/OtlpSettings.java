@@ -20,6 +20,11 @@ public record OtlpSettings(URI endpoint, Map<String, String> headers) {
 
   /** Returns the settings, or nothing if no endpoint is configured. */
   public static Optional<OtlpSettings> from(Config config) {
+    double ratio = config.getDouble("sample-ratio");
+    if (!(ratio >= 0 && ratio <= 1)) {
+      throw new IllegalArgumentException(
+          "signalbox.telemetry.sample-ratio: " + ratio + " is not between 0 and 1");
+    }
     String endpoint = config.getString("endpoint").strip();
     if (endpoint.isEmpty()) {
       return Optional.empty();

@@ -30,7 +30,7 @@ class ConfigLoaderTest {
                 new DatabaseSettings(
                     "", "", "", "", 10, 5, Duration.ofSeconds(3), Duration.ofSeconds(60)),
                 ClusterSettings.alone("127.0.0.1", 0),
-                new LogSettings("INFO", 20L * 1024 * 1024, 5),
+                new LogSettings("INFO", "text", 20L * 1024 * 1024, 5),
                 Duration.ZERO,
                 Duration.ofSeconds(150)));
   }
@@ -68,7 +68,7 @@ class ConfigLoaderTest {
                     Duration.ofSeconds(2),
                     Duration.ofSeconds(9)),
                 ClusterSettings.seeded("10.0.0.1", 25_520, List.of("10.0.0.1:25520")),
-                new LogSettings("DEBUG", 1024L * 1024, 3),
+                new LogSettings("DEBUG", "text", 1024L * 1024, 3),
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(7)));
     assertThat(config.getString("pekko.remote.artery.canonical.hostname")).isEqualTo("10.0.0.1");

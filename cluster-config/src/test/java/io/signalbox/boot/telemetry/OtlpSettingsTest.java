@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 class OtlpSettingsTest {
   private static Optional<OtlpSettings> read(String endpoint, String headers) {
     return OtlpSettings.from(
-        ConfigFactory.parseMap(Map.of("endpoint", endpoint, "headers", headers)));
+        ConfigFactory.parseMap(
+            Map.of("endpoint", endpoint, "headers", headers, "sample-ratio", 1)));
   }
 
   @Test
@@ -31,6 +32,8 @@ class OtlpSettingsTest {
 
   @Test
   void invalidSettingsAreRefused() {
+    assertThatThrownBy(() -> OtlpSettings.from(ConfigFactory.parseString("sample-ratio = 10")))
+        .hasMessageContaining("between 0 and 1");
     assertThatThrownBy(() -> read("collector:4317", "")).hasMessageContaining("http://HOST:4318");
     assertThatThrownBy(() -> read("http://collector:4318", "secret"))
         .hasMessageContaining("NAME=VALUE")

@@ -43,7 +43,7 @@ public final class Traces {
   }
 
   /** The id is hashed, because the ids of callers and of runs need not be random. */
-  static boolean isSelected(String traceId, double ratio) {
+  private static boolean isSelected(String traceId, double ratio) {
     return Integer.toUnsignedLong(ByteBuffer.wrap(Sha256.of(traceId)).getInt()) < ratio * 0x1p32;
   }
 

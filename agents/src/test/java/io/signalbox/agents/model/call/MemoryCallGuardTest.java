@@ -119,7 +119,7 @@ class MemoryCallGuardTest {
                     "",
                     "base-url",
                     "http://127.0.0.1:" + server.getAddress().getPort()))
-            .withFallback(ConfigFactory.load().getConfig("signalbox.agents.embeddings"));
+            .withFallback(ConfigFactory.load().getConfig("signalbox.agents.models.openai"));
     TextEmbeddingModel model =
         isRemote
             ? new RemoteEmbedder(

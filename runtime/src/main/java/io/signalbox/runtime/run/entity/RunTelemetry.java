@@ -113,6 +113,6 @@ public final class RunTelemetry {
   }
 
   private static void finish(Span span, String error, Instant at) {
-    (error.isEmpty() ? span : span.tag("error.type", error).fail("")).finish(at);
+    Traces.sample(error.isEmpty() ? span : span.tag("error.type", error).fail("")).finish(at);
   }
 }

@@ -1,0 +1,45 @@
+package io.signalbox.boot.telemetry;
+
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.encoder.EncoderBase;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import java.nio.charset.StandardCharsets;
+import kamon.Kamon;
+import kamon.trace.Span;
+
+/**
+ * Writes each log event as one line of JSON. It reads the trace from the thread that logs, so it
+ * must not be used behind an asynchronous appender.
+ */
+final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
+
+  @Override
+  public byte[] encode(ILoggingEvent event) {
+    ObjectNode line =
+        Json.object()
+            .put("time", event.getInstant().toString())
+            .put("level", event.getLevel().toString())
+            .put("logger", event.getLoggerName())
+            .put("message", event.getFormattedMessage());
+    Span span = Kamon.currentSpan();
+    if (!span.isEmpty()) {
+      line.put("trace_id", span.trace().id().string()).put("span_id", span.id().string());
+    }
+    if (event.getThrowableProxy() != null) {
+      line.put("exception", ThrowableProxyUtil.asString(event.getThrowableProxy()));
+    }
+    return (line + "\n").getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public byte[] headerBytes() {
+    return new byte[0];
+  }
+
+  @Override
+  public byte[] footerBytes() {
+    return new byte[0];
+  }
+}
