@@ -6,6 +6,7 @@ import io.signalbox.formats.TranslationLosses;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.Optional;
@@ -57,7 +58,7 @@ final class AgentRequester implements ProviderRequester {
             connection.contact());
       } catch (ProviderCallException e) {
         ProviderResult.Failed<ModelAnswer> result =
-            provider.toResult(request.model(), e, connection.contact());
+            provider.toResult(request.model(), withAssumedUsage(e), connection.contact());
         // A failure with usage is never retried, but a response that broke off is worth a retry.
         ModelAnswer.Failed failure = e.isBrokenOff() ? e.failure() : result.failure();
         if (AgentAnswerReader.MALFORMED_CALL.matcher(e.errorText()).find()) {
@@ -74,6 +75,13 @@ final class AgentRequester implements ProviderRequester {
         features = fewer.get();
       }
     }
+  }
+
+  /** A session repeats a call whose response was unreadable, so each such attempt is charged. */
+  private ProviderCallException withAssumedUsage(ProviderCallException e) {
+    return e.isBrokenOff() && e.failure().status() == 502 && e.tokens().isEmpty()
+        ? new ProviderCallException(e.failure(), TokenUsage.of(inputTokens(), 0))
+        : e;
   }
 
   @Override
