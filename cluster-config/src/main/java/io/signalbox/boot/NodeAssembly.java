@@ -157,7 +157,7 @@ final class NodeAssembly implements AutoCloseable {
             system,
             database,
             blobs,
-            _ -> extensions.memory(node, new MemoryContext(() -> Blocking.await(memoryCalls))),
+            () -> extensions.memory(node, new MemoryContext(() -> Blocking.await(memoryCalls))),
             pricing,
             AgentsModule.pushNotifier(settings.agents()),
             tenant -> Blocking.await(memoryCalls).isFrozen(tenant),

@@ -47,11 +47,10 @@ record StubOpenAiModel(RecordingService outside) {
         """
         {id: reply-1, model: m-1, choices: [{index: 0, delta: {content: '%s'}, finish_reason: stop}],
          usage: {prompt_tokens: 90, completion_tokens: 10, prompt_tokens_details: {cached_tokens: 40}}}
-        """.formatted(text);
+        """
+            .formatted(text);
     return new RecordingService.Said(
-        200,
-        "text/event-stream",
-        "data: " + Client.yaml(chunk) + "\n\ndata: [DONE]\n\n");
+        200, "text/event-stream", "data: " + Client.yaml(chunk) + "\n\ndata: [DONE]\n\n");
   }
 
   static RecordingService.Said calls(String tool, String arguments) throws IOException {

@@ -10,7 +10,6 @@ import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.memory.MemoryServices;
 import io.signalbox.protocol.thread.CallLog;
-import io.signalbox.protocol.thread.ThreadStore;
 import io.signalbox.runtime.access.JdbcPersonDirectory;
 import io.signalbox.runtime.access.JdbcScimStore;
 import io.signalbox.runtime.access.JdbcTerminalLoginStore;
@@ -33,8 +32,8 @@ import io.signalbox.runtime.view.JdbcSessionJournals;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
@@ -57,7 +56,7 @@ public final class SharedServicesModule {
       ActorSystem<?> system,
       Database database,
       BlobStore blobs,
-      Function<ThreadStore, MemoryServices> startMemory,
+      Supplier<MemoryServices> startMemory,
       CallLog.Pricing pricing,
       BiPredicate<A2aPushConfigStore.PushConfig, String> pusher,
       Predicate<String> isFrozen,
@@ -70,7 +69,7 @@ public final class SharedServicesModule {
                 it -> ConversationEntity.create(it.getEntityId(), it.getShard()))
             .withRole(NodeRole.RUNTIME.text()));
     PostgresThreadStore threads = new PostgresThreadStore(database, keys);
-    MemoryServices memory = startMemory.apply(threads);
+    MemoryServices memory = startMemory.get();
     JdbcA2aPushStore pushes = new JdbcA2aPushStore(database, pusher, isFrozen);
 
     scheduleMaintenance(system, "threads", threads::runMaintenance);
