@@ -1,5 +1,7 @@
 package io.signalbox.http;
 
+import static io.signalbox.http.RequestClassifier.isModelCall;
+
 import io.signalbox.http.admission.AdmissionController;
 import io.signalbox.http.admission.AdmissionParty;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
@@ -24,7 +26,6 @@ import io.signalbox.http.runs.RunCredentialFilter;
 import io.signalbox.http.scim.ScimResponses;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.audit.AuditTrail;
-import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.support.concurrent.InFlightWork;
@@ -36,7 +37,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.javadsl.Flow;
@@ -133,10 +133,6 @@ final class RequestPipeline {
         ScimResponses.adapt(request, ModelErrors.adapt(request, response)));
   }
 
-  private static boolean isModelCall(HttpRequest request) {
-    return request.method().equals(HttpMethods.POST) && ModelErrors.apiOf(request).isPresent();
-  }
-
   /** Makes a stopping node wait for a model's stream that it passes on from another cluster. */
   private HttpResponse trackForwarded(HttpRequest request, HttpResponse response) {
     if (!isModelCall(request) || !response.entity().isChunked()) {
@@ -218,16 +214,12 @@ final class RequestPipeline {
       HttpRequest request, RequestRouter.Match match) {
     boolean isOpen = match.endpoint().access() == Access.OPEN;
     if (!isOpen && isModelCall(request)) {
-      return outageAuthenticator.authenticateModelCall(request, !needsRun(request, match));
+      return outageAuthenticator.authenticateModelCall(
+          request, !RequestClassifier.needsRun(request, match));
     }
     return !isOpen && match.endpoint().pattern().equals(SiteRoutes.METRICS)
         ? outageAuthenticator.authenticateScrape(request)
         : authenticator.authenticate(request, match);
-  }
-
-  private static boolean needsRun(HttpRequest request, RequestRouter.Match match) {
-    return match.path().containsKey(JobRequest.JOB)
-        || request.getHeader(IdempotencyFilter.HEADER).isPresent();
   }
 
   private CompletionStage<HttpResponse> serveLocal(
@@ -263,14 +255,10 @@ final class RequestPipeline {
     if (principal.isEmpty() && !match.endpoint().isOfTheApi()) {
       return CompletableFuture.completedStage(Done.getInstance());
     }
-    AdmissionController.Kind kind = AdmissionController.Kind.ORDINARY;
-    if (match.endpoint().isUrgent()) {
-      kind = AdmissionController.Kind.URGENT;
-    } else if (isModelCall(request) && !needsRun(request, match)) {
-      kind = AdmissionController.Kind.MODEL_CALL;
-    }
+
     return admission.admit(
-        principal.map(it -> AdmissionParty.of(request, it)).orElse(AdmissionParty.ANONYMOUS), kind);
+        principal.map(it -> AdmissionParty.of(request, it)).orElse(AdmissionParty.ANONYMOUS),
+        RequestClassifier.admissionKind(request, match));
   }
 
   private CompletionStage<ApiResponse> execute(

@@ -1,12 +1,13 @@
 package io.signalbox.bench.outage;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.signalbox.bench.kit.BenchmarkOptions;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** The short form of {@code ./signalbox bench outage}. */
 @Tag("long")
@@ -15,6 +16,8 @@ class OutageJourney {
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void noCallAtASurvivingNodeFailsAndTheCountsMatchTheBill() throws Exception {
     OutageBenchmark bench = new OutageBenchmark();
-    assertThat(bench.run(BenchmarkOptions.parse(List.of("--quick"), bench.options(), bench.flags()))).isZero();
+    assertThat(
+            bench.run(BenchmarkOptions.parse(List.of("--quick"), bench.options(), bench.flags())))
+        .isZero();
   }
 }
