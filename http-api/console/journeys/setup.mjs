@@ -79,7 +79,7 @@ async function connectProvider(page, env) {
   await picture(page, 'provider')
   await submit(page, 'Save and test')
   await page.getByText('The test of stand-in failed.').waitFor()
-  await page.getByText('Steps done: 0 of 6').waitFor()
+  await page.getByText('Steps done: 0 of 7').waitFor()
   await press(page, 'Edit stand-in …')
   await page.getByLabel(/^API key/).fill(PROVIDER_KEY)
   await submit(page, 'Save and test')
@@ -211,6 +211,7 @@ async function approveImportedTool(page, env) {
   await press(page, 'Require an approval …')
   await pick(page, 'Tools', 'shop.refund')
   await submit(page, 'Save')
+  await chooseRetention(page, env)
   await page.getByRole('heading', { name: 'Signalbox is set up' }).waitFor()
   await picture(page, 'done')
 
@@ -221,6 +222,15 @@ async function approveImportedTool(page, env) {
   await press(page, 'Approve')
   await until('the shop gets the refund', () => shop.refunds.length > 0, 30_000)
   assert.deepEqual(shop.refunds, ['/orders/4711/refund'])
+}
+
+async function chooseRetention(page, env) {
+  await press(page, 'Choose a time …')
+  await pick(page, 'Retention time', '90 days')
+  await picture(page, 'retention')
+  await submit(page, 'Save')
+  await page.getByText('Model calls are kept for 90 days. No expired call awaits deletion.').waitFor()
+  assert.equal((await env.request('GET', '/v1/audit/retention')).modelCalls, 'P90D')
 }
 
 /** Every entry and tab that a restricted user sees must open. */

@@ -23,6 +23,8 @@ import { joinWords } from '../workflow/names'
 import { ApprovalRuleForm } from './ApprovalRuleForm'
 import { OutsideAgents } from './OutsideAgents'
 import { addedTools, findProgress, STEPS, type Step } from './progress'
+import { describeRetention } from './retention'
+import { RetentionForm } from './RetentionForm'
 import css from './Setup.module.css'
 import { skip, useInventory } from './useInventory'
 
@@ -106,6 +108,8 @@ export default function SetupPage() {
             : 'Choose the tools whose calls wait until a person approves them.'}>
           <SaveWarnings saved={policy} />
         </SetupStep>
+        <SetupStep {...state('retention')} title="Choose a retention time" text={describeRetention(inventory.retention)}
+          actions={<RetentionForm chosen={inventory.retention.modelCalls} look={look('retention')} />} />
       </ol>
       <OutsideAgents policies={inventory.policies} />
     </Page>

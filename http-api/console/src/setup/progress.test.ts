@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { findProgress, type Inventory } from './progress'
 
-const empty: Inventory = { providers: [], teams: [], keys: [], answeredCalls: [], tools: [{ name: 'echo', kind: 'builtin', approvers: ['role:admin'] }], policies: [] }
+const empty: Inventory = { providers: [], teams: [], keys: [], answeredCalls: [], tools: [{ name: 'echo', kind: 'builtin', approvers: ['role:admin'] }], policies: [],
+  retention: { configured: {}, backlog: { count: 0, more: false, overdueSeconds: 0 } } }
 
 test('built-in tools and shadow policies complete no step', () => {
   const rules = [{ effect: 'ask' as const, tools: ['*'] }]

@@ -13,6 +13,7 @@ import io.signalbox.bench.knowledge.KnowledgeBenchmark;
 import io.signalbox.bench.listen.ListenBench;
 import io.signalbox.bench.memory.MemoryBenchmark;
 import io.signalbox.bench.model.ModelBenchmark;
+import io.signalbox.bench.model.RetentionBenchmark;
 import io.signalbox.bench.outage.OutageBenchmark;
 import io.signalbox.bench.partitions.PartitionsBench;
 import io.signalbox.bench.quota.QuotaBenchmark;
@@ -54,6 +55,7 @@ public final class Main {
               Map.entry("outage", new OutageBenchmark()),
               Map.entry("partitions", new PartitionsBench()),
               Map.entry("quota", new QuotaBenchmark()),
+              Map.entry("retention", new RetentionBenchmark()),
               Map.entry("rolling", new RollingRestartBenchmark()),
               Map.entry("runs", new RunsBench()),
               Map.entry("scale", new ScaleBench()),

@@ -10,6 +10,7 @@ import io.signalbox.cli.admin.OpenJobCommand;
 import io.signalbox.cli.admin.PeopleCommand;
 import io.signalbox.cli.admin.PolicyTemplatesCommand;
 import io.signalbox.cli.admin.ProvidersCommand;
+import io.signalbox.cli.admin.RetentionCommand;
 import io.signalbox.cli.admin.SecretsCommand;
 import io.signalbox.cli.admin.SeparationCommand;
 import io.signalbox.cli.admin.TeamsCommand;
@@ -67,6 +68,7 @@ import picocli.CommandLine.Spec;
       CorrectBudgetCommand.class,
       PeopleCommand.class,
       SeparationCommand.class,
+      RetentionCommand.class,
       CallsCommand.class,
       KnowledgeCommand.class,
       IncidentCommand.class,

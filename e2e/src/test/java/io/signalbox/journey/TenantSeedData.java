@@ -434,6 +434,7 @@ final class TenantSeedData {
           case "POST /v1/hooks/{name}", "POST /v1/links/{token}" -> "{}";
           case "POST /v1/audit/erasures" -> "{runs: [nobody-knows], reason: why}";
           case "POST /v1/affected-runs/dismiss" -> "{all: true}";
+          case "PUT /v1/audit/retention" -> "{modelCalls: forever}";
           case "PUT /v1/audit/holds/{name}" ->
               "{run: '" + values.get("runs/id") + "', reason: why}";
           case "POST /v1/approvals/{id}/decisions" -> "{decision: approve}";

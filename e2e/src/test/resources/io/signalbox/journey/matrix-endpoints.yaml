@@ -174,6 +174,7 @@ unrelated:
     /v1/taint-rules/{name}: GET PUT DELETE
     /v1/audit/erasures: POST
     /v1/audit/keys: GET POST
+    /v1/audit/retention: GET PUT
     /v1/audit/holds: GET
     /v1/audit/holds/{name}: PUT DELETE
   They read, copy, stop or delete the record of earlier work:

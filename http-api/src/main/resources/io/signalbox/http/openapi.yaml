@@ -1115,6 +1115,34 @@ paths:
       responses:
         "201": {description: The new key., content: {application/json: {schema: {type: object}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/audit/retention:
+    get:
+      operationId: getRetention
+      summary: Get the retention time of model calls
+      description: Returns how long the tenant keeps model calls, and how many expired calls have yet to be deleted.
+      tags: [audit]
+      responses:
+        "200": {description: The retention time and the backlog., content: {application/json: {schema: {$ref: "#/components/schemas/Retention"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: putRetention
+      summary: Choose the retention time of model calls
+      description: >-
+        Older calls are then deleted permanently, unless a legal hold covers them. Usage totals remain.
+        The calls of jobs, agents and workflows stay for as long as their runs do.
+      tags: [audit]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [modelCalls]
+              properties:
+                modelCalls: {type: string, example: P90D, description: "An ISO 8601 duration from `PT1S` to `P36500D` in days or smaller units, or `forever`."}
+      responses:
+        "200": {description: The retention time and the backlog., content: {application/json: {schema: {$ref: "#/components/schemas/Retention"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/audit/holds:
     get:
       operationId: listHolds
@@ -4284,6 +4312,19 @@ components:
       properties:
         fromEnv: {type: string, description: The environment variable that holds the value.}
         fromFile: {type: string, description: "The file that holds the value, relative to the resource file."}
+    Retention:
+      type: object
+      required: [configured, backlog]
+      properties:
+        modelCalls: {type: string, description: "The tenant's choice, which is a duration or `forever`. It is absent until an administrator has chosen."}
+        configured: {type: object, additionalProperties: {type: string}, description: "The times in the gateway's settings, by the status of a call. The shorter time applies."}
+        backlog:
+          type: object
+          required: [count, more, overdueSeconds]
+          properties:
+            count: {type: integer, description: The expired calls that no legal hold covers.}
+            more: {type: boolean, description: "Whether counting stopped early, which it does from 100,000 calls."}
+            overdueSeconds: {type: integer, description: The time since the oldest of them expired.}
     AccessSettings:
       type: object
       additionalProperties: false

@@ -7,11 +7,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.audit.AuditActivity;
 import io.signalbox.protocol.audit.AuditArchive;
+import io.signalbox.protocol.audit.CallRetention;
 import io.signalbox.protocol.audit.DeletionRequest;
 import io.signalbox.protocol.audit.ErasureRequest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +22,7 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 
 /** An audit trail that echoes the query. */
-final class FakeArchive implements AuditArchive {
+final class FakeArchive implements AuditArchive, CallRetention {
   @Override
   public CompletionStage<JsonNode> search(Search search) {
     return completedStage(Json.tree(search));
@@ -96,6 +98,24 @@ final class FakeArchive implements AuditArchive {
   @Override
   public CompletionStage<Optional<String>> findHold(String tenant, String run) {
     return completedStage(run.equals("held") ? Optional.of("lawsuit") : Optional.empty());
+  }
+
+  @Override
+  public CallRetention retention() {
+    return this;
+  }
+
+  @Override
+  public CompletionStage<JsonNode> describe(String tenant) {
+    ObjectNode json = Json.object();
+    json.putObject("configured");
+    json.putObject("backlog").put("count", 0).put("more", false).put("overdueSeconds", 0);
+    return completedStage(json);
+  }
+
+  @Override
+  public CompletionStage<JsonNode> choose(String tenant, Optional<Duration> keep, String by) {
+    return describe(tenant);
   }
 
   @Override

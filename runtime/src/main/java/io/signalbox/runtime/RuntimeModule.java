@@ -57,6 +57,7 @@ import io.signalbox.runtime.oidc.OidcAuthenticator;
 import io.signalbox.runtime.quota.BudgetLeaseService;
 import io.signalbox.runtime.quota.QuotaEntity;
 import io.signalbox.runtime.recording.PostgresReplayStore;
+import io.signalbox.runtime.retention.PostgresCallRetention;
 import io.signalbox.runtime.retention.RetentionActor;
 import io.signalbox.runtime.run.direct.DirectCallService;
 import io.signalbox.runtime.run.entity.CrashLoopDetector;
@@ -271,7 +272,9 @@ public final class RuntimeModule {
             settings.audit(),
             keys,
             new ContentEraser(system, database, keys, extensions)::erase,
-            new JournalRemover(system, database, keys)::delete),
+            new JournalRemover(system, database, keys)::delete,
+            new PostgresCallRetention(
+                database, settings.retention(), AuditTrail.of(system)::record)),
         tenant ->
             catalog
                 .tenantRules()

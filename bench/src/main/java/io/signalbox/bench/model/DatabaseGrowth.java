@@ -97,7 +97,7 @@ record DatabaseGrowth(
   }
 
   /** Returns the sizes once the views are current and no table has grown for a few seconds. */
-  private static Map<String, Long> readSettledSizes(SignalboxUnderTest gateway)
+  static Map<String, Long> readSettledSizes(SignalboxUnderTest gateway)
       throws IOException, InterruptedException {
     gateway.settle();
     try (Connection connection = gateway.database().connect()) {

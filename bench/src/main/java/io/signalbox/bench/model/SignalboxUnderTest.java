@@ -36,10 +36,12 @@ record SignalboxUnderTest(
         where o.name = 'views' and (j.xid, j.ordering) > (o.xid, o.ordering) limit 1) unread\
       """;
 
-  static SignalboxUnderTest start(Path folder, URI model, Optional<Path> recording)
-      throws IOException {
+  static SignalboxUnderTest start(
+      Path folder, URI model, Optional<Path> recording, String... settings) throws IOException {
     Path config =
-        Files.writeString(Path.of(folder + ".conf"), BudgetedModelAccess.configuration(model));
+        Files.writeString(
+            Path.of(folder + ".conf"),
+            BudgetedModelAccess.configuration(model) + String.join("\n", settings));
     GatewayProcess server =
         GatewayProcess.startAsUser(
             folder, GatewayProcess.flightRecorderFlags(recording), "--config", config.toString());

@@ -3,6 +3,7 @@ package io.signalbox.boot.views;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.RunEvent;
@@ -10,6 +11,8 @@ import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.audit.JdbcAuditArchive;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.retention.PostgresCallRetention;
+import io.signalbox.runtime.retention.RetentionSettings;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.view.ViewSettings;
@@ -216,7 +219,12 @@ class ParallelReadersTest {
             ViewsHarness.audit(),
             ContentKeyStore.disabled(),
             _ -> new CompletableFuture<>(),
-            _ -> new CompletableFuture<>())
+            _ -> new CompletableFuture<>(),
+            new PostgresCallRetention(
+                database,
+                RetentionSettings.from(
+                    ConfigFactory.defaultReference().getConfig("signalbox.runtime.retention")),
+                _ -> {}))
         .verify("t")
         .toCompletableFuture()
         .join();

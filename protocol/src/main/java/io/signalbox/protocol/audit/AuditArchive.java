@@ -70,6 +70,9 @@ public interface AuditArchive {
   /** Creates a new signing key, which the previous key signs. */
   CompletionStage<JsonNode> rotateKey();
 
+  /** Returns the tenants' retention times for model calls. */
+  CallRetention retention();
+
   /** Returns the tenant's legal holds. */
   CompletionStage<JsonNode> holds(String tenant);
 

@@ -7,6 +7,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.audit.AuditActivity;
 import io.signalbox.protocol.audit.AuditArchive;
+import io.signalbox.protocol.audit.CallRetention;
 import io.signalbox.protocol.audit.DeletionRequest;
 import io.signalbox.protocol.audit.ErasureRequest;
 import io.signalbox.runtime.audit.ChainVerifier.Violation;
@@ -35,7 +36,8 @@ public record JdbcAuditArchive(
     AuditSettings settings,
     ContentKeyStore contentKeys,
     Function<ErasureRequest, CompletionStage<JsonNode>> eraser,
-    Function<DeletionRequest, CompletionStage<Done>> deleter)
+    Function<DeletionRequest, CompletionStage<Done>> deleter,
+    CallRetention retention)
     implements AuditArchive {
   @Override
   public CompletionStage<JsonNode> search(Search search) {

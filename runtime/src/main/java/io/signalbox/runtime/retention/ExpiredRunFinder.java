@@ -1,12 +1,15 @@
 package io.signalbox.runtime.retention;
 
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Finds ended runs in the views that are older than their retention rule allows. Runs whose archive
@@ -29,11 +32,11 @@ public final class ExpiredRunFinder {
         where i.inhparent = cast('event_archive' as regclass)
         union all select ended_at, 'infinity', status from archive_progress
         order by since)
-      select run.tenant, run.id from span cross join lateral (
-        select tenant, id from run_view v
+      select run.tenant, run.id, run.ended_at from span cross join lateral (
+        select tenant, id, ended_at from run_view v
         where v.status = span.status and v.ended_at >= span.since and v.ended_at < span.until
           and v.ended_at < now() - ? * interval '1 millisecond'
-          and (case when cast(? as text) is null then namespace <> all (?) else namespace = ? end)
+          and %s
           and not exists (select 1 from legal_hold h where h.tenant = v.tenant
             and h.namespace in ('', v.namespace) and h.run in ('', v.id))
           and (select j.sequence_number from event_journal j where j.sequence_number = 1
@@ -47,41 +50,81 @@ public final class ExpiredRunFinder {
   /** A run and the reason for its deletion. */
   public record ExpiredRun(RunId run, String reason) {}
 
-  /** Returns up to one batch of expired runs. */
-  public static List<ExpiredRun> find(Connection connection, RetentionSettings settings)
-      throws SQLException {
-    List<ExpiredRun> found = new ArrayList<>();
-    for (RetentionSettings.Rule rule : settings.rules()) {
-      if (rule.keep().isPresent() && found.size() < settings.batch()) {
-        find(connection, settings, rule, found);
-      }
+  /** The runs of one rule. The condition has one parameter. */
+  private record Selection(
+      String status, Duration keep, String reason, String condition, Object value) {
+    static Selection of(CallRetentionRule rule) {
+      String condition =
+          "tenant = ? and workflow = 'ask-model' and namespace = '"
+              + MessageOrigin.SYSTEM_NAMESPACE
+              + "'";
+      return new Selection(rule.status(), rule.keep(), rule.reason(), condition, rule.tenant());
     }
-    return found;
+
+    static Selection of(RetentionSettings settings, RetentionSettings.Rule rule, Duration keep) {
+      String status = rule.status();
+      String reason =
+          "%s runs%s are kept for %s"
+              .formatted(status, rule.namespace().map(it -> " of " + it).orElse(""), keep);
+      return rule.namespace().isPresent()
+          ? new Selection(status, keep, reason, "namespace = ?", rule.namespace().get())
+          : new Selection(
+              status, keep, reason, "namespace <> all (?)", settings.namespacesWithRule(status));
+    }
+
+    List<ExpiredRun> find(Connection connection, int max) throws SQLException {
+      return Sql.query(
+          connection,
+          FIND.formatted(condition),
+          row -> new ExpiredRun(new RunId(row.getString("tenant"), row.getString("id")), reason),
+          parameters(max));
+    }
+
+    RetentionBacklog backlog(Connection connection) throws SQLException {
+      return RetentionBacklog.measure(
+          connection, keep, FIND.formatted(condition), parameters(RetentionBacklog.MAX_COUNT));
+    }
+
+    private Object[] parameters(int max) {
+      return new Object[] {keep.toMillis(), value, max, status, max};
+    }
   }
 
-  private static void find(
-      Connection connection,
-      RetentionSettings settings,
-      RetentionSettings.Rule rule,
-      List<ExpiredRun> found)
+  /**
+   * Returns up to one batch of the runs that have expired by the settings or by a tenant's choice.
+   */
+  public static List<ExpiredRun> find(Connection connection, RetentionSettings settings)
       throws SQLException {
-    Duration keep = rule.keep().orElseThrow();
-    String reason =
-        "%s runs%s are kept for %s"
-            .formatted(rule.status(), rule.namespace().map(it -> " of " + it).orElse(""), keep);
-    int max = settings.batch() - found.size();
-    Sql.forEach(
-        connection,
-        FIND,
-        row ->
-            found.add(
-                new ExpiredRun(new RunId(row.getString("tenant"), row.getString("id")), reason)),
-        keep.toMillis(),
-        rule.namespace(),
-        settings.namespacesWithRule(rule.status()),
-        rule.namespace().orElse(""),
-        max,
-        rule.status(),
-        max);
+    List<Selection> selections = new ArrayList<>(configured(settings));
+    CallRetentionRule.findAll(connection, settings).forEach(it -> selections.add(Selection.of(it)));
+    Map<RunId, ExpiredRun> found = new LinkedHashMap<>();
+    for (Selection selection : selections) {
+      if (found.size() < settings.batch()) {
+        selection.find(connection, settings.batch()).forEach(it -> found.putIfAbsent(it.run(), it));
+      }
+    }
+    return found.values().stream().limit(settings.batch()).toList();
+  }
+
+  /** Counts the runs that have expired by the settings. */
+  static RetentionBacklog backlog(Connection connection, RetentionSettings settings)
+      throws SQLException {
+    RetentionBacklog sum = RetentionBacklog.NONE;
+    for (Selection selection : configured(settings)) {
+      sum = sum.plus(selection.backlog(connection));
+    }
+    return sum;
+  }
+
+  /** Counts the expired model calls that are runs. */
+  static RetentionBacklog backlog(Connection connection, CallRetentionRule rule)
+      throws SQLException {
+    return Selection.of(rule).backlog(connection);
+  }
+
+  private static List<Selection> configured(RetentionSettings settings) {
+    return settings.rules().stream()
+        .flatMap(rule -> rule.keep().map(it -> Selection.of(settings, rule, it)).stream())
+        .toList();
   }
 }

@@ -1,7 +1,7 @@
 package io.signalbox.runtime.retention;
 
-import io.signalbox.protocol.run.RunCommand;
-import io.signalbox.protocol.run.RunReply;
+import com.google.common.collect.Comparators;
+import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.audit.CheckpointSigner;
 import io.signalbox.runtime.blob.BlobGarbageCollector;
@@ -13,10 +13,6 @@ import io.signalbox.runtime.erasure.RunRemainsCleaner;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.thread.ThreadCleaner;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -24,26 +20,34 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.typed.Cluster;
 
 /**
- * Performs the periodic cleanup. It asks expired runs to delete themselves one at a time, purges
- * the journals of deleted runs, deletes their sessions and idle ones, collects unreferenced blobs
- * and model calls, archives old journals, prunes checkpoints, and rewraps content keys after a
- * master key change. Every node runs one, and all of its work is idempotent.
+ * Performs the periodic cleanup. It deletes expired runs and model calls, purges the journals of
+ * deleted runs, deletes their sessions and idle ones, collects unreferenced blobs and model calls,
+ * archives old journals, prunes checkpoints, and rewraps content keys after a master key change.
+ * Every node runs one, and all of its work is idempotent. Only the leader of those nodes looks for
+ * expired runs and calls.
  */
 public final class RetentionActor {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration MEASURE_INTERVAL = Duration.ofMinutes(1);
+
+  /** The views need a moment to remove the runs that were just deleted. */
+  private static final Duration VIEW_DELAY = Duration.ofMillis(500);
+
   private static final Duration PURGE_INTERVAL = Duration.ofSeconds(2);
   private static final Duration PRUNE_INTERVAL = Duration.ofMinutes(10);
 
   /** The messages that the actor sends to itself. */
   public sealed interface Command {}
 
-  private record FindExpired() implements Command {}
+  private record DeleteRuns() implements Command {}
 
-  private record ExpiredFound(List<ExpiredRunFinder.ExpiredRun> runs) implements Command {}
+  private record DeleteCalls() implements Command {}
 
-  private record DeleteNext() implements Command {}
+  private record MeasureBacklog() implements Command {}
+
+  private record Repeat(Command step, Duration pause) implements Command {}
 
   private record PurgeBatch() implements Command {}
 
@@ -88,8 +92,8 @@ public final class RetentionActor {
   private final ContentKeyStore keys;
   private final RunRemainsCleaner remains;
   private final IdleJournalCleaner idle;
-  private final Deque<ExpiredRunFinder.ExpiredRun> waiting = new ArrayDeque<>();
-  private boolean batchWasFull;
+  private final ExpiredRunCleaner runs;
+  private final Cluster cluster;
 
   private RetentionActor(
       ActorContext<Command> context,
@@ -108,6 +112,8 @@ public final class RetentionActor {
     this.remains = new RunRemainsCleaner(context.getSystem(), database, keys);
     this.idle =
         new IdleJournalCleaner(database, new JournalRemover(context.getSystem(), database, keys));
+    this.runs = new ExpiredRunCleaner(ClusterSharding.get(context.getSystem()), database, settings);
+    this.cluster = Cluster.get(context.getSystem());
     schedule(new CleanRemains(), PURGE_INTERVAL);
     if (settings.idleSessions().isPresent() || settings.idleConversations().isPresent()) {
       schedule(new DeleteIdle(), settings.checkEvery());
@@ -120,9 +126,9 @@ public final class RetentionActor {
     settings
         .archiveAfter()
         .ifPresent(after -> schedule(new ArchiveBatch(after), settings.checkEvery()));
-    if (!settings.rules().isEmpty()) {
-      schedule(new FindExpired(), settings.checkEvery());
-    }
+    schedule(new DeleteRuns(), settings.checkEvery());
+    schedule(new DeleteCalls(), settings.checkEvery());
+    schedule(new MeasureBacklog(), Duration.ZERO);
   }
 
   public static Behavior<Command> create(
@@ -140,20 +146,22 @@ public final class RetentionActor {
 
   private Behavior<Command> onCommand(Command command) {
     switch (command) {
-      case FindExpired find -> {
-        if (waiting.isEmpty()) {
-          pipe(
-              find,
+      case DeleteRuns step ->
+          pipeBlocking(
+              step,
               settings.checkEvery(),
-              connection -> new ExpiredFound(ExpiredRunFinder.find(connection, settings)));
-        }
-      }
-      case ExpiredFound found -> {
-        waiting.addAll(found.runs());
-        batchWasFull = found.runs().size() >= settings.batch();
-        deleteNext();
-      }
-      case DeleteNext _ -> deleteNext();
+              () ->
+                  new Repeat(
+                      step, isLeader() && runs.cleanBatch() ? VIEW_DELAY : settings.checkEvery()));
+      case DeleteCalls step ->
+          repeat(
+              step,
+              settings.checkEvery(),
+              () -> new ExpiredCallCleaner(database, keys, settings).clean(this::isLeader));
+      case MeasureBacklog step ->
+          repeat(
+              step, Comparators.min(MEASURE_INTERVAL, settings.checkEvery()), this::measureBacklog);
+      case Repeat repeat -> schedule(repeat.step(), repeat.pause());
       case PurgeBatch step ->
           pipe(
               step,
@@ -235,29 +243,30 @@ public final class RetentionActor {
     return Behaviors.same();
   }
 
-  /**
-   * Asks the next run after the previous one has replied. A run that fails is found again later.
-   */
-  private void deleteNext() {
-    Optional<ExpiredRunFinder.ExpiredRun> expired = Optional.ofNullable(waiting.poll());
-    if (expired.isEmpty()) {
-      // The views need a moment to remove the runs that were just deleted.
-      schedule(new FindExpired(), batchWasFull ? PURGE_INTERVAL : settings.checkEvery());
-      return;
-    }
-    context.pipeToSelf(
-        ClusterSharding.get(context.getSystem())
-            .entityRefFor(RunCommand.KEY, expired.get().run().text())
-            .<RunReply>ask(
-                to ->
-                    new RunCommand.Control(
-                        RunCommand.Verb.DELETE,
-                        "system:retention",
-                        Optional.of(expired.get().reason()),
-                        Optional.empty(),
-                        to),
-                TIMEOUT),
-        (_, _) -> new DeleteNext());
+  private boolean isLeader() {
+    return cluster
+        .selfMember()
+        .address()
+        .equals(cluster.state().getRoleLeader(NodeRole.RUNTIME.text()));
+  }
+
+  private void measureBacklog() {
+    publish("runs", it -> ExpiredRunFinder.backlog(it, settings));
+    publish("calls", it -> CallRetentionRule.backlog(it, CallRetentionRule.findAll(it, settings)));
+  }
+
+  private void publish(String kind, Database.Work<RetentionBacklog> backlog) {
+    (isLeader() ? database.callOrRefuse(backlog) : RetentionBacklog.NONE).publish(kind);
+  }
+
+  private void repeat(Command step, Duration pause, Runnable work) {
+    pipeBlocking(
+        step,
+        pause,
+        () -> {
+          work.run();
+          return new Repeat(step, pause);
+        });
   }
 
   private void pipe(Command retry, Duration pause, Database.Work<Command> work) {

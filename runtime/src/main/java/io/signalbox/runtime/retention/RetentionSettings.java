@@ -2,11 +2,11 @@ package io.signalbox.runtime.retention;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
+import io.signalbox.protocol.agent.MessageOrigin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The retention settings for ended runs. Each key is described in reference.conf.
@@ -24,7 +24,7 @@ public record RetentionSettings(
     Optional<Duration> archiveAfter,
     Optional<Duration> idleSessions,
     Optional<Duration> idleConversations) {
-  private static final Set<String> STATUSES = Set.of("completed", "faulted", "cancelled");
+  static final List<String> STATUSES = List.of("completed", "faulted", "cancelled");
 
   /**
    * Deletes runs with this status after the given time, or keeps them forever if there is none. A
@@ -100,6 +100,18 @@ public record RetentionSettings(
         .filter(rule -> rule.status().equals(status))
         .flatMap(rule -> rule.namespace().stream())
         .toList();
+  }
+
+  /**
+   * Returns how long the settings keep a model call, which counts as a run of the gateway's own
+   * namespace.
+   */
+  Optional<Duration> keepModelCalls(String status) {
+    return rules.stream()
+        .filter(rule -> rule.status().equals(status))
+        .filter(rule -> rule.namespace().map(MessageOrigin.SYSTEM_NAMESPACE::equals).orElse(true))
+        .findFirst()
+        .flatMap(Rule::keep);
   }
 
   /** Returns how long completed runs are kept in a namespace without a rule of its own. */

@@ -184,6 +184,15 @@ public final class Sql {
     update(connection, "set local plan_cache_mode = force_custom_plan");
   }
 
+  /**
+   * Like {@link #forceCustomPlans}, and also avoids table scans, which PostgreSQL would choose for
+   * a statement with thousands of keys.
+   */
+  public static void forceIndexScans(Connection connection) throws SQLException {
+    forceCustomPlans(connection);
+    execute(connection, "set local enable_seqscan = off; set local jit = off");
+  }
+
   /** Returns one column of the rows as a {@code text[]} parameter, which may hold nulls. */
   public static <T> List<@Nullable String> column(
       Collection<T> rows, Function<T, @Nullable Object> column) {

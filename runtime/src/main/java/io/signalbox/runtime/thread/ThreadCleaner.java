@@ -14,9 +14,13 @@ import java.util.stream.Collectors;
  * Removes the model calls of runs that were erased or deleted, and requests whose run never
  * started. Any node may run it at any time.
  *
- * @param keepWithoutRun how long calls that belong to no run stay in the log; forever if absent
+ * @param keepWithoutRun how long calls that belong to no run stay in the log, unless their tenant
+ *     has chosen a shorter time; forever if absent
  */
 public record ThreadCleaner(ContentKeyStore keys, Optional<Duration> keepWithoutRun) {
+  /** One cleaner works at a time, because two could lock threads and totals in different orders. */
+  static final String LOCK = "hashtext('signalbox.thread-cleaner')";
+
   private static final int MAX_RUNS = 100;
   private static final int MAX_ROWS = 2_000;
 
@@ -29,6 +33,14 @@ public record ThreadCleaner(ContentKeyStore keys, Optional<Duration> keepWithout
         and not exists (select 1 from event_journal j where j.persistence_id = %1$s)
       """;
 
+  /** A logged call has no journal of its own. */
+  private static final String IS_LOGGED =
+      """
+      coalesce(
+        (select true from model_call m where m.run = %2$s and m.tenant = %1$s and log_chain is not null limit 1),
+        (select true from call_open o where o.run = %2$s and o.tenant = %1$s), false)
+      """;
+
   /** Each request is checked once. This also finds those that came after their run's erasure. */
   private static final String SWEEP =
       """
@@ -37,9 +49,9 @@ public record ThreadCleaner(ContentKeyStore keys, Optional<Duration> keepWithout
           select stored_at from model_request
           where stored_at > (select checked_until from sweep) and stored_at < now() - %s
           order by stored_at limit %d) r),
-        runs as (select distinct run, 'run|' || run as id from model_request
+        runs as (select distinct run, 'run|' || run as id from model_request q
           where stored_at > (select checked_until from sweep)
-            and stored_at <= (select until from batch)),
+            and stored_at <= (select until from batch) and not %s),
         queued as (insert into model_cleanup (tenant, run, reason)
           select split_part(run, '|', 1), substr(run, strpos(run, '|') + 1), reason
           from (select run, case
@@ -51,7 +63,12 @@ public record ThreadCleaner(ContentKeyStore keys, Optional<Duration> keepWithout
           where reason is not null on conflict do nothing)
       update model_sweep set checked_until = until from batch where until is not null
       """
-          .formatted(GRACE, MAX_ROWS, NEVER_STARTED.formatted("r.id"));
+          .formatted(
+              GRACE,
+              MAX_ROWS,
+              IS_LOGGED.formatted(
+                  "split_part(q.run, '|', 1)", "substr(q.run, strpos(q.run, '|') + 1)"),
+              NEVER_STARTED.formatted("r.id"));
 
   /** A legal hold, or a new request for the same run, postpones the removal of an unstarted run. */
   private static final String TAKE =
@@ -67,18 +84,20 @@ public record ThreadCleaner(ContentKeyStore keys, Optional<Duration> keepWithout
         taken as (delete from model_cleanup c using due d
           where (c.tenant, c.run, c.reason) = (d.tenant, d.run, d.reason) and not d.waits)
       select tenant, run, reason = 'deleted' as deleted from due d
-      where not waits and (reason <> 'unstarted' or %s) order by tenant
+      where not waits and (reason <> 'unstarted' or (%s and not %s)) order by tenant
       """
           .formatted(
               MessageOrigin.SYSTEM_NAMESPACE,
               GRACE,
               MAX_RUNS,
-              NEVER_STARTED.formatted("'run|' || d.tenant || '|' || d.run"));
+              NEVER_STARTED.formatted("'run|' || d.tenant || '|' || d.run"),
+              IS_LOGGED.formatted("d.tenant", "d.run"));
 
   private static final String EXPIRED_WITHOUT_RUN =
       """
       (id, tenant) in (select id, tenant from model_call c
         where run is null and started_at < now() - ? * interval '1 millisecond'
+          and tenant = coalesce(?, tenant)
           and not exists (select 1 from legal_hold h where h.tenant = c.tenant
             and h.namespace in ('', c.namespace) and h.run = '')
         limit %d for update skip locked)
@@ -106,11 +125,9 @@ public record ThreadCleaner(ContentKeyStore keys, Optional<Duration> keepWithout
   /** Does a bounded amount of work, and returns whether more runs are probably due. */
   public boolean cleanBatch(Connection connection) throws SQLException {
     Sql.forceCustomPlans(connection);
-    // One cleaner at a time, because two could lock the same threads and totals in different
-    // orders.
     if (!Sql.single(
         connection,
-        "select pg_try_advisory_xact_lock(hashtext('signalbox.thread-cleaner')) as locked",
+        "select pg_try_advisory_xact_lock(" + LOCK + ") as locked",
         row -> row.getBoolean("locked"))) {
       return false;
     }
@@ -130,8 +147,14 @@ public record ThreadCleaner(ContentKeyStore keys, Optional<Duration> keepWithout
       pruner.deleteCalls("tenant = ? and run = any (?)", tenant, deleted);
     }
     if (keepWithoutRun.isPresent()) {
-      pruner.deleteCalls(EXPIRED_WITHOUT_RUN, keepWithoutRun.get().toMillis());
+      pruner.deleteCalls(EXPIRED_WITHOUT_RUN, keepWithoutRun.get().toMillis(), Optional.empty());
     }
+    Sql.forEach(
+        connection,
+        "select tenant, keep_ms from call_retention where keep_ms is not null",
+        row ->
+            pruner.deleteCalls(
+                EXPIRED_WITHOUT_RUN, row.getLong("keep_ms"), row.getString("tenant")));
     return due.size() == MAX_RUNS;
   }
 }

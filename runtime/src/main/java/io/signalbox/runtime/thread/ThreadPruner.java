@@ -7,67 +7,83 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.SequencedSet;
 import java.util.UUID;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Removes the content of runs within the caller's transaction. Blocks that another run's request
- * also has stay. Each affected thread gets a new generation first, which makes writers wait and
- * invalidates what any node has cached of it.
+ * also has stay. Each affected thread is locked, which makes writers wait, and gets a new
+ * generation, which invalidates what any node has cached of it.
  */
 final class ThreadPruner {
   /** Replaces the request digest of an erased call, which would let a guess be confirmed. */
   static final UUID ERASED = new UUID(0, 0);
 
-  private static final String THREADS =
+  private static final String LOCK_THREADS =
       """
-      select thread from model_request where run = any (?)
-      union select thread from model_call where tenant = ? and run = any (?) and thread is not null
-      order by 1
+      select id from model_thread where id = any (array(
+        select thread from model_request where run = any (?)
+        union select thread from model_call where tenant = ? and run = any (?)))
+      order by id for update
       """;
+
   private static final String ERASE_CALLS =
       """
-      update model_call set request = ?, response = null, response_key = null, client_keys = null
+      update model_call set request = ?, response = null, response_key = null, client_keys = null,
+        log_secret = null
       where tenant = ? and run = any (?) and thread is not null
       """;
   private static final String DELETE_CALLS =
       "with gone as (delete from model_call where %%s returning %s) %s"
           .formatted(UsageTotals.CALL_COLUMNS, UsageTotals.addToThreads("gone"));
 
-  /** Finds how many blocks of a segment's chain are needed. It stops early if all of them are. */
-  private static final String NEEDED =
+  private static final String DELETE_REQUESTS =
       """
-      with segment as (
-          select id, parent, position, position + 1 + length(digests) / 16 as total
-          from model_segment where id = ?),
-        requests as not materialized (
-          select (array_remove(r.lengths, 0))[array_position(r.heads, s.id)] as blocks
-          from model_request r, segment s where r.heads @> array[cast(? as uuid)])
-      select parent, position, total, greatest(
-        (select max(c.position) from model_segment c where c.parent = s.id),
-        coalesce((select blocks from requests where blocks = s.total limit 1),
-          (select max(blocks) from requests))) as needed
-      from segment s
+      with gone as (delete from model_request
+        where run = any (?) and cast(thread as text) = any (?) returning thread, heads)
+      select distinct thread, unnest(heads) as head from gone
       """;
 
-  private static final String DELETE_IF_EMPTY =
+  /**
+   * Finds how many blocks of each segment's chain are needed. It stops early if all of them are.
+   */
+  private static final String NEEDED =
       """
-      with gone as (delete from model_thread t where id = ?
-          and not exists (select 1 from model_request r where r.thread = t.id)
-          and not exists (select 1 from model_call c where c.thread = t.id and response is not null)
-        returning id),
-        pseudonyms as (delete from thread_pseudonym where thread in (select id from gone))
-      delete from content_key where persistence_id in (select 'thread|' || id from gone)
+      select id, parent, position, total, greatest(
+        (select max(c.position) from model_segment c where c.parent = s.id),
+        (with requests as not materialized (
+            select (array_remove(r.lengths, 0))[array_position(r.heads, s.id)] as blocks
+            from model_request r where r.heads @> array[s.id])
+          select coalesce((select blocks from requests where blocks = s.total limit 1),
+            (select max(blocks) from requests)))) as needed
+      from (select id, parent, position, position + 1 + length(digests) / 16 as total
+        from model_segment where id = any (cast(? as uuid[]))) s
+      """;
+
+  private static final String DELETE_OR_RENEW =
+      """
+      with judged as materialized (select id, coalesce(
+            (select true from model_request r where r.thread = t.id limit 1),
+            (select true from model_call c where c.thread = t.id and response is not null limit 1),
+            false) as lives
+          from unnest(cast(? as uuid[])) t (id)),
+        renewed as (update model_thread set generation = cast(random() * 9e18 as bigint)
+          where id = any (array(select id from judged where lives))),
+        gone as (delete from model_thread
+          where id = any (array(select id from judged where not lives)) returning id),
+        pseudonyms as (delete from thread_pseudonym where thread = any (array(select id from gone)))
+      delete from content_key where persistence_id = any (array(select 'thread|' || id from gone))
       """;
 
   private final Connection connection;
   private final ContentKeyStore keys;
 
-  private record SegmentUse(Optional<UUID> parent, int position, int total, int needed) {}
+  private record SegmentUse(UUID id, Optional<UUID> parent, int position, int total, int needed) {}
 
   ThreadPruner(Connection connection, ContentKeyStore keys) {
     this.connection = connection;
@@ -76,39 +92,38 @@ final class ThreadPruner {
 
   /** Removes the requests and responses of runs. Their calls stay in the log. */
   void erase(String tenant, List<String> runs) throws SQLException {
-    Sql.forceCustomPlans(connection);
-    List<String> qualified = runs.stream().map(it -> new RunId(tenant, it).text()).toList();
-    List<ThreadVersion> threads = new ArrayList<>();
-    for (UUID id :
+    Sql.forceIndexScans(connection);
+    List<String> threads =
         Sql.query(
             connection,
-            THREADS,
-            row -> row.getObject("thread", UUID.class),
-            qualified,
+            LOCK_THREADS,
+            row -> row.getString("id"),
+            qualify(tenant, runs),
             tenant,
-            runs)) {
-      ThreadVersion.lock(connection, keys, id, "update").ifPresent(threads::add);
-    }
+            runs);
     Sql.update(connection, ERASE_CALLS, ERASED, tenant, runs);
-    for (ThreadVersion thread : threads) {
-      Sql.update(
-          connection,
-          "update model_thread set generation = ? where id = ?",
-          ThreadLocalRandom.current().nextLong(),
-          thread.id());
-      prune(
-          thread,
-          Sql.query(
-              connection,
-              """
-              with gone as (delete from model_request where thread = ? and run = any (?) returning heads)
-              select distinct unnest(heads) as head from gone
-              """,
-              row -> row.getObject("head", UUID.class),
-              thread.id(),
-              qualified));
-      Sql.update(connection, DELETE_IF_EMPTY, thread.id());
+    removeRequests(tenant, runs, threads);
+  }
+
+  /** Removes the requests of runs from their locked threads, and each thread that is then empty. */
+  void removeRequests(String tenant, List<String> runs, Collection<String> threads)
+      throws SQLException {
+    Map<UUID, UUID> heads = new HashMap<>();
+    Sql.forEach(
+        connection,
+        DELETE_REQUESTS,
+        row -> heads.put(row.getObject("head", UUID.class), row.getObject("thread", UUID.class)),
+        qualify(tenant, runs),
+        threads);
+    Map<UUID, UUID> pending = heads;
+    while (!pending.isEmpty()) {
+      pending = prune(pending);
     }
+    Sql.update(connection, DELETE_OR_RENEW, threads);
+  }
+
+  private static List<String> qualify(String tenant, List<String> runs) {
+    return runs.stream().map(it -> new RunId(tenant, it).text()).toList();
   }
 
   /** Deletes the calls that meet a condition from the log, and keeps their totals by thread. */
@@ -116,31 +131,42 @@ final class ThreadPruner {
     Sql.update(connection, DELETE_CALLS.formatted(condition), parameters);
   }
 
-  /** Deletes or shortens each segment, and then the parent of each deleted one. */
-  private void prune(ThreadVersion thread, List<UUID> heads) throws SQLException {
-    SequencedSet<UUID> pending = new LinkedHashSet<>(heads);
-    while (!pending.isEmpty()) {
-      UUID id = pending.removeFirst();
-      for (SegmentUse use : Sql.query(connection, NEEDED, ThreadPruner::readUse, id, id)) {
-        if (use.needed() == 0) {
-          Sql.update(connection, "delete from model_segment where id = ?", id);
-          use.parent().ifPresent(pending::add);
-        } else if (use.needed() < use.total()) {
-          shorten(thread, id, use.needed() - use.position());
-        }
+  /**
+   * Deletes or shortens each segment, and returns the parents of the deleted ones with their
+   * threads.
+   */
+  private Map<UUID, UUID> prune(Map<UUID, UUID> threadsBySegment) throws SQLException {
+    Map<UUID, UUID> parents = new HashMap<>();
+    List<String> unused = new ArrayList<>();
+    for (SegmentUse use :
+        Sql.query(
+            connection,
+            NEEDED,
+            ThreadPruner::readUse,
+            Sql.column(threadsBySegment.keySet(), UUID::toString))) {
+      UUID thread = Objects.requireNonNull(threadsBySegment.get(use.id()));
+      if (use.needed() == 0) {
+        unused.add(use.id().toString());
+        use.parent().ifPresent(it -> parents.put(it, thread));
+      } else if (use.needed() < use.total()) {
+        shorten(thread, use.id(), use.needed() - use.position());
       }
     }
+    Sql.update(connection, "delete from model_segment where id = any (cast(? as uuid[]))", unused);
+    return parents;
   }
 
   private static SegmentUse readUse(ResultSet row) throws SQLException {
     return new SegmentUse(
+        row.getObject("id", UUID.class),
         Optional.ofNullable(row.getObject("parent", UUID.class)),
         row.getInt("position"),
         row.getInt("total"),
         row.getInt("needed"));
   }
 
-  private void shorten(ThreadVersion thread, UUID id, int count) throws SQLException {
+  private void shorten(UUID threadId, UUID id, int count) throws SQLException {
+    ThreadVersion thread = ThreadVersion.lock(connection, keys, threadId, "update").orElseThrow();
     Optional<List<RequestBlock>> blocks =
         new ThreadContentReader(connection, thread).loadSegment(id);
     if (blocks.isPresent()) {

@@ -83,6 +83,11 @@ final class UsageTotals {
     return addTo("model_thread_usage", calls, "thread", "thread", ", thread", "", "sum(%2$s)");
   }
 
+  /** Like {@link #addToThreads}, but adds all calls to the totals of calls without a thread. */
+  static String addWithoutThread(String calls) {
+    return addTo("model_thread_usage", calls, "thread", "cast(null as uuid)", "", "", "sum(%2$s)");
+  }
+
   /** Returns the statement that subtracts the calls of a named query in a shard of the totals. */
   static String subtractInShard(String calls, int shard) {
     return addTo(

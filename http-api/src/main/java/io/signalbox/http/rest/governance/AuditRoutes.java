@@ -1,6 +1,7 @@
 package io.signalbox.http.rest.governance;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Range;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -12,6 +13,7 @@ import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunReadings;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.audit.AuditArchive;
+import io.signalbox.protocol.audit.CallRetention;
 import io.signalbox.protocol.audit.ErasureRequest;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
@@ -38,11 +40,13 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * The routes of the audit trail: search, verification, export, reports, checkpoints, signing keys,
- * erasure and legal holds.
+ * erasure, retention and legal holds.
  */
 public final class AuditRoutes {
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration DEFAULT_REPORT_PERIOD = Duration.ofDays(30);
+  private static final Range<Duration> RETENTION_TIMES =
+      Range.closed(Duration.ofSeconds(1), Duration.ofDays(36_500));
   private static final ContentType NDJSON =
       ContentTypes.create(MediaTypes.applicationBinary("x-ndjson", true));
 
@@ -70,6 +74,10 @@ public final class AuditRoutes {
         HttpEndpoint.post("/v1/audit/keys", this::rotateKey).admin(),
         HttpEndpoint.post("/v1/audit/erasures", this::erase).admin(),
         HttpEndpoint.get("/v1/audit/unreadable", this::listUnreadable).admin(),
+        HttpEndpoint.get(
+                "/v1/audit/retention", call -> ok(archive.retention().describe(call.tenant())))
+            .admin(),
+        HttpEndpoint.put("/v1/audit/retention", this::chooseRetention).admin(),
         HttpEndpoint.get("/v1/audit/holds", call -> ok(archive.holds(call.tenant()))).admin(),
         HttpEndpoint.put("/v1/audit/holds/{name}", this::placeHold).admin(),
         HttpEndpoint.delete("/v1/audit/holds/{name}", this::releaseHold).admin());
@@ -202,6 +210,23 @@ public final class AuditRoutes {
 
   private static SessionId session(String tenant, JsonFieldReader fields) {
     return new SessionId(tenant, fields.requiredText("agent"), fields.requiredText("name"));
+  }
+
+  private CompletionStage<ApiResponse> chooseRetention(ApiCall call) {
+    // An ignored parameter such as dryRun would let a trial delete calls.
+    if (call.request().getUri().rawQueryString().isPresent()) {
+      throw ProblemException.invalid("This request takes no query parameters. Remove them.");
+    }
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    Optional<Duration> keep =
+        fields.requiredText("modelCalls").equals(CallRetention.FOREVER)
+            ? Optional.empty()
+            : fields.duration("modelCalls");
+    if (keep.filter(it -> !RETENTION_TIMES.contains(it)).isPresent()) {
+      fields.addError("modelCalls", "must be between PT1S and P36500D, or forever");
+    }
+    fields.validate();
+    return ok(archive.retention().choose(call.tenant(), keep, call.caller().id()));
   }
 
   private CompletionStage<ApiResponse> placeHold(ApiCall call) {

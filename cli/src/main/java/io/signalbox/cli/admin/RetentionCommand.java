@@ -1,0 +1,68 @@
+package io.signalbox.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliJson;
+import io.signalbox.cli.GatewayClient;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Parameters;
+
+/** The {@code retention} command, which shows or sets how long the tenant keeps model calls. */
+@CommandLine.Command(name = "retention", description = "Show or set how long model calls are kept.")
+public final class RetentionCommand extends AdminCommand {
+  private static final String PATH = "/v1/audit/retention";
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "TIME",
+      description = "Days such as 90d, or forever. Older calls are deleted permanently.")
+  private Optional<String> time = Optional.empty();
+
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    JsonNode answer =
+        time.isEmpty()
+            ? client.get(PATH)
+            : client.put(PATH, CliJson.object().put("modelCalls", parse(time.get())));
+    if (isJsonOutput()) {
+      printJson(answer);
+      return 0;
+    }
+    out.println(
+        answer.has("modelCalls")
+            ? "Model calls are kept " + describe(answer.path("modelCalls")) + "."
+            : "No retention time has been chosen. Choose one, as in `signalbox retention 90d`.");
+    answer
+        .path("configured")
+        .forEachEntry(
+            (status, keep) ->
+                out.println(
+                    "The gateway's settings keep %s calls %s at most."
+                        .formatted(status, describe(keep))));
+    JsonNode backlog = answer.path("backlog");
+    out.println(
+        "Expired calls that await deletion: "
+            + backlog.path("count").asLong()
+            + (backlog.path("more").asBoolean() ? " or more" : ""));
+    return 0;
+  }
+
+  /** Only days are abbreviated, because 6m could mean minutes or months. */
+  private static String parse(String time) throws CliException {
+    if (!time.matches("\\d+d|forever|P.+")) {
+      throw CliException.local(
+          "\"" + time + "\" is not a retention time.",
+          "Give days such as 90d, an ISO 8601 duration such as PT12H, or forever.");
+    }
+    return time.replaceFirst("^(\\d+)d$", "P$1D");
+  }
+
+  private static String describe(JsonNode keep) {
+    return switch (keep.asText()) {
+      case "forever" -> "forever";
+      case "P1D" -> "for 1 day";
+      default -> "for " + keep.asText().replaceFirst("^P(\\d+)D$", "$1 days");
+    };
+  }
+}
