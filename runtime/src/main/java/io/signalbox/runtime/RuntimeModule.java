@@ -19,13 +19,13 @@ import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.notify.ApprovalLinkCommand;
 import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.outage.DatabaseOutage;
-import io.signalbox.protocol.quota.BudgetLeases;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.QuotaCommand;
-import io.signalbox.protocol.quota.QuotaRequester;
+import io.signalbox.protocol.run.BudgetLeases;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.QuotaPrefetcher;
+import io.signalbox.protocol.run.QuotaRequester;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.CpuScheduler;
 import io.signalbox.protocol.thread.ModelCallRecorder;
@@ -58,6 +58,7 @@ import io.signalbox.runtime.quota.BudgetLeaseService;
 import io.signalbox.runtime.quota.QuotaEntity;
 import io.signalbox.runtime.recording.PostgresReplayStore;
 import io.signalbox.runtime.retention.PostgresCallRetention;
+import io.signalbox.runtime.retention.QuotaRowRetention;
 import io.signalbox.runtime.retention.RetentionActor;
 import io.signalbox.runtime.run.direct.DirectCallService;
 import io.signalbox.runtime.run.entity.CrashLoopDetector;
@@ -225,7 +226,7 @@ public final class RuntimeModule {
                             catalog.tenantRules(),
                             database,
                             settings.quota(),
-                            (_, _) -> settings.retention().keepCompleted(),
+                            new QuotaRowRetention(settings.retention()),
                             clock,
                             context.getShard()))
                 .withStopMessage(QuotaEntity.stop())

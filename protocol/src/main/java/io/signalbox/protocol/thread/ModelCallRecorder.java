@@ -1,7 +1,7 @@
 package io.signalbox.protocol.thread;
 
 import io.signalbox.protocol.RefusalException;
-import io.signalbox.protocol.quota.CallBudget;
+import io.signalbox.protocol.run.CallBudget;
 import java.util.List;
 import java.util.Optional;
 

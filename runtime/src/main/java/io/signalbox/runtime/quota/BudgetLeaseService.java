@@ -1,12 +1,12 @@
 package io.signalbox.runtime.quota;
 
 import io.signalbox.protocol.outage.DatabaseOutage;
-import io.signalbox.protocol.quota.BudgetLeases;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaReply;
-import io.signalbox.protocol.quota.QuotaRequester;
 import io.signalbox.protocol.quota.ShareRecall;
 import io.signalbox.protocol.quota.TenantLimits;
+import io.signalbox.protocol.run.BudgetLeases;
+import io.signalbox.protocol.run.QuotaRequester;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;

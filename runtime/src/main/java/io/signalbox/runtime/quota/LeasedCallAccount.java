@@ -2,13 +2,13 @@ package io.signalbox.runtime.quota;
 
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
-import io.signalbox.protocol.quota.BudgetLeases;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaCommand.End;
 import io.signalbox.protocol.quota.QuotaReply;
-import io.signalbox.protocol.quota.QuotaRequester;
 import io.signalbox.protocol.quota.ShareCharge;
+import io.signalbox.protocol.run.BudgetLeases;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.QuotaRequester;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

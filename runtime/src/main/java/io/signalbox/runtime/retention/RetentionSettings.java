@@ -115,7 +115,7 @@ public record RetentionSettings(
   }
 
   /** Returns how long completed runs are kept in a namespace without a rule of its own. */
-  public Optional<Duration> keepCompleted() {
+  Optional<Duration> keepCompleted() {
     return rules.stream()
         .filter(rule -> rule.namespace().isEmpty() && rule.status().equals("completed"))
         .findFirst()

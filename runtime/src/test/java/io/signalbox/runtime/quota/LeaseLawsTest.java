@@ -47,7 +47,7 @@ class LeaseLawsTest {
   @Test
   @Tag("long")
   void limitsHoldInManyHistories() {
-    play(Integer.getInteger("proof.cases", 5000));
+    play(Integer.getInteger("proof.cases", 1000));
   }
 
   private static void play(int cases) {

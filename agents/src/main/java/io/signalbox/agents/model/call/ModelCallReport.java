@@ -18,7 +18,7 @@ import io.signalbox.protocol.llm.exchange.ExchangeResult;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.ProviderFailure;
 import io.signalbox.protocol.llm.wire.RawJson;
-import io.signalbox.protocol.quota.CallBudget;
+import io.signalbox.protocol.run.CallBudget;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ModelCallRecorder;

@@ -6,24 +6,27 @@ import com.google.common.collect.Comparators;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.LegacyErrorPhrases;
 import io.signalbox.protocol.quota.Bill;
-import io.signalbox.protocol.quota.CallBudget;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaCommand.End;
 import io.signalbox.protocol.quota.QuotaReply;
-import io.signalbox.protocol.quota.QuotaRequester;
+import io.signalbox.protocol.run.CallBudget;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.QuotaPrefetcher;
+import io.signalbox.protocol.run.QuotaRequester;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.concurrent.InFlightWork;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +45,7 @@ import org.slf4j.LoggerFactory;
 public final class QuotaAccounting implements QuotaPrefetcher, CallBudget, QuotaRequester {
   private static final Logger LOG = LoggerFactory.getLogger(QuotaAccounting.class);
   private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
-  private static final Duration RECALL_PAUSE = Duration.ofMillis(200);
+  private static final Duration SHORT_PAUSE = Duration.ofMillis(200);
 
   /**
    * The maximum number of advance reservations. Further calls reserve quota when they are executed.
@@ -53,6 +56,7 @@ public final class QuotaAccounting implements QuotaPrefetcher, CallBudget, Quota
   private final QuotaEntityClient quotas;
   private final QuotaTimeouts timeouts;
   private final InstantSource clock;
+  private final Set<List<String>> cancelling = ConcurrentHashMap.newKeySet();
   private final InFlightWork settlements = new InFlightWork();
 
   public QuotaAccounting(QuotaEntityClient quotas, QuotaTimeouts timeouts, InstantSource clock) {
@@ -85,6 +89,10 @@ public final class QuotaAccounting implements QuotaPrefetcher, CallBudget, Quota
 
   private CompletableFuture<QuotaReply> requestReservation(
       Bill bill, Instant until, boolean recalled) {
+    if (cancelling.contains(List.of(bill.tenant(), bill.key()))) {
+      // The cancellation of an earlier attempt would refund this one, which has the same key.
+      return CompletableFuture.completedFuture(new QuotaReply.Busy(SHORT_PAUSE));
+    }
     return ask(bill.tenant(), to -> new QuotaCommand.Reserve(bill, until, recalled, to));
   }
 
@@ -122,10 +130,19 @@ public final class QuotaAccounting implements QuotaPrefetcher, CallBudget, Quota
   public Optional<Outcome.Failed> reserve(Bill bill, Instant until) {
     Optional<Outcome.Failed> failure = awaitReservation(bill, until);
     if (failure.filter(it -> it.errorCode() == ErrorCode.UNAVAILABLE).isPresent()) {
-      // The entity may still grant a request whose reply came too late.
-      settle(bill, End.FAILED, Optional.empty());
+      cancel(bill);
     }
     return failure;
+  }
+
+  /** The entity may still grant a request whose reply came too late. */
+  private void cancel(Bill bill) {
+    List<String> call = List.of(bill.tenant(), bill.key());
+    if (cancelling.add(call)) {
+      var _ =
+          settle(bill.tenant(), bill.key(), End.FAILED, Optional.empty())
+              .thenRun(() -> cancelling.remove(call));
+    }
   }
 
   private Optional<Outcome.Failed> awaitReservation(Bill bill, Instant until) {
@@ -167,7 +184,7 @@ public final class QuotaAccounting implements QuotaPrefetcher, CallBudget, Quota
           case QuotaReply.Contested contested -> {
             reason = "a node that does not answer holds the rest of the budget";
             if (recalled) {
-              pause(RECALL_PAUSE);
+              pause(SHORT_PAUSE);
             }
             ask(tenant, to -> new QuotaCommand.Recall(contested.counters(), to))
                 .get(timeout.toMillis(), TimeUnit.MILLISECONDS);

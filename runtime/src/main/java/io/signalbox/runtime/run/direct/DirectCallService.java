@@ -12,7 +12,7 @@ import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.outage.DatabaseOutage;
-import io.signalbox.protocol.quota.BudgetLeases;
+import io.signalbox.protocol.run.BudgetLeases;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;

@@ -1,7 +1,8 @@
-package io.signalbox.protocol.quota;
+package io.signalbox.protocol.run;
 
+import io.signalbox.protocol.quota.Bill;
+import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaCommand.End;
-import io.signalbox.protocol.run.Outcome;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -1,5 +1,7 @@
-package io.signalbox.protocol.quota;
+package io.signalbox.protocol.run;
 
+import io.signalbox.protocol.quota.ShareCharge;
+import io.signalbox.protocol.quota.TenantLimits;
 import java.util.List;
 
 /**

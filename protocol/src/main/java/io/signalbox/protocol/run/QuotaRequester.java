@@ -1,6 +1,7 @@
-package io.signalbox.protocol.quota;
+package io.signalbox.protocol.run;
 
-import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.quota.QuotaCommand;
+import io.signalbox.protocol.quota.QuotaReply;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
