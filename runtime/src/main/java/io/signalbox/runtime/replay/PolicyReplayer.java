@@ -16,7 +16,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Evaluates the calls of a tenant's past runs again. The numbers of runs, rows, bytes and
@@ -26,6 +25,7 @@ public final class PolicyReplayer {
   private static final int MAX_ROWS = 2_000;
   private static final long MAX_BYTES = 32 << 20;
   private static final int MAX_DIFFERENCES = 1_000;
+  private static final List<String> TABLES = List.of("run_view", "logged_run");
   private static final String SET_TIMEOUT = "set local statement_timeout = 10000";
 
   private PolicyReplayer() {}
@@ -93,9 +93,7 @@ public final class PolicyReplayer {
             + newest
             + ")";
     String sql =
-        Stream.of("run_view", "logged_run")
-            .map(part::formatted)
-            .collect(Collectors.joining(" union all ", "", newest));
+        TABLES.stream().map(part::formatted).collect(Collectors.joining(" union all ", "", newest));
     List<Object> parameters = new ArrayList<>(List.of(tenant, request.from(), request.to()));
     request.namespace().ifPresent(parameters::add);
     request.workflow().ifPresent(parameters::add);
@@ -104,7 +102,7 @@ public final class PolicyReplayer {
         connection,
         sql,
         row -> row.getString("id"),
-        Stream.concat(parameters.stream(), parameters.stream()).toArray());
+        TABLES.stream().flatMap(_ -> parameters.stream()).toArray());
   }
 
   /** Reads a run's event batches and returns whether all of them were read. */
