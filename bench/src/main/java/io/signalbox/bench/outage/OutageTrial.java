@@ -140,16 +140,19 @@ final class OutageTrial {
 
   /** Only the node of the quota entity reports what is left of a budget. */
   private BenchCluster.Node quotaNode() throws IOException {
-    List<BenchCluster.Node> found = new ArrayList<>();
-    for (BenchCluster.Node node : cluster.running()) {
-      if (get(node, "/metrics").contains("\nsignalbox_budget_remaining{")) {
-        found.add(node);
+    for (int attempt = 0; attempt < 30; attempt++) {
+      List<BenchCluster.Node> found = new ArrayList<>();
+      for (BenchCluster.Node node : cluster.running()) {
+        if (get(node, "/metrics").contains("\nsignalbox_budget_remaining{")) {
+          found.add(node);
+        }
       }
+      if (found.size() == 1) {
+        return found.getFirst();
+      }
+      RetryPause.of(Duration.ofSeconds(1));
     }
-    if (found.size() != 1) {
-      throw new IOException("One node should report the budget, but " + found.size() + " do.");
-    }
-    return found.getFirst();
+    throw new IOException("The metrics do not show which node has the quota entity.");
   }
 
   private static String get(BenchCluster.Node node, String path) throws IOException {

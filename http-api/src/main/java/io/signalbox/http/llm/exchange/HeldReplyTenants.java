@@ -2,6 +2,7 @@ package io.signalbox.http.llm.exchange;
 
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
+import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.thread.HeldReplyStore;
 import java.time.Duration;
 import java.util.Map;
@@ -74,7 +75,7 @@ public final class HeldReplyTenants {
   boolean contains(String tenant) {
     long last = refreshedAt.get();
     long now = System.nanoTime();
-    if (!isLoaded) {
+    if (!isLoaded && !DatabaseOutage.of(system).isAway()) {
       refresh();
     } else if (now - last > REFRESH_INTERVAL.toNanos() && refreshedAt.compareAndSet(last, now)) {
       Thread.startVirtualThread(this::refresh);
