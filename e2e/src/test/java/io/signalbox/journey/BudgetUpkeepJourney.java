@@ -118,7 +118,7 @@ class BudgetUpkeepJourney {
         Eventually.get(
             "the lost calls are settled",
             Duration.ofMinutes(2),
-            () -> usage(client, "all").path(0),
+            () -> client.get("/v1/budgets/all").json().at("/usage/0"),
             it -> it.path("open").asInt() == 0 && it.at("/used/money").asDouble() == 2.56);
         JsonNode verdict = client.get("/v1/audit/verify").expect(200).json();
         assertThat(verdict.path("valid").asBoolean()).as("%s", verdict).isTrue();
