@@ -117,7 +117,9 @@ class LeaseLawsTest {
 
     void play() {
       for (int i = 0; i < 500; i++) {
+        long bound = Math.max(total, exposure());
         step();
+        assertThat(exposure()).isLessThanOrEqualTo(bound);
       }
       heal();
       checks.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
@@ -149,6 +151,17 @@ class LeaseLawsTest {
         recovered = recovered.apply(row);
       }
       assertThat(recovered).isEqualTo(cluster.state);
+    }
+
+    /** Returns the total if every node spent all that it holds. */
+    private long exposure() {
+      String id = new QuotaCounterId("total", "", "").text();
+      return cluster
+          .state
+          .counter(id)
+          .committed()
+          .plus(cluster.state.leases().held(id).amounts())
+          .costMicros();
     }
 
     private void step() {
