@@ -7,14 +7,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.reflect.Reflection;
+import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.thread.CallJournalFixture.Call;
+import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.calllog.LoggedCall;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.runtime.RuntimeSettings;
+import io.signalbox.runtime.audit.JdbcAuditArchive;
 import io.signalbox.runtime.calllog.CallLogSettings;
+import io.signalbox.runtime.retention.PostgresCallRetention;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.thread.CallLogBarrier;
@@ -139,12 +144,15 @@ class CallJournalTest {
     assertCounted(3, 2 * COST + ESTIMATE);
     assertThat(threads.load(ended.stored()).orElseThrow()).contains("\"a\"", "\"e\"");
     assertThat(lost.find().end().toString()).contains("node_lost");
+    assertThat(verifiedActions(lost))
+        .containsExactly("run.faulted", "call.fail", "model.call", "run.start");
 
     node.mayApply = true;
     lost.end();
 
     assertCounted(3, 3 * COST);
     assertThat(lost.find().end().orElseThrow().outcome()).isInstanceOf(Outcome.Succeeded.class);
+    assertThat(verifiedActions(lost)).containsExactly("model.call", "run.start");
   }
 
   @Test
@@ -282,6 +290,35 @@ class CallJournalTest {
 
   private void sql(String statement) {
     threads.database.callOrRefuse(it -> Sql.update(it, statement));
+  }
+
+  /** Verifies the audit log, and returns the actions that its search shows for the call. */
+  private List<String> verifiedActions(Call call) {
+    RuntimeSettings settings =
+        RuntimeSettings.from(ConfigFactory.load().getConfig("signalbox.runtime"));
+    AuditArchive audit =
+        new JdbcAuditArchive(
+            threads.database,
+            settings.audit(),
+            threads.keys,
+            _ -> new CompletableFuture<>(),
+            _ -> new CompletableFuture<>(),
+            new PostgresCallRetention(threads.database, settings.retention(), _ -> {}));
+    assertThat(Blocking.await(audit.verify(threads.tenant)).path("broken")).isEmpty();
+    var search =
+        new AuditArchive.Search(
+            threads.tenant,
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(call.facts().run().id()),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            10);
+    return Blocking.await(audit.search(search)).findValuesAsText("action");
   }
 
   private void assertCounted(long calls, long cost) {
