@@ -100,7 +100,7 @@ public record QuotaState(
               made,
               leases);
       case QuotaEvent.CarriedOver it -> {
-        QuotaState carried = Json.MAPPER.convertValue(it.state(), QuotaState.class);
+        QuotaState carried = Json.fromTree(it.state(), QuotaState.class);
         yield new QuotaState(carried.counters, carried.calls, made, carried.leases);
       }
     };

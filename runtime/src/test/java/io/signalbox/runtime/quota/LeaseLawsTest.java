@@ -12,7 +12,6 @@ import io.signalbox.protocol.quota.QuotaCapacity;
 import io.signalbox.protocol.quota.QuotaCommand.End;
 import io.signalbox.protocol.quota.QuotaEventBatch;
 import io.signalbox.protocol.quota.QuotaReply;
-import io.signalbox.runtime.quota.SimulatedLeaseCluster.Message;
 import io.signalbox.runtime.quota.SimulatedLeaseCluster.Node;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -88,7 +86,6 @@ class LeaseLawsTest {
     private final SimulatedLeaseCluster cluster = new SimulatedLeaseCluster();
     private final List<Call> calls = new ArrayList<>();
     private final List<Call> open = new ArrayList<>();
-    private final List<Runnable> delayed = new ArrayList<>();
     private final List<CompletableFuture<?>> checks = new ArrayList<>();
     private final Map<Long, QuotaAmounts> log = new HashMap<>();
     private final int burst;
@@ -121,7 +118,7 @@ class LeaseLawsTest {
         step();
         assertThat(exposure()).isLessThanOrEqualTo(bound);
       }
-      heal();
+      cluster.heal();
       checks.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
       List.copyOf(open).forEach(this::end);
       settleLost();
@@ -174,9 +171,9 @@ class LeaseLawsTest {
       } else if (dice < 95) {
         take(open).ifPresent(this::end);
       } else if (dice < 150) {
-        take(cluster.network).ifPresent(this::transmit);
+        take(cluster.network).ifPresent(it -> cluster.transmit(it, random));
       } else if (dice < 165) {
-        take(delayed).ifPresent(Runnable::run);
+        take(cluster.delayed).ifPresent(Runnable::run);
       } else if (dice < 175) {
         List<String> recalled =
             cluster.state.counters().keySet().stream()
@@ -191,36 +188,8 @@ class LeaseLawsTest {
       } else if (dice < 199) {
         crash(node);
       } else {
-        heal(); // A call that was promised under the old limit may still be made.
+        cluster.heal(); // A call that was promised under the old limit may still be made.
         changeBudgets();
-      }
-    }
-
-    private void heal() {
-      while (!delayed.isEmpty()) {
-        delayed.removeFirst().run();
-      }
-      cluster.deliverAll();
-    }
-
-    private void transmit(Message message) {
-      int dice = random.nextInt(12);
-      if (dice < 2) {
-        delayed.add(() -> cluster.receive(message.report()));
-        message.reply().completeExceptionally(new TimeoutException());
-      } else if (dice == 2) {
-        message.reply().completeExceptionally(new TimeoutException());
-      } else {
-        QuotaReply reply = cluster.receive(message.report());
-        switch (dice) {
-          case 3 -> message.reply().completeExceptionally(new TimeoutException());
-          case 4 -> delayed.add(() -> message.reply().complete(reply));
-          case 5 -> {
-            delayed.add(() -> cluster.receive(message.report()));
-            message.reply().complete(reply);
-          }
-          default -> message.reply().complete(reply);
-        }
       }
     }
 

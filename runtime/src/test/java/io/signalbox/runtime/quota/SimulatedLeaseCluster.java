@@ -14,7 +14,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -30,6 +32,7 @@ final class SimulatedLeaseCluster {
 
   final List<Node> nodes = new ArrayList<>();
   final List<Message> network = new ArrayList<>();
+  final List<Runnable> delayed = new ArrayList<>();
   final List<QuotaEventBatch> journal = new ArrayList<>();
   List<Budget> budgets;
   QuotaState state = QuotaState.EMPTY;
@@ -128,5 +131,35 @@ final class SimulatedLeaseCluster {
       deliverAll();
     }
     return result.resultNow();
+  }
+
+  /** Delivers everything that is late or on its way. */
+  void heal() {
+    while (!delayed.isEmpty()) {
+      delayed.removeFirst().run();
+    }
+    deliverAll();
+  }
+
+  /** Delivers, loses, delays or repeats a report or its reply. */
+  void transmit(Message message, SplittableRandom random) {
+    int dice = random.nextInt(12);
+    if (dice < 2) {
+      delayed.add(() -> receive(message.report()));
+      message.reply().completeExceptionally(new TimeoutException());
+    } else if (dice == 2) {
+      message.reply().completeExceptionally(new TimeoutException());
+    } else {
+      QuotaReply reply = receive(message.report());
+      switch (dice) {
+        case 3 -> message.reply().completeExceptionally(new TimeoutException());
+        case 4 -> delayed.add(() -> message.reply().complete(reply));
+        case 5 -> {
+          delayed.add(() -> receive(message.report()));
+          message.reply().complete(reply);
+        }
+        default -> message.reply().complete(reply);
+      }
+    }
   }
 }
