@@ -46,8 +46,11 @@ final class ReadinessMonitor implements AutoCloseable {
       new AtomicReference<>(Optional.empty());
   private final AtomicReference<List<HealthCheck>> latest =
       new AtomicReference<>(List.of(new HealthCheck("database", false, "not reached yet")));
+
+  // A probe that waited behind busy virtual threads would look like an outage.
   private final ScheduledExecutorService scheduler =
-      Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("health").factory());
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("health").factory());
 
   private volatile Supplier<Set<String>> continuingTenants = Set::of;
   private long lastHealthyNanos;

@@ -12,8 +12,8 @@ record BillComparison(
   /** No call of this benchmark costs more. */
   private static final long MAX_CALL_COST = 2_000;
 
-  /** A call reserves more than this for its output alone, and an estimate must stay below it. */
-  private static final long RESERVED_COST = 10_000;
+  /** A lost call counts its input and 1,000 output tokens. */
+  private static final long MAX_LOST_COST = 11_000;
 
   static BillComparison read(StandInModelServer model, RetryingClusterClient admin)
       throws IOException {
@@ -49,6 +49,6 @@ record BillComparison(
         && unlogged <= lostCalls
         && Math.abs(billed - usage) <= billedCalls + unlogged * MAX_CALL_COST
         && budget >= usage
-        && budget - usage <= lostCalls * RESERVED_COST;
+        && budget - usage <= lostCalls * MAX_LOST_COST;
   }
 }
