@@ -1,5 +1,6 @@
 package io.signalbox.journey;
 
+import io.signalbox.runtime.storage.Sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -196,6 +197,33 @@ class AuditJourney {
       }
     }
     assertThat(missed).as("seed " + seed).isEmpty();
+  }
+
+  @Test
+  void aChangedRemovedOrReorderedRowOfTheCallLogIsFound() throws Exception {
+    for (int i = 0; i < 3; i++) {
+      client.post("/v1/chat/completions", "{model: scripted/x, messages: [{role: user, content: hi}]}");
+      client.get("/v1/model-calls").expect(200); // The list waits until the call has its row.
+    }
+    Path checkpoint = exported("heads");
+    try (Connection connection = JournalChainReader.open(GATEWAY.database())) {
+      Sql.execute(connection, "create temporary table intact as select * from event_journal where persistence_id like 'calls|%'");
+      String rows = " where persistence_id like 'calls|%' and sequence_number ";
+      for (String change : List.of(
+          "update event_journal set event_payload = overlay(event_payload placing 'AAAAAAAA' from 200)" + rows + "= 2",
+          "delete from event_journal" + rows + "= 1",
+          "delete from event_journal" + rows + "> 1",
+          "update event_journal j set event_payload = coalesce((select event_payload from intact i where i.persistence_id = j.persistence_id and i.sequence_number = 3 - j.sequence_number), event_payload)" + rows + "< 3")) {
+        assertThat(Sql.update(connection, change)).as(change).isPositive();
+        List<JsonNode> results = List.of(
+            client.get("/v1/audit/verify").expect(200).json(),
+            OfflineAuditVerifier.verifyInTransaction(checkpoint, Optional.empty(), connection),
+            OfflineAuditVerifier.verifyFile(exported("rows"), Optional.empty()));
+        Sql.execute(connection, "delete from event_journal" + rows + "> 0; insert into event_journal table intact");
+        assertThat(results).as(change).allMatch(it -> it.at("/firstBroken/id").asText().startsWith("calls|"));
+      }
+    }
+    assertThat(client.get("/v1/audit/verify").expect(200).json().path("valid").asBoolean()).isTrue();
   }
 
   @Test

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 record CallLogApplier(
     Database database, ContentKeyStore keys, PostgresThreadStore threads, StagedEntryCodec codec) {
   private static final Logger log = LoggerFactory.getLogger(CallLogApplier.class);
-  private static final int MAX_ENTRIES = 500;
+  static final int MAX_ENTRIES = 500;
   private static final Counter LOST =
       Kamon.counter(
               "signalbox.calllog.lost", "Model calls that were counted as lost with their node")

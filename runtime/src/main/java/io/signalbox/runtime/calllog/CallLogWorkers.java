@@ -105,6 +105,10 @@ final class CallLogWorkers {
     if (applied >= unapplied.committed() && !isHeartbeatDue) {
       return false;
     }
+    // New entries queue behind an imported spool, and must not fill the memory meanwhile.
+    if (unapplied.lacks(applied + CallLogApplier.MAX_ENTRIES)) {
+      unapplied.forget(unapplied.committed());
+    }
     Optional<CallLogApplier.Progress> progress = applier.apply(id, Optional.of(unapplied));
     progress.ifPresent(
         it -> {

@@ -54,7 +54,7 @@ final class UnappliedEntries {
     return next;
   }
 
-  /** Forgets the entries up to a number, because they are applied or in the spool. */
+  /** Forgets the entries up to a number, which must be in the database or the spool. */
   synchronized void forget(long last) {
     while (!items.isEmpty() && items.firstKey() <= last) {
       bytes -= items.pollFirstEntry().getValue().bytes();
