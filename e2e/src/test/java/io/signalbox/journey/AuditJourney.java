@@ -1,12 +1,12 @@
 package io.signalbox.journey;
 
-import io.signalbox.runtime.storage.Sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.runtime.audit.OfflineAuditVerifier;
+import io.signalbox.runtime.storage.Sql;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -50,6 +50,10 @@ class AuditJourney {
         .path("items");
   }
 
+  private JsonNode verify() throws Exception {
+    return client.get("/v1/audit/verify").expect(200).json();
+  }
+
   private void work(String name, int runs) throws Exception {
     client.deploy(
         name,
@@ -69,17 +73,13 @@ class AuditJourney {
 
   /** The newest checkpoint once nothing is left to be taken in. */
   private Path exported(String with) throws Exception {
+    String unread =
+        "select count(*) from event_journal j, view_offset p where (j.xid, j.ordering) > (p.xid, p.ordering)";
     Eventually.get(
         "the ledger has taken everything in",
         () -> {
-          try (Connection connection = JournalChainReader.open(GATEWAY.database());
-              Statement statement = connection.createStatement();
-              var row =
-                  statement.executeQuery(
-                      "select count(*) from event_journal j, view_offset p"
-                          + " where (j.xid, j.ordering) > (p.xid, p.ordering)")) {
-            row.next();
-            return row.getLong(1);
+          try (Connection connection = JournalChainReader.open(GATEWAY.database())) {
+            return Sql.single(connection, unread, row -> row.getLong(1));
           }
         },
         behind -> behind == 0);
@@ -150,7 +150,7 @@ class AuditJourney {
   void theAuditLogVerifiesAndTheViewIsComparedWithTheJournal() throws Exception {
     work("verified", 3);
     exported("");
-    JsonNode verdict = client.get("/v1/audit/verify").expect(200).json();
+    JsonNode verdict = verify();
     assertThat(verdict.path("valid").asBoolean()).as(verdict.toString()).isTrue();
     assertThat(verdict.path("entries").asLong()).isGreaterThan(8);
     try (Connection connection = JournalChainReader.open(GATEWAY.database());
@@ -158,14 +158,13 @@ class AuditJourney {
       statement.executeUpdate(
           "update audit_entry set actor = 'user:mallory' where action = 'tool.call' and at ="
               + " (select max(at) from audit_entry where action = 'tool.call')");
-      JsonNode broken = client.get("/v1/audit/verify").expect(200).json();
+      JsonNode broken = verify();
       assertThat(broken.path("valid").asBoolean()).isFalse();
       assertThat(broken.at("/firstBroken/why").asText()).contains("search view");
       statement.executeUpdate(
           "update audit_entry set actor = 'user:admin' where actor = 'user:mallory'");
     }
-    assertThat(client.get("/v1/audit/verify").expect(200).json().path("valid").asBoolean())
-        .isTrue();
+    assertThat(verify().path("valid").asBoolean()).isTrue();
   }
 
   @Test
@@ -202,28 +201,25 @@ class AuditJourney {
   @Test
   void aChangedRemovedOrReorderedRowOfTheCallLogIsFound() throws Exception {
     for (int i = 0; i < 3; i++) {
-      client.post("/v1/chat/completions", "{model: scripted/x, messages: [{role: user, content: hi}]}");
+      client.post(
+          "/v1/chat/completions", "{model: scripted/x, messages: [{role: user, content: hi}]}");
       client.get("/v1/model-calls").expect(200); // The list waits until the call has its row.
     }
     Path checkpoint = exported("heads");
     try (Connection connection = JournalChainReader.open(GATEWAY.database())) {
-      Sql.execute(connection, "create temporary table intact as select * from event_journal where persistence_id like 'calls|%'");
-      String rows = " where persistence_id like 'calls|%' and sequence_number ";
-      for (String change : List.of(
-          "update event_journal set event_payload = overlay(event_payload placing 'AAAAAAAA' from 200)" + rows + "= 2",
-          "delete from event_journal" + rows + "= 1",
-          "delete from event_journal" + rows + "> 1",
-          "update event_journal j set event_payload = coalesce((select event_payload from intact i where i.persistence_id = j.persistence_id and i.sequence_number = 3 - j.sequence_number), event_payload)" + rows + "< 3")) {
+      Sql.execute(connection, Tampering.COPY_CALL_LOG);
+      for (String change : Tampering.callLogChanges()) {
         assertThat(Sql.update(connection, change)).as(change).isPositive();
-        List<JsonNode> results = List.of(
-            client.get("/v1/audit/verify").expect(200).json(),
-            OfflineAuditVerifier.verifyInTransaction(checkpoint, Optional.empty(), connection),
-            OfflineAuditVerifier.verifyFile(exported("rows"), Optional.empty()));
-        Sql.execute(connection, "delete from event_journal" + rows + "> 0; insert into event_journal table intact");
-        assertThat(results).as(change).allMatch(it -> it.at("/firstBroken/id").asText().startsWith("calls|"));
+        List<JsonNode> results =
+            List.of(
+                verify(),
+                OfflineAuditVerifier.verifyInTransaction(checkpoint, Optional.empty(), connection),
+                OfflineAuditVerifier.verifyFile(exported("rows"), Optional.empty()));
+        Sql.execute(connection, Tampering.RESTORE_CALL_LOG);
+        assertThat(results).allMatch(it -> it.at("/firstBroken/id").asText().startsWith("calls|"));
       }
     }
-    assertThat(client.get("/v1/audit/verify").expect(200).json().path("valid").asBoolean()).isTrue();
+    assertThat(verify().path("valid").asBoolean()).isTrue();
   }
 
   @Test
@@ -301,7 +297,7 @@ class AuditJourney {
         status -> status == 404);
     assertThat(found("run=" + gone).get(0).path("action").asText()).isEqualTo("run.deleted");
     exported("");
-    JsonNode verdict = client.get("/v1/audit/verify").expect(200).json();
+    JsonNode verdict = verify();
     assertThat(verdict.path("valid").asBoolean()).as(verdict.toString()).isTrue();
   }
 

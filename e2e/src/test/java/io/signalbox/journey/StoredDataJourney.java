@@ -30,11 +30,13 @@ class StoredDataJourney {
   private static final int RECORDED_EXCHANGES = 52;
 
   @ParameterizedTest(name = "journal format {0}")
-  @ValueSource(ints = {1, 2, 3, 4, 5})
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
   void aDatabaseOfAnEarlierReleaseOpensAndItsWorkContinues(int format, @TempDir Path data)
       throws Exception {
     restore("format-" + format);
-    try (GatewayNode gateway = LiveGateway.start(data, LiveGateway.address(DATABASE), "")) {
+    try (GatewayNode gateway =
+        LiveGateway.start(
+            data, LiveGateway.address(DATABASE), "signalbox.runtime.call-log.lost-after = 0s")) {
       gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
       Client client = new Client(gateway.address(), LiveGateway.key(data));
       finishedRunsAreReadable(client);
@@ -48,7 +50,9 @@ class StoredDataJourney {
         assertThat(pinned.path("version").asText()).isEqualTo("1.0.0");
         JsonNode upgraded =
             client.completed(new Crews(client).start(pinned.path("name").asText(), "new"));
-        assertThat(upgraded.at("/workflow/version").asText()).isEqualTo("2.0.0");
+        // Since format 6, a crew compiles to the same workflow as today.
+        assertThat(upgraded.at("/workflow/version").asText())
+            .isEqualTo(format < 6 ? "2.0.0" : "1.0.0");
         assertThat(client.get("/v1/crews/edited").expect(200).json().path("version").asText())
             .isEqualTo("1.0.0");
       }
@@ -63,6 +67,9 @@ class StoredDataJourney {
       if (format >= 5) {
         theStartersScopesStillApply(client);
         assertThat(client.types("delivered.job")).contains("job.delivered");
+      }
+      if (format >= 6) {
+        theCallLogIsReadableAndItsOpenCallIsLost(client);
       }
       JsonNode audit = client.get("/v1/audit/verify").expect(200).json();
       assertThat(audit.path("valid").asBoolean()).as(audit.toString()).isTrue();
@@ -147,6 +154,19 @@ class StoredDataJourney {
         "the list of runs",
         () -> client.get("/v1/runs").expect(200).json().path("items").findValuesAsText("id"),
         ids -> ids.containsAll(List.of("completed", "faulted", "approval", "event")));
+  }
+
+  private static void theCallLogIsReadableAndItsOpenCallIsLost(Client client) throws Exception {
+    JsonNode calls =
+        Eventually.get(
+            "the call that was in flight",
+            () ->
+                client.get("/v1/model-calls?model=openai/logged").expect(200).json().path("items"),
+            it -> it.size() == 2);
+    assertThat(calls.findValuesAsText("status")).containsExactly("598", "200");
+    assertThat(client.run(calls.at("/0/run").asText()).toString()).contains("node_lost");
+    assertThat(client.completed(calls.at("/1/run").asText()).path("output").toString())
+        .contains("in the log");
   }
 
   private static void theThreadIsReadable(Client client) throws Exception {

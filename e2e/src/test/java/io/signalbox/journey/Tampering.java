@@ -11,6 +11,11 @@ import java.util.Random;
 
 /** Makes one random change to the stored journal, bypassing the gateway. */
 final class Tampering {
+  static final String COPY_CALL_LOG =
+      "create temporary table intact as select * from event_journal where persistence_id like 'calls|%'";
+  static final String RESTORE_CALL_LOG =
+      "delete from event_journal where persistence_id like 'calls|%'; insert into event_journal table intact";
+
   private final Connection connection;
   private final Random random;
   private final List<Row> rows = new ArrayList<>();
@@ -86,5 +91,19 @@ final class Tampering {
         throw new AssertionError("changed nothing: " + sql);
       }
     }
+  }
+
+  /** Returns statements that change, remove and reorder rows of the call log, once it is copied. */
+  static List<String> callLogChanges() {
+    String rows = " where persistence_id like 'calls|%' and sequence_number ";
+    return List.of(
+        "update event_journal set event_payload = overlay(event_payload placing 'AAAAAAAA' from 200)"
+            + rows
+            + "= 2",
+        "delete from event_journal" + rows + "= 1",
+        "delete from event_journal" + rows + "> 1",
+        "update event_journal j set event_payload = coalesce((select event_payload from intact i where i.persistence_id = j.persistence_id and i.sequence_number = 3 - j.sequence_number), event_payload)"
+            + rows
+            + "< 3");
   }
 }

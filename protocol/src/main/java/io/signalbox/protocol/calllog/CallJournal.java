@@ -33,8 +33,8 @@ public interface CallJournal {
     /**
      * Commits that an attempt is about to be sent. If it throws, the attempt must not be sent.
      *
-     * @param ifLost the attempts to count if the call never ends; the last is the estimate for this
-     *     attempt, with {@link ModelCallRecord#LOST_STATUS}
+     * @param ifLost the attempts to count if the call never ends; the last is this one, with {@link
+     *     ModelCallRecord#LOST_STATUS}
      * @param charges what the call takes from the budgets if it never ends
      * @return the version of the tenant's catalog at the commit, or 0 if the entry was spooled
      */

@@ -1,6 +1,5 @@
 package io.signalbox.protocol.calllog;
 
-import io.signalbox.protocol.Stored;
 import java.util.Optional;
 
 /**
@@ -8,4 +7,4 @@ import java.util.Optional;
  *
  * @param end absent while the call is in flight
  */
-public record LoggedCall(CallStart start, Optional<CallEnd> end) implements Stored {}
+public record LoggedCall(CallStart start, Optional<CallEnd> end) {}

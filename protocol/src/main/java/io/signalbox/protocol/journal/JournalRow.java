@@ -2,7 +2,6 @@ package io.signalbox.protocol.journal;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.signalbox.protocol.Sha256;
-import io.signalbox.protocol.Stored;
 import io.signalbox.protocol.blob.StorageJson;
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.protocol.encryption.ContentExtractor;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * bytes, so a verifier needs only the stored rows. If a {@link ContentCipher} encrypts the content,
  * the hash covers the ciphertext and stays valid after the key is destroyed (decision 21).
  */
-public final class JournalRow<T extends Stored> {
+public final class JournalRow<T> {
   private final @Nullable T batch;
   private final @Nullable Throwable failure;
   private final boolean recovered;
@@ -44,7 +43,7 @@ public final class JournalRow<T extends Stored> {
   }
 
   /** Creates an unencrypted row for a batch. */
-  public static <T extends Stored> JournalRow<T> of(T batch) {
+  public static <T> JournalRow<T> of(T batch) {
     try {
       return new JournalRow<>(batch, StorageJson.MAPPER.writeValueAsBytes(batch), false);
     } catch (JsonProcessingException e) {
@@ -53,11 +52,11 @@ public final class JournalRow<T extends Stored> {
   }
 
   /** Creates a row whose content is encrypted if a cipher is given. */
-  public static <T extends Stored> JournalRow<T> of(T batch, Optional<ContentCipher> cipher) {
+  public static <T> JournalRow<T> of(T batch, Optional<ContentCipher> cipher) {
     return cipher.isEmpty() ? of(batch) : encrypted(batch, cipher.get());
   }
 
-  private static <T extends Stored> JournalRow<T> encrypted(T batch, ContentCipher cipher) {
+  private static <T> JournalRow<T> encrypted(T batch, ContentCipher cipher) {
     try {
       ContentExtractor.Split split = ContentExtractor.extract(StorageJson.MAPPER, batch);
       return new JournalRow<>(
@@ -75,12 +74,12 @@ public final class JournalRow<T extends Stored> {
   }
 
   /** Reads a stored row without a key. Encrypted content appears as erased. */
-  public static <T extends Stored> JournalRow<T> read(byte[] bytes, Class<T> type) {
+  public static <T> JournalRow<T> read(byte[] bytes, Class<T> type) {
     return read(bytes, type, Optional.empty());
   }
 
   /** Reads a stored row with its content. An unencrypted row needs no cipher. */
-  public static <T extends Stored> JournalRow<T> read(
+  public static <T> JournalRow<T> read(
       byte[] bytes, Class<T> type, Optional<ContentCipher> cipher) {
     try {
       Optional<byte[]> ciphertext = EncryptedRowFormat.ciphertext(bytes);
@@ -103,9 +102,9 @@ public final class JournalRow<T extends Stored> {
   static JournalRow<?> recover(byte[] bytes, Supplier<JournalRow<?>> reader) {
     try {
       JournalRow<?> row = reader.get();
-      return new JournalRow<Stored>(row.batch, null, row.bytes, row.contentMissing, true);
+      return new JournalRow<Object>(row.batch, null, row.bytes, row.contentMissing, true);
     } catch (RuntimeException | StackOverflowError e) {
-      return new JournalRow<Stored>(null, e, bytes.clone(), false, true);
+      return new JournalRow<Object>(null, e, bytes.clone(), false, true);
     }
   }
 

@@ -1,6 +1,5 @@
 package io.signalbox.protocol.journal;
 
-import io.signalbox.protocol.Stored;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.audit.AuditLogEventBatch;
 import io.signalbox.protocol.conversation.ConversationEventBatch;
@@ -33,7 +32,7 @@ public final class JournalSerializer extends SerializerWithStringManifest {
       case ConversationEventBatch _ -> CONVERSATION;
       case QuotaEventBatch _ -> QUOTA;
       case AuditLogEventBatch _ -> AUDIT_LOG;
-      case Stored other ->
+      case Object other ->
           throw new IllegalArgumentException("There is no logical name for " + other + ".");
     };
   }

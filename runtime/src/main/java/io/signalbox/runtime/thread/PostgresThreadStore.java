@@ -8,7 +8,6 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.support.concurrent.StageFailures;
-import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.thread.HeldReplyStore;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.StoredRequest;
@@ -23,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -50,26 +48,16 @@ public final class PostgresThreadStore implements ThreadStore {
   private static final Executor RETRY_DELAY =
       CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Thread::startVirtualThread);
 
-  /**
-   * Erasure clears a call's client keys. This also excludes a call that was logged after its
-   * erasure, and one whose erasure the cleaner has yet to carry out.
-   */
-  private static final String NOT_ERASED =
-      """
-      (select true from model_request r
-        where r.thread = model_call.thread and r.digest = model_call.request limit 1)
-      and (select true from model_cleanup c where c.tenant = model_call.tenant
-        and c.run = model_call.run and c.reason <> 'unstarted' limit 1) is null
-      """;
-
   private final Database database;
   private final ContentKeyStore keys;
   private final ThreadWriter writer;
+  private final PastCallFinder pastCalls;
   private final ThreadCache cache = new ThreadCache();
 
   public PostgresThreadStore(Database database, ContentKeyStore keys) {
     this.database = database;
     this.keys = keys;
+    this.pastCalls = new PastCallFinder(database, keys);
     this.writer = new ThreadWriter(database, keys);
     database.serverChanges().subscribe(cache::discard);
   }
@@ -132,7 +120,7 @@ public final class PostgresThreadStore implements ThreadStore {
     }
     JsonNode previous = submission.request().body().field("previous_response_id");
     return Optional.ofNullable(previous.textValue())
-        .flatMap(id -> findRecent(it -> findCall(it, tenant, owner, id)))
+        .flatMap(id -> pastCalls.findCall(tenant, owner, id))
         .flatMap(ModelCallRecord::request)
         .flatMap(it -> ThreadDigests.parse(it.thread()))
         .map(id -> new ThreadIdentity(id, tenant, owner, Optional.empty(), false))
@@ -275,124 +263,26 @@ public final class PostgresThreadStore implements ThreadStore {
 
   @Override
   public Optional<ClientRequest> loadRequest(String tenant, Owner owner, StoredRequest reference) {
-    return database.callOrRefuse(connection -> loadRequest(connection, tenant, owner, reference));
-  }
-
-  private Optional<ClientRequest> loadRequest(
-      Connection connection, String tenant, Owner owner, StoredRequest reference)
-      throws SQLException {
-    Optional<UUID> thread = ThreadDigests.parse(reference.thread());
-    Optional<UUID> digest = ThreadDigests.parse(reference.digest());
-    if (thread.isEmpty()
-        || digest.isEmpty()
-        || !Sql.exists(
-            connection,
-            "select 1 from model_thread where id = ? and tenant = ? and caller = ? and coalesce(end_user, '') = ?",
-            thread.get(),
-            tenant,
-            ColumnArrays.storable(owner.principal()),
-            owner.endUser().orElse(""))) {
-      return Optional.empty();
-    }
-    Optional<ThreadContentReader> reader = ThreadContentReader.open(connection, keys, thread.get());
-    return reader.isEmpty() ? Optional.empty() : reader.get().loadRequest(digest.get());
+    return pastCalls.loadRequest(tenant, owner, reference);
   }
 
   @Override
   public Optional<JsonNode> loadResponse(String tenant, String thread, String responseId) {
-    UUID key = CallInsert.responseKey(tenant, thread, responseId);
-    SqlConditions where = new SqlConditions(tenant).and("response_key = ?", key);
-    return findRecent(
-            it -> {
-              var found = ThreadContentReader.findResponse(it, keys, where, true);
-              Sql.update(
-                  it,
-                  "update model_call set response_held = null where response_key = ? and response_held",
-                  key);
-              return found;
-            })
-        .map(CallLog.PastResponse::body);
+    return pastCalls.loadResponse(tenant, thread, responseId);
   }
 
   @Override
   public Optional<PastCall> findByClientId(String tenant, Owner owner, String clientId) {
-    return findRecent(
-        connection -> {
-          Optional<ModelCallRecord> call = findCall(connection, tenant, owner, clientId);
-          if (call.isEmpty()) {
-            return Optional.empty();
-          }
-          Optional<StoredRequest> request = call.get().request();
-          return Optional.of(
-              new PastCall(
-                  call.get(),
-                  request.isEmpty()
-                      ? Optional.empty()
-                      : loadRequest(connection, tenant, owner, request.get()),
-                  ThreadContentReader.findResponse(
-                          connection,
-                          keys,
-                          new SqlConditions(tenant).and("id = ?", call.get().id()),
-                          false)
-                      .map(CallLog.PastResponse::body)));
-        });
+    return pastCalls.findByClientId(tenant, owner, clientId);
   }
 
-  /** Looks again after a miss, because the call log may not have applied the call yet. */
-  private <T> Optional<T> findRecent(Database.Work<Optional<T>> search) {
-    return database
-        .callOrRefuse(search)
-        .or(
-            () -> {
-              CallLogBarrier.await(database);
-              return database.callOrRefuse(search);
-            });
+  @Override
+  public List<String> findUnknownClientIds(String tenant, Owner owner, List<String> clientIds) {
+    return pastCalls.findUnknownClientIds(tenant, owner, clientIds);
   }
 
   @Override
   public HeldReplyStore heldReplies() {
     return new PostgresHeldReplyStore(database);
-  }
-
-  @Override
-  public List<String> findUnknownClientIds(String tenant, Owner owner, List<String> clientIds) {
-    List<String> unknown = findUnlisted(tenant, owner, clientIds);
-    if (unknown.isEmpty()) {
-      return unknown;
-    }
-    CallLogBarrier.await(database);
-    return findUnlisted(tenant, owner, unknown);
-  }
-
-  private List<String> findUnlisted(String tenant, Owner owner, List<String> clientIds) {
-    Function<String, UUID> key = id -> CallInsert.clientKey(tenant, owner, id);
-    SqlConditions where =
-        new SqlConditions(tenant)
-            .and(NOT_ERASED)
-            .and(
-                "client_keys && cast(? as uuid[])",
-                ColumnArrays.literal(clientIds.stream().map(key)));
-    Set<UUID> known =
-        database.callOrRefuse(
-            connection -> {
-              Sql.forceCustomPlans(connection);
-              return Set.copyOf(
-                  where.query(
-                      connection,
-                      "select unnest(client_keys) as key from model_call where %s",
-                      row -> row.getObject("key", UUID.class)));
-            });
-    return clientIds.stream().filter(id -> !known.contains(key.apply(id))).toList();
-  }
-
-  private static Optional<ModelCallRecord> findCall(
-      Connection connection, String tenant, Owner owner, String clientId) throws SQLException {
-    return ModelCallRows.findNewest(
-        connection,
-        new SqlConditions(tenant)
-            .and(NOT_ERASED)
-            .and(
-                "client_keys @> array[cast(? as uuid)]",
-                CallInsert.clientKey(tenant, owner, clientId)));
   }
 }
