@@ -1,5 +1,6 @@
 package io.signalbox.boot;
 
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.net.URI;
@@ -29,6 +30,8 @@ public final class StartupCacheTraining {
   private static final String JSON = "application/json";
   private static final Duration TRAINING_DURATION = Duration.ofSeconds(10);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+private static final int MAX_RETRIES = 10;
 
   private static final String WORKFLOW =
       """
@@ -58,9 +61,9 @@ public final class StartupCacheTraining {
           """);
 
   private static final String MODEL_KEY =
-      "{\"principal\": \"service:training\", \"roles\": [\"member\"]}";
+      "{\"principal\": \"service:training\", \"scopes\": [\"mcp:write\", \"model:training/m:call\"]}";
   private static final String MODEL_BUDGET =
-      "{\"scope\": \"key:service:training\", \"limits\": {\"tokens\": 1000000000}}";
+      "{\"scope\": \"team:training\", \"limits\": {\"tokens\": 1000000000}}";
 
   private final HttpClient client =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -113,9 +116,10 @@ public final class StartupCacheTraining {
     }
   }
 
-  /** Returns tasks that make whole and streamed model calls with a key that is under a budget. */
+  /** Returns tasks that make whole and streamed model calls with the restricted key of a team. */
   private List<Callable<Integer>> modelCalls() throws IOException, InterruptedException {
-    send("PUT", "/v1/budgets/training-models", JSON, MODEL_BUDGET);
+    send("PUT", "/v1/teams/training", JSON, "{\"models\": [\"training/*\"]}");
+send("PUT", "/v1/budgets/training-models", JSON, MODEL_BUDGET);
     String secret =
         Json.MAPPER.readTree(send("POST", "/v1/keys", JSON, MODEL_KEY)).path("secret").asText();
     StartupCacheTraining agent = new StartupCacheTraining(server, secret);
@@ -123,7 +127,8 @@ public final class StartupCacheTraining {
         agent.repeatedPost("/v1/chat/completions", n -> chatRequest(n, false));
     Callable<Integer> streamed =
         agent.repeatedPost("/v1/chat/completions", n -> chatRequest(n, true));
-    return List.of(whole, whole, streamed);
+    Callable<Integer> small = agent.repeatedPost("/v1/chat/completions", n -> chatRequest(n * 8, false));
+return List.of(small, small, whole, streamed);
   }
 
   /** Returns one turn of a conversation. The later turns are too long to arrive in one read. */
@@ -171,15 +176,18 @@ public final class StartupCacheTraining {
 
   private String send(String method, String path, String type, String body)
       throws IOException, InterruptedException {
-    HttpResponse<String> response =
-        client.send(
-            HttpRequest.newBuilder(server.resolve(path))
+    HttpRequest request = HttpRequest.newBuilder(server.resolve(path))
                 .timeout(TIMEOUT)
                 .header("Authorization", "Bearer " + key)
                 .header("Content-Type", type)
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .build(),
-            HttpResponse.BodyHandlers.ofString());
+                .build();
+    HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
+    // A cold server on a busy machine refuses some requests, which must not end the training.
+    for (int i = 0; i < MAX_RETRIES && response.statusCode() == 503; i++) {
+      Blocking.pause(RETRY_DELAY);
+      response = client.send(request, HttpResponse.BodyHandlers.ofString());
+    }
     if (response.statusCode() >= 300) {
       throw new IOException(
           "The request to "
