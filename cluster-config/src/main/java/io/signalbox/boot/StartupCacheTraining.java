@@ -1,7 +1,7 @@
 package io.signalbox.boot;
 
-import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -30,8 +30,8 @@ public final class StartupCacheTraining {
   private static final String JSON = "application/json";
   private static final Duration TRAINING_DURATION = Duration.ofSeconds(10);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-private static final int MAX_RETRIES = 10;
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+  private static final int MAX_RETRIES = 10;
 
   private static final String WORKFLOW =
       """
@@ -119,7 +119,7 @@ private static final int MAX_RETRIES = 10;
   /** Returns tasks that make whole and streamed model calls with the restricted key of a team. */
   private List<Callable<Integer>> modelCalls() throws IOException, InterruptedException {
     send("PUT", "/v1/teams/training", JSON, "{\"models\": [\"training/*\"]}");
-send("PUT", "/v1/budgets/training-models", JSON, MODEL_BUDGET);
+    send("PUT", "/v1/budgets/training-models", JSON, MODEL_BUDGET);
     String secret =
         Json.MAPPER.readTree(send("POST", "/v1/keys", JSON, MODEL_KEY)).path("secret").asText();
     StartupCacheTraining agent = new StartupCacheTraining(server, secret);
@@ -127,8 +127,9 @@ send("PUT", "/v1/budgets/training-models", JSON, MODEL_BUDGET);
         agent.repeatedPost("/v1/chat/completions", n -> chatRequest(n, false));
     Callable<Integer> streamed =
         agent.repeatedPost("/v1/chat/completions", n -> chatRequest(n, true));
-    Callable<Integer> small = agent.repeatedPost("/v1/chat/completions", n -> chatRequest(n * 8, false));
-return List.of(small, small, whole, streamed);
+    Callable<Integer> small =
+        agent.repeatedPost("/v1/chat/completions", n -> chatRequest(n * 8, false));
+    return List.of(small, small, whole, streamed);
   }
 
   /** Returns one turn of a conversation. The later turns are too long to arrive in one read. */
@@ -176,12 +177,13 @@ return List.of(small, small, whole, streamed);
 
   private String send(String method, String path, String type, String body)
       throws IOException, InterruptedException {
-    HttpRequest request = HttpRequest.newBuilder(server.resolve(path))
-                .timeout(TIMEOUT)
-                .header("Authorization", "Bearer " + key)
-                .header("Content-Type", type)
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .build();
+    HttpRequest request =
+        HttpRequest.newBuilder(server.resolve(path))
+            .timeout(TIMEOUT)
+            .header("Authorization", "Bearer " + key)
+            .header("Content-Type", type)
+            .method(method, HttpRequest.BodyPublishers.ofString(body))
+            .build();
     HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
     // A cold server on a busy machine refuses some requests, which must not end the training.
     for (int i = 0; i < MAX_RETRIES && response.statusCode() == 503; i++) {

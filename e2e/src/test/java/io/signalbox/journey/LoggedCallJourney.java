@@ -9,6 +9,7 @@ import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
@@ -110,6 +111,31 @@ class LoggedCallJourney {
         release.countDown();
       }
     }
+  }
+
+  @Test
+  void aFreezeStopsACallInFlightAndOneWhoseNodeHasNotLoadedIt() throws Exception {
+    List<String> freezes = new CopyOnWriteArrayList<>();
+    MODEL.answers(
+        _ -> {
+          String freeze = "{scope: 'namespace:signalbox', reason: drill}";
+          freezes.add(client.post("/v1/freezes", freeze).json().path("id").asText());
+          return StubOpenAiModel.says("late");
+        });
+    String held = client.post(CHAT, request("greet")).expect(503).header("Signalbox-Run");
+    client.send("DELETE", "/v1/freezes/" + freezes.getFirst(), "").expect(204);
+    assertThat(hasJournal(held)).isTrue();
+    assertThat(client.run(held).at("/usage/costMicros").asLong()).isPositive();
+
+    // This is how a freeze that another node has stored looks here.
+    exists("update resource set deleted_at = null where kind = 'freeze' returning 1");
+    exists("update catalog_version set version = version + 1 returning 1");
+    String unsent = client.post(CHAT, request("greet")).expect(503).header("Signalbox-Run");
+    client.send("DELETE", "/v1/freezes/" + freezes.getFirst(), "").expect(204);
+
+    assertThat(client.run(unsent).path("status").asText()).isEqualTo("cancelled");
+    assertThat(freezes).as("the model was called once").hasSize(1);
+    assertThat(isVerified()).isTrue();
   }
 
   @Test

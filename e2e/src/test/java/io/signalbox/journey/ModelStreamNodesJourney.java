@@ -68,14 +68,14 @@ class ModelStreamNodesJourney {
   @Test
   @Order(0)
   void aStoredProviderAndItsChangesApplyAtOnceOnTheExecutingNode() throws Exception {
-    for (String path : List.of("/first", "/second", "/third")) {
+    for (String path : List.of("/first", "/second", "/third", "/direct", "/direct-again")) {
       provider.on(path, _ -> StubOpenAiModel.says("stored"));
       api()
           .put("/v1/providers/own", "{kind: openai, baseUrl: '" + provider.url() + path + "'}")
           .expect(201);
       api().put("/v1/model-routes" + path, "models: [{model: own/m}]").expect(201);
 
-      api()
+      client(path.startsWith("/direct") ? 1 : API_NODE)
           .post(CHAT, "{model: route" + path + ", messages: [{role: user, content: hi}]}")
           .expect(200);
 
@@ -89,6 +89,10 @@ class ModelStreamNodesJourney {
     LocalCallDeliveryScenarios scenarios = LocalCallDeliveryScenarios.prepare(api(), provider);
     for (String root : List.of("", "/jobs/held")) {
       scenarios.joinAndDeliverOnce(Objects.requireNonNull(clients.get(1)), root);
+    }
+    // These calls begin without a run, and their runs may be on either node.
+    for (int node : List.of(1, 2)) {
+      new LocalCallDeliveryScenarios(client(node), provider).joinAndDeliverOnce(api(), "");
     }
   }
 

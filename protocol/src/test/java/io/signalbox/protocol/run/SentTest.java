@@ -9,13 +9,18 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Sent;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionView;
+import io.signalbox.protocol.calllog.AdoptCall;
+import io.signalbox.protocol.calllog.CallStart;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.llm.ModelApi;
+import io.signalbox.protocol.thread.StoredRequest;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
@@ -50,6 +55,18 @@ class SentTest {
     String manifest = Serializers.manifestFor(serializer, message);
     assertThat(serialization.deserialize(bytes, serializer.identifier(), manifest).get())
         .isEqualTo(message);
+  }
+
+  @Test
+  void aHeldCallReachesItsRunOnAnotherNode() {
+    var request =
+        new CallStart.Request(ModelApi.CHAT, new StoredRequest("t", "d"), true, Map.of("a", "b"));
+    var start =
+        new CallStart(
+            RUN, NOW, Caller.named("user:ada"), Optional.empty(), "m", "p/m", "n", request);
+    var outcome = new Outcome.Succeeded(Json.object().put("model", "m"), Usage.NONE);
+
+    arrives(new AdoptCall(start, new RunCommand.Performed("r1-2", 1, outcome), SYSTEM.ignoreRef()));
   }
 
   private static ToolDefinition tool() {

@@ -1,4 +1,4 @@
-package io.signalbox.runtime.run.direct;
+package io.signalbox.runtime.direct;
 
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.calllog.CallEnd;

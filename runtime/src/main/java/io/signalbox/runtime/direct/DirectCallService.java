@@ -1,4 +1,4 @@
-package io.signalbox.runtime.run.direct;
+package io.signalbox.runtime.direct;
 
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
