@@ -22,6 +22,7 @@ import java.util.Set;
  * the time or their remains miss a target.
  */
 public final class RetentionBenchmark implements Benchmark {
+  private static final int CALLERS = 20;
   private static final int MAX_STORED_BYTES = 2_500;
   private static final int MAX_SECONDS = 60;
   private static final int MAX_LEFT_BYTES = 20;
@@ -29,7 +30,7 @@ public final class RetentionBenchmark implements Benchmark {
 
   @Override
   public Set<String> options() {
-    return Set.of("calls", "rate");
+    return Set.of("calls");
   }
 
   @Override
@@ -54,7 +55,9 @@ public final class RetentionBenchmark implements Benchmark {
     long calls = makeCalls(gateway, traffic, options);
     results.count("calls", calls);
     double stored = report("stored", empty, sizesAfter("vacuum analyze", gateway), calls, results);
+    double cpuMs = gateway.databaseUsage().orElseThrow().cpuMs();
     double seconds = deleteCalls(gateway);
+    results.put("processor seconds of the database to delete them", (gateway.databaseUsage().orElseThrow().cpuMs() - cpuMs) / 1000.0);
     results.put("seconds to delete them", seconds);
     results.put(
         "bytes per call that the files keep for reuse",
@@ -73,11 +76,10 @@ public final class RetentionBenchmark implements Benchmark {
       SignalboxUnderTest gateway, TrafficGenerator traffic, BenchmarkOptions options)
       throws IOException, InterruptedException {
     int wanted = options.number("calls", options.quick() ? 50_000 : 1_000_000);
-    int rate = options.number("rate", 1_000);
     int answered = 0;
     while (answered < wanted) {
-      int seconds = Math.min(10, Math.ceilDiv(wanted - answered, rate));
-      CallTally.Totals round = traffic.unrelated(rate, 1_000, Duration.ofSeconds(seconds));
+      int callsEach = Math.min(500, Math.ceilDiv(wanted - answered, CALLERS));
+      CallTally.Totals round = traffic.fill(CALLERS, callsEach, 1_000);
       if (round.answered() == 0) {
         throw new IOException("The gateway answers no calls: " + round.failures());
       }

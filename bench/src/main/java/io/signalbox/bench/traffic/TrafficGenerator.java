@@ -71,6 +71,20 @@ public final class TrafficGenerator {
     return fixedRate(rate, duration, () -> ChatHistory.generate(prose, bytes));
   }
 
+  /** Has each caller make plain calls one after another, which have no text in common. */
+  public CallTally.Totals fill(int callers, int callsEach, int bytes) throws IOException, InterruptedException {
+    return run(Duration.ofSeconds(callsEach), (client, threads) -> {
+      for (int i = 0; i < callers; i++) {
+        ProseGenerator prose = new ProseGenerator(random.nextLong());
+        threads.execute(() -> {
+          for (int call = 0; call < callsEach; call++) {
+            client.call(ChatHistory.generate(prose, bytes), System.nanoTime());
+          }
+        });
+      }
+    });
+  }
+
   /** Returns the calls per second that are answered if each caller asks again at once. */
   public int capacity(int callers, int bytes, Duration duration)
       throws IOException, InterruptedException {

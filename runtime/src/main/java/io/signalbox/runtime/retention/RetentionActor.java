@@ -160,7 +160,7 @@ public final class RetentionActor {
               () -> new ExpiredCallCleaner(database, keys, settings).clean(this::isLeader));
       case MeasureBacklog step ->
           repeat(
-              step, Comparators.min(MEASURE_INTERVAL, settings.checkEvery()), this::measureBacklog);
+              step, MEASURE_INTERVAL, this::measureBacklog);
       case Repeat repeat -> schedule(repeat.step(), repeat.pause());
       case PurgeBatch step ->
           pipe(
