@@ -57,7 +57,9 @@ public final class RetentionBenchmark implements Benchmark {
     double stored = report("stored", empty, sizesAfter("vacuum analyze", gateway), calls, results);
     double cpuMs = gateway.databaseUsage().orElseThrow().cpuMs();
     double seconds = deleteCalls(gateway);
-    results.put("processor seconds of the database to delete them", (gateway.databaseUsage().orElseThrow().cpuMs() - cpuMs) / 1000.0);
+    results.put(
+        "processor seconds of the database to delete them",
+        (gateway.databaseUsage().orElseThrow().cpuMs() - cpuMs) / 1000.0);
     results.put("seconds to delete them", seconds);
     results.put(
         "bytes per call that the files keep for reuse",

@@ -72,17 +72,21 @@ public final class TrafficGenerator {
   }
 
   /** Has each caller make plain calls one after another, which have no text in common. */
-  public CallTally.Totals fill(int callers, int callsEach, int bytes) throws IOException, InterruptedException {
-    return run(Duration.ofSeconds(callsEach), (client, threads) -> {
-      for (int i = 0; i < callers; i++) {
-        ProseGenerator prose = new ProseGenerator(random.nextLong());
-        threads.execute(() -> {
-          for (int call = 0; call < callsEach; call++) {
-            client.call(ChatHistory.generate(prose, bytes), System.nanoTime());
+  public CallTally.Totals fill(int callers, int callsEach, int bytes)
+      throws IOException, InterruptedException {
+    return run(
+        Duration.ofSeconds(callsEach),
+        (client, threads) -> {
+          for (int i = 0; i < callers; i++) {
+            ProseGenerator prose = new ProseGenerator(random.nextLong());
+            threads.execute(
+                () -> {
+                  for (int call = 0; call < callsEach; call++) {
+                    client.call(ChatHistory.generate(prose, bytes), System.nanoTime());
+                  }
+                });
           }
         });
-      }
-    });
   }
 
   /** Returns the calls per second that are answered if each caller asks again at once. */

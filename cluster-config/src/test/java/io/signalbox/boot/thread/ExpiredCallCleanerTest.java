@@ -178,6 +178,8 @@ class ExpiredCallCleanerTest {
         .containsValue("needle");
     assertThat(threads.blocks()).isZero();
     String thread = first.open().request().thread();
+    assertThat(threads.store.loadResponse(threads.tenant, thread, id(first))).isPresent();
+    assertThat(threads.store.loadResponse(threads.tenant, "0".repeat(32), id(first))).isEmpty();
     var scope =
         new ThreadSearcher.Scope(
             threads.tenant, thread, Optional.empty(), Instant.EPOCH, Instant.now());

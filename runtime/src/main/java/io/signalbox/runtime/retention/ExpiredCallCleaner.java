@@ -8,6 +8,7 @@ import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.thread.LoggedCallRemover;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -25,8 +26,13 @@ public record ExpiredCallCleaner(
     Database database, ContentKeyStore keys, RetentionSettings settings) {
   private static final Logger LOG = LoggerFactory.getLogger(ExpiredCallCleaner.class);
 
-  /** A call in a batch costs far less than a run does. */
-  private static final int CALLS_PER_RUN = 10;
+  /** The first batch has this many times as many calls as a batch of runs has runs. */
+  private static final int FIRST_BATCH_FACTOR = 10;
+
+  /** Large batches read each index page less often, but hold their locks for longer. */
+  private static final Duration BATCH_TIME = Duration.ofSeconds(3);
+
+  private static final int MAX_BATCH = 80_000;
 
   /** Once a hold or a longer time has been confirmed, no batch is under way that ignores it. */
   private static final String BEGIN_BATCH =
@@ -55,7 +61,8 @@ public record ExpiredCallCleaner(
           .formatted(MessageOrigin.SYSTEM_NAMESPACE);
 
   /** How far a rule has come. Calls that must stay are thus read only once in a pass. */
-  private record Progress(CallRetentionRule rule, Optional<CallRetentionRule.ExpiredCall> last) {}
+  private record Progress(
+      CallRetentionRule rule, Optional<CallRetentionRule.ExpiredCall> last, int limit) {}
 
   private record EmptyChain(long id, int lastRow) {}
 
@@ -64,7 +71,10 @@ public record ExpiredCallCleaner(
     Deque<Progress> pending = new ArrayDeque<>();
     database
         .callOrRefuse(it -> CallRetentionRule.findAll(it, settings))
-        .forEach(it -> pending.add(new Progress(it, Optional.empty())));
+        .forEach(
+            it ->
+                pending.add(
+                    new Progress(it, Optional.empty(), FIRST_BATCH_FACTOR * settings.batch())));
     while (!pending.isEmpty() && mayContinue.getAsBoolean()) {
       Progress progress = pending.remove();
       try {
@@ -92,7 +102,8 @@ public record ExpiredCallCleaner(
     if (!CallRetentionRule.find(connection, settings, rule.tenant()).contains(rule)) {
       return Optional.empty();
     }
-    int limit = CALLS_PER_RUN * settings.batch();
+    long start = System.nanoTime();
+    int limit = progress.limit();
     List<CallRetentionRule.ExpiredCall> calls =
         rule.findExpired(connection, progress.last(), limit);
     if (!calls.isEmpty()) {
@@ -101,9 +112,11 @@ public record ExpiredCallCleaner(
               .remove(calls.stream().map(CallRetentionRule.ExpiredCall::target).toList());
       Sql.update(connection, DELETE_COPIES, rule.tenant(), runs);
     }
+    long fitting = limit * BATCH_TIME.toNanos() / (System.nanoTime() - start);
+    int nextLimit = Math.clamp(fitting, 1, Math.min(2 * limit, MAX_BATCH));
     return calls.size() < limit
         ? Optional.empty()
-        : Optional.of(new Progress(rule, Optional.of(calls.getLast())));
+        : Optional.of(new Progress(rule, Optional.of(calls.getLast()), nextLimit));
   }
 
   private void dropEmptyChains(CallRetentionRule rule) throws SQLException {

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.retention;
 
-import com.google.common.collect.Comparators;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.audit.CheckpointSigner;
@@ -158,9 +157,7 @@ public final class RetentionActor {
               step,
               settings.checkEvery(),
               () -> new ExpiredCallCleaner(database, keys, settings).clean(this::isLeader));
-      case MeasureBacklog step ->
-          repeat(
-              step, MEASURE_INTERVAL, this::measureBacklog);
+      case MeasureBacklog step -> repeat(step, MEASURE_INTERVAL, this::measureBacklog);
       case Repeat repeat -> schedule(repeat.step(), repeat.pause());
       case PurgeBatch step ->
           pipe(

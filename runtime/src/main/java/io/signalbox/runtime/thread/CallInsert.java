@@ -72,6 +72,19 @@ final class CallInsert {
     return ThreadDigests.of(tenant, thread, responseId);
   }
 
+  /**
+   * Selects the call with this response. Most logged calls save the key, because their response has
+   * their own id.
+   */
+  static SqlConditions withResponse(String tenant, String thread, String responseId) {
+    return new SqlConditions(tenant)
+        .and(
+            "(response_key = ? or (id = ? and replace(cast(thread as text), '-', '') = ?))",
+            responseKey(tenant, thread, responseId),
+            responseId,
+            thread);
+  }
+
   static UUID clientKey(String tenant, Owner owner, String clientId) {
     return ThreadDigests.of(tenant, ThreadIdentity.scopeOf(owner), clientId);
   }
@@ -123,8 +136,10 @@ final class CallInsert {
         call.result().passthrough(),
         thread,
         call.request().flatMap(it -> ThreadDigests.parse(it.digest())),
-        response.flatMap(
-            it -> call.request().map(to -> responseKey(origin.tenant(), to.thread(), it.id()))),
+        response
+            .filter(it -> chain.isEmpty() || it.isHeld() || !it.id().equals(call.id()))
+            .flatMap(
+                it -> call.request().map(to -> responseKey(origin.tenant(), to.thread(), it.id()))),
         call.id(),
         origin.tenant(),
         origin.run(),

@@ -58,6 +58,9 @@ public record LoggedCallRemover(Connection connection, ContentKeyStore keys, Str
   }
 
   private Set<String> findThreads(String query, Set<String> ids) throws SQLException {
-    return new TreeSet<>(Sql.query(connection, query, row -> row.getString("id"), ids));
+    // Lookups in the order of an index read each of its pages once.
+    return ids.isEmpty()
+        ? ids
+        : new TreeSet<>(Sql.query(connection, query, row -> row.getString("id"), ids));
   }
 }

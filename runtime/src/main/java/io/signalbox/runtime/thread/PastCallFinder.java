@@ -58,7 +58,7 @@ record PastCallFinder(Database database, ContentKeyStore keys) {
 
   Optional<JsonNode> loadResponse(String tenant, String thread, String responseId) {
     UUID key = CallInsert.responseKey(tenant, thread, responseId);
-    SqlConditions where = new SqlConditions(tenant).and("response_key = ?", key);
+    SqlConditions where = CallInsert.withResponse(tenant, thread, responseId);
     return findRecent(
             it -> {
               var found = ThreadContentReader.findResponse(it, keys, where, true);

@@ -142,11 +142,8 @@ public record PostgresCallLog(Database database, ContentKeyStore keys, CallLog.P
   private Optional<PastResponse> loadResponse(
       RunId run, ModelCallReference.StoredResponse reference, boolean includeHeld) {
     SqlConditions where =
-        new SqlConditions(run.tenant())
-            .and("run = ?", run.id())
-            .and(
-                "response_key = ?",
-                CallInsert.responseKey(run.tenant(), reference.thread(), reference.id()));
+        CallInsert.withResponse(run.tenant(), reference.thread(), reference.id())
+            .and("run = ?", run.id());
     return read(
         connection -> ThreadContentReader.findResponse(connection, keys, where, includeHeld));
   }
