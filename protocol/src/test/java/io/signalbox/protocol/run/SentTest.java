@@ -66,7 +66,8 @@ class SentTest {
             RUN, NOW, Caller.named("user:ada"), Optional.empty(), "m", "p/m", "n", request);
     var outcome = new Outcome.Succeeded(Json.object().put("model", "m"), Usage.NONE);
 
-    arrives(new AdoptCall(start, new RunCommand.Performed("r1-2", 1, outcome), SYSTEM.ignoreRef()));
+    arrives(
+        new AdoptCall(start, new RunCommand.Performed("r1-2", 1, outcome), SYSTEM.deadLetters()));
   }
 
   private static ToolDefinition tool() {
