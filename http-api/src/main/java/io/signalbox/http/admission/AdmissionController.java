@@ -208,11 +208,12 @@ public final class AdmissionController {
       }
       double share = rate.perSecond() * Math.min(1, (now - lastDistributionNanos) / 1e9);
       lastDistributionNanos = now;
+      next = rate.isUnlimited() ? queues.releaseAll() : queues.distribute(share);
       // A few waiting requests are no excess, however slow the machine is.
       boolean isCrowded = queues.waiting() > settings.minRate();
       overdue =
           queues.removeExpired(it -> now - it.enqueuedNanos() > timeout(it, isCrowded).toNanos());
-      next = rate.isUnlimited() ? queues.releaseAll() : queues.distribute(share);
+
       admitted += next.size();
     }
     next.forEach(it -> dispatcher.execute(() -> it.admitted().complete(Done.getInstance())));

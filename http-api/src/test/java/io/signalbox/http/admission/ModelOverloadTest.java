@@ -52,6 +52,15 @@ class ModelOverloadTest {
   }
 
   @Test
+  void aFewRequestsSurviveAPauseOfTheProcess() {
+    passATenthOfASecond(Duration.ofSeconds(2));
+    List<CompletableFuture<?>> calls = send("search", 50);
+    nanos.addAndGet(Duration.ofSeconds(10).toNanos());
+    admission.onTick();
+    assertThat(calls).allMatch(it -> it.state() == Future.State.SUCCESS);
+  }
+
+  @Test
   void aStalledJournalHoldsNoModelCallBack() {
     journalDelay = Duration.ofSeconds(30);
     passATenthOfASecond(Duration.ZERO);

@@ -69,6 +69,10 @@ final class ModelCircuitBreaker {
   private void recordAnswer(CircuitBreaker.Permit permit, ProviderResult<?> answer, Instant now) {
     if (!(answer instanceof ProviderResult.Failed<?> failed)) {
       permit.succeed(now);
+    } else if (!failed.contact().hasProvider()
+        && failed.failure().errorCode() == ErrorCode.UNAVAILABLE) {
+      // A budget that cannot be reached must not close the route to calls that have a share.
+      permit.release(now);
     } else if (ModelFallbackRouter.isTransient(failed.failure())
         || failed.status() == 401
         || failed.status() == 404) {
