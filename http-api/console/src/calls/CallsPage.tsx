@@ -20,7 +20,7 @@ const COLUMNS: Column<ModelCall>[] = [
     <><Link to="/calls/$id" params={{ id }} className="nowrap">{timestamp(startedAt)}</Link>{preview && <p className={css.prompt}>{preview}</p>}</>
   ) },
   { name: 'Caller', wraps: true, show: ({ caller, team, endUser, agent }) => (
-    <div>{caller}<p className="quiet">{[team && `team ${team}`, endUser && `for ${endUser}`, agent && `through the agent ${agent}`].filter(Boolean).join(', ')}</p></div>
+    <div className={css.caller}>{caller}<p className="quiet">{[team && `team ${team}`, endUser && `for ${endUser}`, agent && `through the agent ${agent}`].filter(Boolean).join(', ')}</p></div>
   ) },
   { name: 'Model', wraps: true, show: ({ model, requestedModel }) => <div>{model}{!model.endsWith(requestedModel) && <p className="quiet">requested as {requestedModel}</p>}</div> },
   { name: 'Status', show: (call) => <div><StatusBadge {...describeStatus(call)} small />{call.errorCode && <p className="quiet">{call.errorCode}</p>}</div> },

@@ -19,11 +19,12 @@ export function OffboardForm({ id, done }: { id: string; done: (person: Person) 
   )
 }
 
-export function OwnedThings({ person: { owned } }: { person: Person }) {
+export function OwnedThings({ person: { owned, notice } }: { person: Person }) {
   if (!owned) return null
   const list = (names: string[]) => names.join(', ') || 'None'
   return (
     <>
+      {notice && <Notice>{notice}</Notice>}
       <Fields value={{
         keys: list(owned.keys.map((key) => key.name ?? key.id)),
         definitions: list(owned.definitions.map((definition) => `${definition.kind} ${definition.name}`)),

@@ -51,12 +51,19 @@ final class CodingAgentSettings {
   }
 
   /** Of the names with a prefix, the last one in alphabetical order is usually the newest. */
+  private static Optional<String> findNewest(List<String> models, String... prefixes) {
+    return Stream.of(prefixes)
+        .map(prefix -> models.stream().filter(it -> it.startsWith(prefix)).max(String::compareTo))
+        .flatMap(Optional::stream)
+        .findFirst();
+  }
+
+  /** Prefers a model with one of the prefixes, then a route, then a new model of any provider. */
   private static String choose(List<String> models, String... prefixes) {
     List<String> chat = models.stream().filter(it -> !it.contains("embed")).toList();
-    return Stream.of(prefixes)
-        .map(prefix -> chat.stream().filter(it -> it.startsWith(prefix)).max(String::compareTo))
-        .flatMap(Optional::stream)
-        .findFirst()
+    return findNewest(chat, prefixes)
+        .or(() -> chat.stream().filter(it -> !it.contains("/")).findFirst())
+        .or(() -> findNewest(chat, "anthropic/claude-sonnet", "openai/gpt-5", "gemini/gemini-"))
         .orElse((chat.isEmpty() ? models : chat).getFirst());
   }
 

@@ -48,5 +48,7 @@ class StoredLoginTest {
         .contains("claude --model anthropic/claude-sonnet-4-5", "codex exec --model fast")
         .contains(
             "gemini --model fast", "opencode --model openai/fast", "\"models\": {\"fast\": {}}");
+    List<String> claude = List.of("anthropic/claude-3-haiku", "anthropic/claude-sonnet-4-5");
+    assertThat(CodingAgentSettings.describe(LOGIN.url(), "key", claude)).doesNotContain("haiku");
   }
 }

@@ -224,6 +224,15 @@ class TeamsAndPeopleJourney {
   }
 
   @Test
+  void deletingATeamThatOwnsADefinitionNeedsAConfirmation() throws Exception {
+    admin.put("/v1/teams/brief", "{members: ['user:bea']}").expect(201);
+    person("bea").put("/v1/agents/brief-helper", "{model: stub/demo, goal: Helps.}").expect(201);
+
+    assertThat(admin.send("DELETE", "/v1/teams/brief", "").expect(409).response().body()).contains("brief-helper");
+    admin.send("DELETE", "/v1/teams/brief?confirm=true", "").expect(204);
+  }
+
+  @Test
   void policiesGuardrailsAndFreezesCanNameATeamOrAPerson() throws Exception {
     try (RecordingService outside = RecordingService.open()) {
       outside.on("/model", _ -> StubOpenAiModel.says("hello"));

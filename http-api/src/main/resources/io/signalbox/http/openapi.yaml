@@ -2765,7 +2765,7 @@ paths:
       tags: [people]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}}
       responses: {"200": {description: The team., content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}}, "201": {description: The team., content: {application/json: {schema: {$ref: "#/components/schemas/Team"}}}}, default: {$ref: "#/components/responses/Problem"}}
-    delete: {operationId: deleteTeam, summary: Delete a team, description: "Members lose the team's models and tools, and people's keys that the team pays for stop working. The deletion is refused with 409 while a policy, a guardrail or a freeze names the team, unless it is confirmed.", tags: [people], parameters: [{name: confirm, in: query, description: Deletes the team even if rules then stop applying to its members., schema: {type: boolean}}], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+    delete: {operationId: deleteTeam, summary: Delete a team, description: "Members lose the team's models and tools, and people's keys that the team pays for stop working. The deletion is refused with 409 while the team owns definitions, or a policy, a guardrail or a freeze names it, unless it is confirmed.", tags: [people], parameters: [{name: confirm, in: query, description: Deletes the team despite its definitions and rules., schema: {type: boolean}}], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/people:
     get:
       operationId: listPeople

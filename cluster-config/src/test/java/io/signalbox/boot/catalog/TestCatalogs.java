@@ -1,5 +1,6 @@
 package io.signalbox.boot.catalog;
 
+import java.time.Duration;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.Catalog;
 import io.signalbox.runtime.definition.DefinitionReader;
@@ -24,6 +25,6 @@ public final class TestCatalogs {
         builtins,
         new DefinitionReader(),
         DryRunExecutor.withBounds(RunBounds.STANDARD),
-        keys);
+        keys, Duration.ofSeconds(1));
   }
 }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.catalog;
 
+import java.time.Duration;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.DefinitionReader;
@@ -33,7 +34,7 @@ public record Catalog(
       List<ToolDefinition> builtins,
       DefinitionReader reader,
       DryRunner stage,
-      ContentKeyStore keys) {
+      ContentKeyStore keys, Duration refreshInterval) {
     BuiltInWorkflows builtIn = BuiltInWorkflows.load(reader);
     // The first runs should use the upgraded crews, but a slow upgrade must not delay the start.
     new CrewUpgrader(database, reader)
@@ -57,7 +58,7 @@ public record Catalog(
             builtins.stream().map(ToolDefinition::name).collect(Collectors.toSet()),
             Optional.empty());
     return new Catalog(
-        CatalogActor.create(service),
+        CatalogActor.create(service, refreshInterval),
         new DefinitionCache(database, reader, builtIn, catalogs),
         new TenantRulesCache(catalogs));
   }

@@ -15,10 +15,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * The node's catalog actor. It handles a bounded number of queries and changes at once, and checks
- * every second for changes made by other nodes.
+ * regularly for changes made by other nodes.
  */
 final class CatalogActor {
-  private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(1);
   private static final int MAX_IN_FLIGHT = 256;
 
   private final ActorContext<Object> context;
@@ -39,12 +38,12 @@ final class CatalogActor {
     this.service = service;
   }
 
-  static Behavior<CatalogCommand> create(CatalogService service) {
+  static Behavior<CatalogCommand> create(CatalogService service, Duration refreshInterval) {
     return Behaviors.<Object>setup(
             context ->
                 Behaviors.withTimers(
                     timers -> {
-                      timers.startTimerWithFixedDelay(Internal.LOOK, REFRESH_INTERVAL);
+                      timers.startTimerWithFixedDelay(Internal.LOOK, refreshInterval);
                       return new CatalogActor(context, service).behavior();
                     }))
         .narrow();

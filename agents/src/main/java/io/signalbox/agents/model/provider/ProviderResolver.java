@@ -1,5 +1,7 @@
 package io.signalbox.agents.model.provider;
 
+import java.util.concurrent.CompletableFuture;
+import com.google.common.collect.Streams;
 import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
@@ -39,7 +41,9 @@ public final class ProviderResolver {
 
   private final ModelsSettings settings;
   private final SecretStore secrets;
+  private final EgressGuard egress;
   private final StoredProviderPrices prices;
+  private final OfferedModelCache offered = new OfferedModelCache();
   private final Map<String, ProviderEndpoint> fromSettings = new HashMap<>();
 
   /** It does not trust the addresses of the providers in the settings. */
@@ -56,6 +60,7 @@ public final class ProviderResolver {
   ProviderResolver(ModelsSettings settings, EgressSettings egress, SecretStore secrets) {
     this.settings = settings;
     this.secrets = secrets;
+    this.egress = new EgressGuard(egress);
     this.prices = new StoredProviderPrices(settings, secrets.source());
     this.untrustedTransport = Suppliers.memoize(() -> transport(settings, egress));
     ProviderHttpClient trusting = transport(settings, settings.withTrustedProviders(egress));
@@ -107,15 +112,35 @@ public final class ProviderResolver {
     return Sets.union(fromSettings.keySet(), secrets.source().current(tenant).providers().keySet());
   }
 
-  /** Returns the models that have a price of their own, or a list price and a provider. */
+  /** Returns the models that have a price and a provider. */
   public Set<String> listedModels(String tenant) {
     ModelPriceTable table = prices.forTenant(tenant);
     Stream<String> shipped =
         names(tenant).stream()
             .filter(it -> isSetUp(tenant, it))
             .flatMap(it -> table.shippedModels(it).stream());
-    return Stream.concat(table.byModel().keySet().stream(), shipped)
+    return Streams.concat(table.byModel().keySet().stream(), shipped, offeredModels(tenant))
         .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** A price for all models names none, so those providers are asked, all at once. */
+  private Stream<String> offeredModels(String tenant) {
+    List<CompletableFuture<List<String>>> lists =
+        load(tenant).providers().values().stream()
+            .filter(it -> it.prices().containsKey("*") && !settings.configured().containsKey(it.name()))
+            .map(it -> offered.get(tenant, it, () -> requestModels(tenant, it)))
+            .toList();
+    return lists.stream().flatMap(it -> Blocking.await(it).stream());
+  }
+
+  private List<String> requestModels(String tenant, ProviderDefinition stored) {
+    try {
+      ProviderEndpoint endpoint = build(tenant, stored, load(tenant));
+      ProviderProbe probe = new ProviderProbe(tenant, endpoint, egress, OfferedModelCache.TIMEOUT);
+      return probe.run(Optional.empty()).models().stream().map(it -> stored.name() + "/" + it).toList();
+    } catch (ProviderCallException | RefusalException _) {
+      return List.of(); // A call or a test of the provider reports the cause.
+    }
   }
 
   private TenantConnections load(String tenant) {

@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.provider;
 
+import io.signalbox.protocol.Json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.agents.tool.egress.EgressGuard;
@@ -182,6 +183,21 @@ class StoredProvidersTest {
 
     store(provider("work", "openai", "/v1", ""), "unused");
     assertThat(providers.prices().forTenant("acme").find("work/gpt-5-mini")).isEmpty();
+  }
+
+  @Test
+  void aPriceForAllModelsListsThoseThatTheProviderOffers() throws Exception {
+    String json = """
+        {"name": "own", "kind": "openai", "baseUrl": "%s", "apis": [],
+         "prices": {"*": {"input": 1, "output": 2}}}
+        """;
+    store(Json.MAPPER.readValue(json.formatted(server.at("/v1")), ProviderDefinition.class), "unused");
+    server.willAnswer(200, "{\"data\": [{\"id\": \"small\"}]}").willAnswer(500, "{}");
+    ProviderResolver providers = dispatcher("", LOCAL).providers();
+
+    assertThat(providers.listedModels("acme")).contains("own/small");
+    assertThat(providers.listedModels("acme")).as("from the cache").contains("own/small");
+    assertThat(dispatcher("", LOCAL).providers().listedModels("acme")).as("after a failure").containsExactly("own/*");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.access;
 
+import io.signalbox.protocol.support.concurrent.Blocking;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -176,8 +177,24 @@ public record TeamKind() implements ResourceKind<Team> {
     if (!QueryParameters.choice(context.call(), "confirm", List.of("true", "false"))
         .equals(Optional.of("true"))) {
       requireNoRules(context, name);
+      requireNoDefinitions(context, name);
     }
     ResourceKind.super.delete(context, name);
+  }
+
+  /** Owners are stored by name, so a later team of this name would get the definitions. */
+  private void requireNoDefinitions(ResourceContext context, String name) {
+    List<String> owned =
+        Blocking.await(context.modules().owners(context.call())).all().entrySet().stream()
+            .filter(it -> it.getValue().owner().team().equals(Optional.of(name)))
+            .map(it -> it.getKey().describe())
+            .sorted()
+            .toList();
+    if (!owned.isEmpty() && findIfExists(context, name).isPresent()) {
+      throw ProblemException.conflict(
+          "The team '%s' owns definitions, such as the %s, which a later team of this name would get. Hand them over first, or repeat the request with ?confirm=true."
+              .formatted(name, owned.getFirst()));
+    }
   }
 
   /** A member can keep access through other roles, and rules that name the team then miss it. */

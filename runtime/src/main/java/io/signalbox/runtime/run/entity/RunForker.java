@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.entity;
 
+import io.signalbox.runtime.run.interpreter.RunInputValidator;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
@@ -82,6 +83,11 @@ final class RunForker {
       rows.add(row);
       boolean claimed = copy.claimed() || batch.claims().isPresent();
       copy = new PersistedRun(copy.state().after(batch), row.digest(), claimed);
+    }
+    Optional<Refusal> secondUse =
+        RunInputValidator.checkApprovedCalls(copy.state(), source.prefix().stream().flatMap(it -> it.facts().stream()));
+    if (rules.separatesTeams() && secondUse.isPresent()) {
+      return new Step.Refuse(secondUse.get());
     }
     RunInput forked =
         new RunInput.Forked(

@@ -1,5 +1,8 @@
 package io.signalbox.runtime.run.interpreter;
 
+import io.signalbox.runtime.run.state.TaskState;
+import io.signalbox.protocol.run.RunEvent;
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
@@ -63,7 +66,34 @@ public final class RunInputValidator {
                                 .filter(_ -> !mayChangeWorkflow(context, command)))
                     .filter(_ -> mixesInputs || otherContext.isPresent())
                     .map(RunInputValidator::otherDataRefusal))
+        .or(
+            () ->
+                fork.approvedTask()
+                    .filter(_ -> context.rules().separatesTeams() && !restarts)
+                    .filter(_ -> !mayChangeWorkflow(context, command))
+                    .map(RunInputValidator::secondUseRefusal))
         .or(() -> otherContext.flatMap(it -> checkContext(context, fork, it)));
+  }
+
+  /**
+   * Returns a refusal if a fork could send a call again that was approved for its source. An agent
+   * begins anew in a fork, so its calls are decided again.
+   *
+   * @param history the events that led to the state
+   */
+  public static Optional<Refusal> checkApprovedCalls(RunState state, Stream<RunEvent> history) {
+    return history
+        .flatMap(it -> it instanceof RunEvent.ApprovalDecided decided ? Stream.ofNullable(state.live().get(decided.id())) : Stream.empty())
+        .filter(it -> it.asked().isEmpty())
+        .filter(it -> it.work() instanceof TaskState.Calling || it.work() instanceof TaskState.Held)
+        .findFirst()
+        .map(it -> secondUseRefusal(it.task()));
+  }
+
+  private static Refusal secondUseRefusal(String task) {
+    return new Refusal.Conflict(
+            "The approval of task %s covers one run. Fork before its decision, so that it is requested again.".formatted(task))
+        .withCode(ErrorCode.RUN_STATE_CONFLICT);
   }
 
   /**

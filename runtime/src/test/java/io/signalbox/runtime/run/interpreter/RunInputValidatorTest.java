@@ -1,5 +1,10 @@
 package io.signalbox.runtime.run.interpreter;
 
+import java.util.Set;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.catalog.AccessRules;
+import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.access.TenantRoles;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.Refusal;
@@ -27,6 +32,8 @@ class RunInputValidatorTest {
   private static final String REFUND =
       "- refund: { set: { order: '${ $workflow.input.order }' } }\n";
 
+  private TenantRules rules = new TenantRules(1, Map.of(), Map.of());
+
   private static String yaml(String head, String tasks) {
     return "document: { dsl: '1.0.3', namespace: default, name: play, version: '1.0.0' }\n"
         + head
@@ -44,18 +51,18 @@ class RunInputValidatorTest {
         run.view().waitingFor().getFirst().id().orElseThrow(), "approve", "user:zoe", "x");
   }
 
-  private static RunInterpreter.Decision decide(String yaml, RunSimulator run, RunInput input) {
+  private RunInterpreter.Decision decide(String yaml, RunSimulator run, RunInput input) {
     return new RunInterpreter(RunBounds.STANDARD, _ -> true)
         .decide(
             new RunId("default", "r2"),
             definition(yaml),
-            new TenantRules(1, Map.of(), Map.of()),
+            rules,
             run.state,
             input,
             run.now);
   }
 
-  private static RunInterpreter.Decision fork(
+  private RunInterpreter.Decision fork(
       String yaml, RunSimulator run, String input, String context) {
     ForkRun fork =
         new ForkRun(
@@ -66,10 +73,12 @@ class RunInputValidatorTest {
             Optional.of(context).filter(it -> !it.isEmpty()).map(RunSimulator::json),
             "user:bob",
             Optional.empty());
+    ApprovalHistory approvals = new ApprovalHistory();
+    run.facts().forEach(approvals::apply);
     return decide(
         yaml,
         run,
-        new RunInput.Forked(fork, run.now, List.of(), Optional.empty(), Optional.empty()));
+        new RunInput.Forked(fork, run.now, List.of(), approvals.granted(), Optional.empty()));
   }
 
   private static String refusal(RunInterpreter.Decision decision) {
@@ -97,6 +106,31 @@ class RunInputValidatorTest {
     assertThat(refusal(fork(yaml, run, "{\"order\":8}", ""))).contains("/do/0/review");
     assertThat(refusal(fork(yaml, run, "", "{\"order\":8}"))).contains("/do/0/review");
     assertThat(refusal(fork(yaml, run, "{\"order\":7}", ""))).isEmpty();
+  }
+
+  @Test
+  void whileTeamsAreSeparatedAGrantedApprovalCoversNoFork() {
+    String yaml = yaml("", APPROVAL + WAIT + REFUND);
+    RunSimulator run = approved(yaml);
+    assertThat(refusal(fork(yaml, run, "", ""))).isEmpty();
+
+    TenantRoles separated = new TenantRoles(Map.of(), Set.of(), Set.of(), true, Teams.NONE.withSeparation(true));
+    rules = rules.with(new AccessRules(separated, rules.accessRules().policies()));
+    assertThat(refusal(fork(yaml, run, "", ""))).contains("/do/0/review covers one run");
+    assertThat(refusal(fork(yaml, RunSimulator.whole(yaml).start("{}"), "", ""))).isEmpty();
+  }
+
+  @Test
+  void aRunIsNotForkedBetweenTheApprovalOfACallAndItsResult() {
+    RunSimulator run = RunSimulator.of("- pay: { call: tool, with: { tool: pay, arguments: {} } }\n" + WAIT)
+        .tool("pay", OnUnknownOutcome.ASK, "user:zoe").start("{}");
+    assertThat(RunInputValidator.checkApprovedCalls(run.state, run.facts().stream())).isEmpty();
+
+    run.decide(run.view().waitingFor().getFirst().id().orElseThrow(), "approve", "user:zoe", "x");
+    assertThat(RunInputValidator.checkApprovedCalls(run.state, run.facts().stream())).isPresent();
+
+    run.succeed("r1-2", 1, "{}");
+    assertThat(RunInputValidator.checkApprovedCalls(run.state, run.facts().stream())).isEmpty();
   }
 
   @Test
