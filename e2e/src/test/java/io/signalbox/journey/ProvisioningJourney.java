@@ -119,7 +119,16 @@ class ProvisioningJourney {
     Eventually.get("the key has left the team", () -> key.get("/v1/me").status(), it -> it == 403);
     assertThat(admin.get("/v1/people/user:subject-of-bob").expect(200).json().path("roles"))
         .isEmpty();
+    assertThat(token.get("/v1/me").json().path("roles").toString()).doesNotContain("reader");
     scim("DELETE", "/Groups/" + group, "").expect(204);
+    assertThat(
+            tokenOf("subject-of-bob", 20, "readers")
+                .get("/v1/me")
+                .expect(200)
+                .json()
+                .path("roles")
+                .toString())
+        .doesNotContain("reader");
   }
 
   @Test

@@ -108,6 +108,7 @@ class TeamsAndPeopleJourney {
     admin
         .put("/v1/roles/payer", "{permissions: ['tool:pay:call'], members: ['service:shop/pay']}")
         .expect(201);
+    admin.put("/v1/teams/stock", "{members: ['service:shop/stock']}").expect(201);
     String strong = id(admin.post("/v1/keys", "{principal: 'service:shop/ops', roles: [admin]}"));
     String foreign = id(admin.post("/v1/keys", "{principal: 'service:shopping'}"));
     String ofMember = id(person("moe").post("/v1/me/keys", "name: laptop"));
@@ -122,6 +123,7 @@ class TeamsAndPeopleJourney {
             "principal: 'user:moe'",
             "principal: 'service:shopping'",
             "principal: 'service:shop/pay'",
+            "principal: 'service:shop/stock'",
             "{principal: 'service:shop', roles: [member]}")) {
       lead.post("/v1/keys", refused).expect(403);
     }
@@ -136,6 +138,7 @@ class TeamsAndPeopleJourney {
     assertThat(values(admin, "/v1/keys?team=shop&q=NIGHT", "id")).containsExactly(id(created));
     assertThat(values(admin, "/v1/keys?principal=user:moe", "id")).containsExactly(ofMember);
     admin.get("/v1/keys?owner=moe").expect(422);
+    admin.get("/v1/runs?team=shop").expect(422);
     admin.get("/v1/keys?principal=").expect(422);
 
     lead.post("/v1/keys/" + id(created) + "/rotate", "{}").expect(201);
@@ -183,6 +186,37 @@ class TeamsAndPeopleJourney {
   }
 
   @Test
+  void revokingAPersonsTokensEndsTheKeysThatWereMadeWithThem() throws Exception {
+    Client made = holder(person("tom").post("/v1/me/keys", "name: laptop"));
+    Client issued = admin.keyFor("user:tom", "member");
+    admin.post("/v1/revocations", "principal: 'user:tom'").expect(201);
+    made.get("/v1/me").expect(401);
+    issued.get("/v1/me").expect(200);
+  }
+
+  @Test
+  void theListOfRevocationsContinuesAfterItsFirstPage() throws Exception {
+    for (int i = 0; i <= 500; i++) {
+      admin.post("/v1/revocations", "principal: 'user:gone" + i + "'").expect(201);
+    }
+    String cursor = admin.get("/v1/revocations").json().path("nextCursor").asText();
+    assertThat(values(admin, "/v1/revocations?cursor=" + cursor, "id")).startsWith("user:gone0");
+    admin.get("/v1/revocations?cursor=x").expect(422);
+  }
+
+  @Test
+  void aLeadCannotTakeThePrivateDefinitionsOfAPersonWithoutATeam() throws Exception {
+    admin
+        .keyFor("user:solo", "member")
+        .put("/v1/agents/solo", "{model: stub/demo, goal: Helps.}")
+        .expect(201);
+    admin.put("/v1/teams/eager", "{leads: ['user:eli']}").expect(201);
+    String withSolo = "{leads: ['user:eli'], members: ['user:solo']}";
+    person("eli").put("/v1/teams/eager", withSolo).expect(403);
+    admin.put("/v1/teams/eager", withSolo).expect(201);
+  }
+
+  @Test
   void offboardingEndsEveryCredentialAndEnablingRevivesNone() throws Exception {
     Client token = person("leaver");
     Client key = holder(token.post("/v1/me/keys", "name: laptop"));
@@ -225,10 +259,11 @@ class TeamsAndPeopleJourney {
 
   @Test
   void deletingATeamThatOwnsADefinitionNeedsAConfirmation() throws Exception {
-    admin.put("/v1/teams/brief", "{members: ['user:bea']}").expect(201);
+    admin.put("/v1/teams/brief", "{members: ['user:bea'], models: ['stub/*']}").expect(201);
     person("bea").put("/v1/agents/brief-helper", "{model: stub/demo, goal: Helps.}").expect(201);
 
-    assertThat(admin.send("DELETE", "/v1/teams/brief", "").expect(409).response().body()).contains("brief-helper");
+    assertThat(admin.send("DELETE", "/v1/teams/brief", "").expect(409).response().body())
+        .contains("brief-helper");
     admin.send("DELETE", "/v1/teams/brief?confirm=true", "").expect(204);
   }
 

@@ -177,6 +177,8 @@ final class AccessWatcher {
 
   private static boolean hasLostAccess(Principal before, Principal now) {
     return !now.rights().includes(before.rights())
+        || (now.membership().separated() && !before.membership().separated() && !now.administers())
+        || !now.membership().led().containsAll(before.membership().led())
         || before.roles().stream()
             .anyMatch(it -> !it.equals(Role.RESTRICTED) && !now.roles().contains(it));
   }

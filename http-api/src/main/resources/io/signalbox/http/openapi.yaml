@@ -2804,10 +2804,11 @@ paths:
     get:
       operationId: listRevocations
       summary: List token revocations
-      description: Lists the revocations newest first.
+      description: Lists the revocations newest first, 500 at a time.
       tags: [keys]
+      parameters: [{$ref: "#/components/parameters/Cursor"}]
       responses:
-        "200": {description: The revocations., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Revocation"}}}}}}}
+        "200": {description: The revocations., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Revocation"}}, nextCursor: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: revokeTokens

@@ -147,8 +147,8 @@ final class FakeAccess
   }
 
   @Override
-  public CompletionStage<List<Revocation>> listRevocations(String tenant) {
-    return completedStage(List.of());
+  public CompletionStage<Revocation.Page> listRevocations(String tenant, Optional<String> cursor) {
+    return completedStage(new Revocation.Page(List.of(), Optional.empty()));
   }
 
   @Override

@@ -163,7 +163,8 @@ public final class RuntimeModule {
                 settings.schemas().load(),
                 new DefinitionPermissions(Optional.of(processes), settings.catalogs())),
             DryRunExecutor.withBounds(settings.limits()),
-            keys, settings.catalogRefresh());
+            keys,
+            settings.catalogRefresh());
     ActorRef<CatalogCommand> catalogActor = spawn(system, catalog.actor(), "catalog");
     ActorRef<EventCommand> events =
         spawn(

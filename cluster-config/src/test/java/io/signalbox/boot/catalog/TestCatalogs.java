@@ -1,6 +1,5 @@
 package io.signalbox.boot.catalog;
 
-import java.time.Duration;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.Catalog;
 import io.signalbox.runtime.definition.DefinitionReader;
@@ -8,6 +7,7 @@ import io.signalbox.runtime.dryrun.DryRunExecutor;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.run.interpreter.decision.RunBounds;
 import io.signalbox.runtime.storage.Database;
+import java.time.Duration;
 import java.util.List;
 
 /** Creates catalogs with default settings. */
@@ -25,6 +25,7 @@ public final class TestCatalogs {
         builtins,
         new DefinitionReader(),
         DryRunExecutor.withBounds(RunBounds.STANDARD),
-        keys, Duration.ofSeconds(1));
+        keys,
+        Duration.ofSeconds(1));
   }
 }

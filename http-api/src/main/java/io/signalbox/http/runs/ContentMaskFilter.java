@@ -53,10 +53,11 @@ public final class ContentMaskFilter {
   }
 
   private static JsonNode mask(ApiCall call, JsonNode body) {
+    // Nodes of earlier versions report no owner, and do not mask the output either.
     boolean isOwnRun =
         call.endpoint().pattern().startsWith("/v1/runs")
             && body.has("digest")
-            && body.at("/owner/principal").asText().equals(call.caller().id());
+            && body.at("/owner/principal").asText(call.caller().id()).equals(call.caller().id());
     if (!(body instanceof ObjectNode object)) {
       return CredentialMasker.mask(body);
     }

@@ -3,6 +3,7 @@ package io.signalbox.protocol.access;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -15,7 +16,14 @@ public interface CredentialStore {
    *
    * @param id a principal, or {@code token:} followed by a token's digest
    */
-  record Revocation(String id, Instant revokedAt, String by, String reason) {}
+  record Revocation(String id, Instant revokedAt, String by, String reason) {
+    /** One page of revocations, newest first. */
+    public record Page(List<Revocation> items, Optional<String> nextCursor) {
+      public Page {
+        items = List.copyOf(items);
+      }
+    }
+  }
 
   CompletionStage<ApiKey.Issued> createKey(String tenant, ApiKey.Request request);
 
@@ -34,5 +42,5 @@ public interface CredentialStore {
   CompletionStage<Revocation> revokeTokensOf(
       String tenant, String principal, String by, String reason);
 
-  CompletionStage<List<Revocation>> listRevocations(String tenant);
+  CompletionStage<Revocation.Page> listRevocations(String tenant, Optional<String> cursor);
 }

@@ -38,4 +38,9 @@ public record Ownership(Owner owner, boolean shared) {
             : new Owner(owner.principal(), team, Optional.empty()),
         shared);
   }
+
+  /** Returns whether a principal made the definition while it had no team. */
+  public boolean lacksTeam() {
+    return owner.team().isEmpty() && !isOfAdministrators();
+  }
 }

@@ -76,6 +76,11 @@ public record Principal(
     return new Principal(tenant, id, roles, localAdmin, granted, onBehalfOf, scopes, other);
   }
 
+  /** Returns a copy with other roles. Use it before the roles are resolved to permissions. */
+  public Principal withRoles(Set<String> others) {
+    return new Principal(tenant, id, others, localAdmin, granted, onBehalfOf, scopes, membership);
+  }
+
   /** Returns whether the principal may change roles, and could therefore grant itself anything. */
   public boolean administers() {
     return rights().allowsInAllNamespaces("admin:role:write");

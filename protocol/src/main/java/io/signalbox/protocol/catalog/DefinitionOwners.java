@@ -88,11 +88,17 @@ public record DefinitionOwners(Map<ResourceId, Ownership> all, Teams teams) {
    */
   public Owner ownerOfTriggeredRuns(WorkflowDefinition workflow) {
     Owner author = workflow.owner();
-    return find(ResourceId.workflow(workflow.ref().namespace(), workflow.ref().name()))
-        .map(Ownership::owner)
+    return Optional.of(currentOwnerOf(workflow))
         .filter(it -> teams.separated() && !it.team().equals(author.team()))
         .map(it -> it.team().map(team -> Owner.of("service:" + team)).orElse(it))
         .orElse(author);
+  }
+
+  /** Returns the workflow's owner, which after a transfer is not the author of this version. */
+  public Owner currentOwnerOf(WorkflowDefinition workflow) {
+    return find(ResourceId.workflow(workflow.ref().namespace(), workflow.ref().name()))
+        .map(Ownership::owner)
+        .orElseGet(workflow::owner);
   }
 
   /** Returns whether the definition may be started, messaged, called or searched. */

@@ -115,7 +115,7 @@ public record CredentialVerifier(
     }
     AuthenticationResult here = checkHomeCluster(reply);
     return here instanceof Authenticated(Principal principal)
-        ? SignInRecorder.record(connection, principal, claims)
+        ? SignInRecorder.record(connection, tokens.issuers(), principal, claims)
         : here;
   }
 
@@ -154,7 +154,8 @@ public record CredentialVerifier(
                 TokenRevocationTable.isRevoked(connection, principal, TokenIdentity.of(bearer))
                     ? new Rejected(
                         "token:revoked", "The token is not accepted: it has been revoked.")
-                    : SignInRecorder.record(connection, principal, TokenIdentity.claimsOf(bearer)))
+                    : SignInRecorder.record(
+                        connection, tokens.issuers(), principal, TokenIdentity.claimsOf(bearer)))
         : CompletableFuture.completedStage(reply);
   }
 

@@ -15,13 +15,13 @@ import io.signalbox.protocol.access.Role;
 import io.signalbox.runtime.oidc.OidcAuthenticator;
 import io.signalbox.runtime.oidc.TokenIdentity;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.PageCursor;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -167,6 +167,7 @@ record JdbcCredentialStore(
     Database.Work<Revocation> insert =
         connection -> {
           TokenRevocationTable.insert(connection, tenant, revocation, expires);
+          TokenRevocationTable.revokeDerivedKeys(connection, tenant, revocation);
           return revocation;
         };
     return revoke(
@@ -178,8 +179,12 @@ record JdbcCredentialStore(
   }
 
   @Override
-  public CompletionStage<List<Revocation>> listRevocations(String tenant) {
-    return limiter.call(connection -> TokenRevocationTable.list(connection, tenant));
+  public CompletionStage<Revocation.Page> listRevocations(String tenant, Optional<String> cursor) {
+    Optional<PageCursor> after = cursor.flatMap(PageCursor::parse);
+    return after.isPresent() == cursor.isPresent()
+        ? limiter.call(connection -> TokenRevocationTable.list(connection, tenant, after))
+        : CompletableFuture.failedStage(
+            RefusalException.invalidField("/cursor", "is not a cursor of this list"));
   }
 
   private <T> CompletionStage<T> revoke(Database.Work<T> work) {

@@ -243,8 +243,7 @@ public final class JdbcScimStore implements ScimStore {
     Set<String> groups =
         ScimTable.groupsOf(
             connection, principals.tenant(), id, Sets.difference(person.groups(), dropped));
-    Set<String> lostRoles =
-        Sets.difference(principals.rolesOf(person.groups()), principals.rolesOf(groups));
+    Set<String> lostRoles = principals.lostRoles(person.groups(), groups);
     Sql.update(
         connection,
         """

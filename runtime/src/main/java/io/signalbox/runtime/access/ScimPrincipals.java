@@ -1,6 +1,7 @@
 package io.signalbox.runtime.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Sets;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.runtime.oidc.OidcIssuer;
 import java.util.Comparator;
@@ -56,8 +57,12 @@ record ScimPrincipals(String tenant, List<OidcIssuer> issuers) {
         .orElse("");
   }
 
-  /** Returns the roles to which the issuers map these groups. */
-  Set<String> rolesOf(Set<String> groups) {
+  /** Returns the roles that the issuers map to a person's earlier groups and to no current one. */
+  Set<String> lostRoles(Set<String> earlier, Set<String> current) {
+    return Sets.difference(rolesOf(earlier), rolesOf(current));
+  }
+
+  private Set<String> rolesOf(Set<String> groups) {
     return issuers.stream()
         .filter(it -> it.roles().claim().equals(it.groupsClaim()))
         .flatMap(

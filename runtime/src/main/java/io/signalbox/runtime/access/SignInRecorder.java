@@ -9,11 +9,14 @@ import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.Person;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
+import io.signalbox.runtime.oidc.OidcIssuer;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.LoggerFactory;
@@ -29,8 +32,9 @@ final class SignInRecorder {
 
   private record Stored(Set<String> groups, Set<String> roles, Optional<Instant> claimedAt) {}
 
-  /** Returns the holder of a valid token with the groups that it has now. */
-  static AuthenticationResult record(Connection connection, Principal holder, JsonNode claims)
+  /** Returns the holder of a valid token with the groups and roles that it has now. */
+  static AuthenticationResult record(
+      Connection connection, List<OidcIssuer> issuers, Principal holder, JsonNode claims)
       throws SQLException {
     if (!holder.owner().isPerson()) {
       return new Authenticated(holder);
@@ -42,18 +46,29 @@ final class SignInRecorder {
           CredentialVerifier.DISABLED_RULE,
           "The identity provider has deactivated " + holder.id() + ".");
     }
-    Set<String> groups = groups(connection, holder);
-    Set<String> roles = Sets.difference(holder.roles(), Set.of(Role.EXTERNAL));
     Instant issued =
         Instant.ofEpochSecond(
             Math.clamp(claims.path("iat").asLong(), 0, Instant.now().getEpochSecond()));
     Optional<Instant> last = stored.flatMap(Stored::claimedAt);
+    Set<String> groups = new HashSet<>(groups(connection, holder));
+    if (last.filter(issued::isBefore).isPresent()
+        && ScimTable.isActive(connection, holder.tenant(), holder.id()).isPresent()) {
+      // SCIM may have deleted or renamed a group since the token was issued.
+      groups.retainAll(stored.orElseThrow().groups());
+    }
+    Set<String> lost =
+        new ScimPrincipals(holder.tenant(), issuers)
+            .lostRoles(holder.membership().groups(), groups);
+    Set<String> roles = Sets.difference(holder.roles(), Sets.union(lost, Set.of(Role.EXTERNAL)));
     boolean differs =
         stored.filter(it -> it.groups().equals(groups) && it.roles().equals(roles)).isEmpty();
     if (last.isEmpty() || !issued.isBefore(differs ? last.get() : last.get().plus(MIN_INTERVAL))) {
       write(connection, holder, roles, claims, issued);
     }
-    return new Authenticated(holder.with(Membership.claimed(groups, Optional.empty())));
+    return new Authenticated(
+        holder
+            .withRoles(Sets.union(roles, Set.of(Role.EXTERNAL)))
+            .with(Membership.claimed(groups, Optional.empty())));
   }
 
   private static void write(

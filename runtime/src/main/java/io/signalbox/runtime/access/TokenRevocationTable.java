@@ -3,6 +3,7 @@ package io.signalbox.runtime.access;
 import io.signalbox.protocol.access.CredentialStore.Revocation;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.runtime.oidc.TokenIdentity;
+import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -53,20 +54,46 @@ final class TokenRevocationTable {
         expiresAt);
   }
 
-  /** Lists revocations, newest first. */
-  static List<Revocation> list(Connection connection, String tenant) throws SQLException {
-    return Sql.query(
+  /** Revokes the personal keys that a principal made with the tokens that are now revoked. */
+  static void revokeDerivedKeys(Connection connection, String tenant, Revocation revocation)
+      throws SQLException {
+    Sql.update(
         connection,
-        "select subject, revoked_at, revoked_by, reason from token_revocation where tenant = ?"
-            + " order by revoked_at desc, subject limit ?",
-        row ->
-            new Revocation(
-                row.getString("subject"),
-                Sql.instant(row, "revoked_at"),
-                row.getString("revoked_by"),
-                row.getString("reason")),
+        """
+        update api_key set revoked_at = now()
+        where tenant = ? and principal = ? and mapped_roles and revoked_at is null and created_at <= ?
+        """,
         tenant,
-        MAX_LISTED);
+        revocation.id(),
+        revocation.revokedAt());
+  }
+
+  /** Lists revocations, newest first. */
+  static Revocation.Page list(Connection connection, String tenant, Optional<PageCursor> after)
+      throws SQLException {
+    List<Revocation> found =
+        Sql.query(
+            connection,
+            "select subject, revoked_at, revoked_by, reason from token_revocation where tenant = ?"
+                + " and coalesce((revoked_at, subject) < (cast(? as timestamptz), ?), true)"
+                + " order by revoked_at desc, subject desc limit ?",
+            row ->
+                new Revocation(
+                    row.getString("subject"),
+                    Sql.instant(row, "revoked_at"),
+                    row.getString("revoked_by"),
+                    row.getString("reason")),
+            tenant,
+            after.map(PageCursor::at),
+            after.map(PageCursor::id).orElse(""),
+            MAX_LISTED + 1);
+    if (found.size() <= MAX_LISTED) {
+      return new Revocation.Page(found, Optional.empty());
+    }
+    Revocation last = found.get(MAX_LISTED - 1);
+    return new Revocation.Page(
+        found.subList(0, MAX_LISTED),
+        Optional.of(new PageCursor(last.revokedAt(), last.id()).encode()));
   }
 
   /** Deletes the revocations of expired tokens, with a day's margin for clock differences. */

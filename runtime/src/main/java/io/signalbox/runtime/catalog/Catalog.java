@@ -1,11 +1,11 @@
 package io.signalbox.runtime.catalog;
 
-import java.time.Duration;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +34,8 @@ public record Catalog(
       List<ToolDefinition> builtins,
       DefinitionReader reader,
       DryRunner stage,
-      ContentKeyStore keys, Duration refreshInterval) {
+      ContentKeyStore keys,
+      Duration refreshInterval) {
     BuiltInWorkflows builtIn = BuiltInWorkflows.load(reader);
     // The first runs should use the upgraded crews, but a slow upgrade must not delay the start.
     new CrewUpgrader(database, reader)

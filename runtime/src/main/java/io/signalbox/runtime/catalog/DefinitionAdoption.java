@@ -30,23 +30,18 @@ final class DefinitionAdoption {
         .all()
         .forEach(
             (id, it) -> {
-              if (lacksTeam(it)) {
+              if (it.lacksTeam()) {
                 String person = it.owner().principal();
                 caller
                     .filter(known -> known.id().equals(person))
                     .map(known -> known.membership().teams())
                     .orElseGet(() -> owners.teams().of(person, Set.of()))
                     .stream()
-                    .sorted()
                     .findFirst()
                     .ifPresent(team -> adopted.put(id, it.transferredTo(Optional.of(team))));
               }
             });
     return adopted;
-  }
-
-  static boolean lacksTeam(Ownership it) {
-    return it.owner().team().isEmpty() && !it.isOfAdministrators();
   }
 
   /** Gives definitions that have no team to a team. One that has got a team meanwhile keeps it. */
@@ -58,7 +53,7 @@ final class DefinitionAdoption {
     // The names are locked in one order, and before the tenant's revision.
     for (ResourceId id :
         adopted.keySet().stream().sorted(Comparator.comparing(ResourceId::describe)).toList()) {
-      if (table.lockAndFind(id).map(DefinitionAdoption::lacksTeam).orElse(true)) {
+      if (table.lockAndFind(id).map(Ownership::lacksTeam).orElse(true)) {
         table.put(id, Objects.requireNonNull(adopted.get(id)));
       }
     }

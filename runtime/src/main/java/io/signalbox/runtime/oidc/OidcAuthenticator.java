@@ -18,6 +18,7 @@ import java.net.http.HttpClient;
 import java.text.ParseException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -38,6 +39,7 @@ public final class OidcAuthenticator {
   private static final Logger log = LoggerFactory.getLogger(OidcAuthenticator.class);
   private static final Duration RETRY_AFTER = Duration.ofSeconds(2);
 
+  private final List<OidcIssuer> issuers;
   private final Map<String, OidcTokenVerifier> verifiers;
   private final Map<String, OidcClient> clients;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -49,6 +51,7 @@ public final class OidcAuthenticator {
             .followRedirects(HttpClient.Redirect.NEVER)
             .executor(threads)
             .build();
+    this.issuers = settings.issuers();
     this.verifiers =
         settings.issuers().stream()
             .collect(
@@ -61,6 +64,10 @@ public final class OidcAuthenticator {
                 Collectors.toUnmodifiableMap(
                     OidcIssuer::name,
                     it -> new OidcClient(it, it.client().orElseThrow(), settings, http, clock)));
+  }
+
+  public List<OidcIssuer> issuers() {
+    return issuers;
   }
 
   /** Returns the button labels of the issuers that offer sign-in, by issuer name. */

@@ -1,11 +1,10 @@
 package io.signalbox.agents.model.provider;
 
-import java.util.concurrent.CompletableFuture;
-import com.google.common.collect.Streams;
 import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
 import io.signalbox.agents.model.provider.descriptor.ProviderConfig;
 import io.signalbox.agents.model.provider.transport.ProviderHttpClient;
 import io.signalbox.agents.model.provider.transport.StreamPacing;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -127,7 +127,8 @@ public final class ProviderResolver {
   private Stream<String> offeredModels(String tenant) {
     List<CompletableFuture<List<String>>> lists =
         load(tenant).providers().values().stream()
-            .filter(it -> it.prices().containsKey("*") && !settings.configured().containsKey(it.name()))
+            .filter(
+                it -> it.prices().containsKey("*") && !settings.configured().containsKey(it.name()))
             .map(it -> offered.get(tenant, it, () -> requestModels(tenant, it)))
             .toList();
     return lists.stream().flatMap(it -> Blocking.await(it).stream());
@@ -137,7 +138,9 @@ public final class ProviderResolver {
     try {
       ProviderEndpoint endpoint = build(tenant, stored, load(tenant));
       ProviderProbe probe = new ProviderProbe(tenant, endpoint, egress, OfferedModelCache.TIMEOUT);
-      return probe.run(Optional.empty()).models().stream().map(it -> stored.name() + "/" + it).toList();
+      return probe.run(Optional.empty()).models().stream()
+          .map(it -> stored.name() + "/" + it)
+          .toList();
     } catch (ProviderCallException | RefusalException _) {
       return List.of(); // A call or a test of the provider reports the cause.
     }

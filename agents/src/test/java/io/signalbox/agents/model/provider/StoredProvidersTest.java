@@ -1,6 +1,5 @@
 package io.signalbox.agents.model.provider;
 
-import io.signalbox.protocol.Json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.agents.tool.egress.EgressGuard;
@@ -8,6 +7,7 @@ import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.secrets.TestSecrets;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.connection.ConnectionDirectory;
@@ -187,17 +187,21 @@ class StoredProvidersTest {
 
   @Test
   void aPriceForAllModelsListsThoseThatTheProviderOffers() throws Exception {
-    String json = """
+    String json =
+        """
         {"name": "own", "kind": "openai", "baseUrl": "%s", "apis": [],
          "prices": {"*": {"input": 1, "output": 2}}}
-        """;
-    store(Json.MAPPER.readValue(json.formatted(server.at("/v1")), ProviderDefinition.class), "unused");
+        """
+            .formatted(server.at("/v1"));
+    store(Json.MAPPER.readValue(json, ProviderDefinition.class), "unused");
     server.willAnswer(200, "{\"data\": [{\"id\": \"small\"}]}").willAnswer(500, "{}");
     ProviderResolver providers = dispatcher("", LOCAL).providers();
 
     assertThat(providers.listedModels("acme")).contains("own/small");
     assertThat(providers.listedModels("acme")).as("from the cache").contains("own/small");
-    assertThat(dispatcher("", LOCAL).providers().listedModels("acme")).as("after a failure").containsExactly("own/*");
+    assertThat(dispatcher("", LOCAL).providers().listedModels("acme"))
+        .as("after a failure")
+        .containsExactly("own/*");
   }
 
   @Test

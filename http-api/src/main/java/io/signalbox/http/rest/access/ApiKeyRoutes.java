@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.access;
 
+import com.google.common.collect.Sets;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -14,6 +15,7 @@ import io.signalbox.protocol.access.PermissionKinds;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.TeamNames;
+import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.time.Duration;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The routes for API keys. A key's secret is returned once and is never stored here. A lead manages
@@ -119,8 +122,13 @@ public final class ApiKeyRoutes {
           "A lead may issue keys only for service:TEAM or service:TEAM/NAME of a team that it leads, and not for %s."
               .formatted(principal));
     }
+    Set<String> otherTeams =
+        Sets.difference(
+            tenantRoles.teams().of(principal, Set.of()), call.caller().membership().led());
     List<String> others =
-        tenantRoles.rolesOf(principal, roles, Set.of()).stream()
+        Stream.concat(
+                tenantRoles.rolesOf(principal, roles, Set.of()).stream(),
+                otherTeams.stream().map(Teams::roleOf))
             .filter(it -> !it.equals(Role.EXTERNAL) && !it.equals(Role.RESTRICTED))
             .sorted()
             .toList();

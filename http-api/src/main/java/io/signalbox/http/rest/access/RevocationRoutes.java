@@ -53,10 +53,10 @@ public final class RevocationRoutes {
     return modules
         .access()
         .credentials()
-        .listRevocations(call.tenant())
+        .listRevocations(call.tenant(), QueryParameters.cursor(call))
         .thenApply(
             revoked ->
                 QueryParameters.pageResponse(
-                    revoked.stream().map(Json::tree).toList(), Optional.empty()));
+                    revoked.items().stream().map(Json::tree).toList(), revoked.nextCursor()));
   }
 }

@@ -1,6 +1,5 @@
 package io.signalbox.http.rest.access;
 
-import io.signalbox.protocol.support.concurrent.Blocking;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -11,12 +10,14 @@ import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.GlobPattern;
+import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Team;
 import io.signalbox.protocol.access.TeamBudget;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -123,6 +124,7 @@ public record TeamKind() implements ResourceKind<Team> {
       }
       checkChangeByLead(
           call, Json.MAPPER.convertValue(find(context, name).body(), Team.class), team);
+      requireNoAdoption(context, team);
     }
     // The allowances are sorted, so that an unchanged team keeps its digest on every node.
     ObjectNode body = (ObjectNode) Json.tree(team);
@@ -130,6 +132,19 @@ public record TeamKind() implements ResourceKind<Team> {
     List<String> fixed = call.isLimitedToOwn() ? ADMINISTERED : List.of();
     return context.save(
         to -> new CatalogCommand.Put(call.tenant(), Team.KIND, name, body, fixed, to));
+  }
+
+  /** A person's first team gets the definitions that the person made without one. */
+  private static void requireNoAdoption(ResourceContext context, Team team) {
+    Set<String> members = Set.copyOf(team.members());
+    for (Ownership it : Blocking.await(context.modules().owners(context.call())).all().values()) {
+      if (it.lacksTeam() && members.contains(it.owner().principal())) {
+        throw LeadAccess.refuse(
+            context.call(),
+            "Adding %s would give the team that person's private definitions. Ask an administrator to do it."
+                .formatted(it.owner().principal()));
+      }
+    }
   }
 
   private static void checkChangeByLead(ApiCall call, Team before, Team after) {

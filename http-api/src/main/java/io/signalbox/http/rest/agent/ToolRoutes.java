@@ -33,7 +33,11 @@ public record ToolRoutes(ModuleClients modules, SingleTaskRunner taskRunner) {
     JsonFieldReader fields = JsonFieldReader.of(call.json());
     JsonNode arguments = fields.object("arguments").orElseGet(Json::object);
     Optional<String> onBehalfOf =
-        fields.matching("onBehalfOf", ApiKeyRoutes.PRINCIPAL, ApiKeyRoutes.PRINCIPAL_RULE + "; name an end user in the header Signalbox-On-Behalf-Of");
+        fields.matching(
+            "onBehalfOf",
+            ApiKeyRoutes.PRINCIPAL,
+            ApiKeyRoutes.PRINCIPAL_RULE
+                + "; name an end user in the header Signalbox-On-Behalf-Of");
     fields.validate();
     ObjectNode input = Json.object().put("tool", name);
     input.set("arguments", arguments);

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** The routes for starting, reading and listing runs. */
 public final class RunRoutes {
@@ -59,7 +60,8 @@ public final class RunRoutes {
 
   private CompletionStage<ApiResponse> start(ApiCall request) {
     JsonFieldReader fields = JsonFieldReader.of(request.json());
-    ApiCall call = fields.text("onBehalfOf").map(request::forEndUser).orElse(request);
+    ApiCall named = request.query("onBehalfOf").map(request::forEndUser).orElse(request);
+    ApiCall call = fields.text("onBehalfOf").map(named::forEndUser).orElse(named);
     Optional<Duration> wait = QueryParameters.duration(call, "wait", waitLimit);
     RunStarter.StartRequest startRequest = parseStartRequest(fields);
     NamespaceScopeGuard.requireCanStart(
@@ -105,6 +107,12 @@ public final class RunRoutes {
   }
 
   private CompletionStage<ApiResponse> list(ApiCall call) {
+    // Other unknown parameters have always been ignored here, and programs may send them.
+    if (Stream.of("team", "person", "endUser", "onBehalfOf")
+        .anyMatch(it -> call.query(it).isPresent())) {
+      throw ProblemException.invalid(
+          "Runs cannot be filtered by their owner. Filter by a label, or use GET /v1/model-calls.");
+    }
     int limit = QueryParameters.limit(call);
     Optional<String> status = QueryParameters.choice(call, "status", STATUSES);
     Optional<String> hidden = QueryParameters.choice(call, "hidden", List.of("true", "false"));

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.entity;
 
-import io.signalbox.runtime.run.interpreter.RunInputValidator;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
@@ -16,6 +15,7 @@ import io.signalbox.protocol.support.crypto.EntityEncryption;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.entity.RunEntity.PersistedRun;
 import io.signalbox.runtime.run.interpreter.MigrationChecker;
+import io.signalbox.runtime.run.interpreter.RunInputValidator;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunState;
 import java.time.Instant;
@@ -85,7 +85,8 @@ final class RunForker {
       copy = new PersistedRun(copy.state().after(batch), row.digest(), claimed);
     }
     Optional<Refusal> secondUse =
-        RunInputValidator.checkApprovedCalls(copy.state(), source.prefix().stream().flatMap(it -> it.facts().stream()));
+        RunInputValidator.checkApprovedCalls(
+            copy.state(), source.prefix().stream().flatMap(it -> it.facts().stream()));
     if (rules.separatesTeams() && secondUse.isPresent()) {
       return new Step.Refuse(secondUse.get());
     }

@@ -1,8 +1,5 @@
 package io.signalbox.runtime.run.interpreter;
 
-import io.signalbox.runtime.run.state.TaskState;
-import io.signalbox.protocol.run.RunEvent;
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
@@ -14,14 +11,17 @@ import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.ForkRun;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.definition.DataSchemaValidator;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.interpreter.decision.SecretBindings;
 import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskState;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Applies the checks of a start to the data with which a run continues after a fork, a retry or a
@@ -83,7 +83,11 @@ public final class RunInputValidator {
    */
   public static Optional<Refusal> checkApprovedCalls(RunState state, Stream<RunEvent> history) {
     return history
-        .flatMap(it -> it instanceof RunEvent.ApprovalDecided decided ? Stream.ofNullable(state.live().get(decided.id())) : Stream.empty())
+        .flatMap(
+            it ->
+                it instanceof RunEvent.ApprovalDecided decided
+                    ? Stream.ofNullable(state.live().get(decided.id()))
+                    : Stream.empty())
         .filter(it -> it.asked().isEmpty())
         .filter(it -> it.work() instanceof TaskState.Calling || it.work() instanceof TaskState.Held)
         .findFirst()
@@ -92,7 +96,8 @@ public final class RunInputValidator {
 
   private static Refusal secondUseRefusal(String task) {
     return new Refusal.Conflict(
-            "The approval of task %s covers one run. Fork before its decision, so that it is requested again.".formatted(task))
+            "The approval of task %s covers one run. Fork before its decision, so that it is requested again."
+                .formatted(task))
         .withCode(ErrorCode.RUN_STATE_CONFLICT);
   }
 
@@ -102,7 +107,7 @@ public final class RunInputValidator {
    */
   private static boolean mayChangeWorkflow(DecisionContext context, ForkRun command) {
     TenantRoles roles = context.rules().accessRules().roles();
-    Owner author = context.definition().owner();
+    Owner author = context.rules().accessRules().owners().currentOwnerOf(context.definition());
     boolean isOfAuthors =
         command
             .caller()

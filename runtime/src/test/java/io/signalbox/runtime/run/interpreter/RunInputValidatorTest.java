@@ -1,18 +1,17 @@
 package io.signalbox.runtime.run.interpreter;
 
-import java.util.Set;
-import io.signalbox.protocol.tool.OnUnknownOutcome;
-import io.signalbox.runtime.catalog.AccessRules;
-import io.signalbox.protocol.access.Teams;
-import io.signalbox.protocol.access.TenantRoles;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.ForkRun;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.catalog.AccessRules;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
@@ -21,6 +20,7 @@ import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RunInputValidatorTest {
@@ -53,13 +53,7 @@ class RunInputValidatorTest {
 
   private RunInterpreter.Decision decide(String yaml, RunSimulator run, RunInput input) {
     return new RunInterpreter(RunBounds.STANDARD, _ -> true)
-        .decide(
-            new RunId("default", "r2"),
-            definition(yaml),
-            rules,
-            run.state,
-            input,
-            run.now);
+        .decide(new RunId("default", "r2"), definition(yaml), rules, run.state, input, run.now);
   }
 
   private RunInterpreter.Decision fork(
@@ -114,7 +108,8 @@ class RunInputValidatorTest {
     RunSimulator run = approved(yaml);
     assertThat(refusal(fork(yaml, run, "", ""))).isEmpty();
 
-    TenantRoles separated = new TenantRoles(Map.of(), Set.of(), Set.of(), true, Teams.NONE.withSeparation(true));
+    TenantRoles separated =
+        new TenantRoles(Map.of(), Set.of(), Set.of(), true, Teams.NONE.withSeparation(true));
     rules = rules.with(new AccessRules(separated, rules.accessRules().policies()));
     assertThat(refusal(fork(yaml, run, "", ""))).contains("/do/0/review covers one run");
     assertThat(refusal(fork(yaml, RunSimulator.whole(yaml).start("{}"), "", ""))).isEmpty();
@@ -122,8 +117,10 @@ class RunInputValidatorTest {
 
   @Test
   void aRunIsNotForkedBetweenTheApprovalOfACallAndItsResult() {
-    RunSimulator run = RunSimulator.of("- pay: { call: tool, with: { tool: pay, arguments: {} } }\n" + WAIT)
-        .tool("pay", OnUnknownOutcome.ASK, "user:zoe").start("{}");
+    RunSimulator run =
+        RunSimulator.of("- pay: { call: tool, with: { tool: pay, arguments: {} } }\n" + WAIT)
+            .tool("pay", OnUnknownOutcome.ASK, "user:zoe")
+            .start("{}");
     assertThat(RunInputValidator.checkApprovedCalls(run.state, run.facts().stream())).isEmpty();
 
     run.decide(run.view().waitingFor().getFirst().id().orElseThrow(), "approve", "user:zoe", "x");
