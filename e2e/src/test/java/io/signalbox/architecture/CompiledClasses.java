@@ -8,24 +8,35 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Provides the compiled classes and the folder that the architecture rules check. */
 final class CompiledClasses {
   static final String ROOT = "io.signalbox";
   static final String FIXTURES = ROOT + ".architecture.fixtures.";
+  private static final Map<String, JavaClasses> IMPORTED = new HashMap<>();
 
   private CompiledClasses() {}
 
   /** Returns the production classes of every module. */
   static JavaClasses production() {
-    return Production.CLASSES;
+    JavaClasses all = everything();
+    return IMPORTED.computeIfAbsent(
+        "production",
+        _ -> all.that(DescribedPredicate.describe("are shipped", CompiledClasses::isShipped)));
   }
 
   /** Returns the production and test classes of every module, without the fixtures. */
   static JavaClasses everything() {
-    return Everything.CLASSES;
+    return IMPORTED.computeIfAbsent(
+        "everything",
+        _ ->
+            new ClassFileImporter()
+                .withImportOption(location -> !location.contains("/architecture/fixtures/"))
+                .importPaths(folders()));
   }
 
   /**
@@ -49,37 +60,29 @@ final class CompiledClasses {
     return folder;
   }
 
-  private static final class Production {
-    // An import takes many seconds, so these classes are selected from the one that has everything.
-    static final JavaClasses CLASSES =
-        everything().that(DescribedPredicate.describe("are shipped", Production::isShipped));
-
-    private static boolean isShipped(JavaClass type) {
-      String file = type.getSource().orElseThrow().getUri().toString();
-      return file.contains("/target/classes/io/signalbox/")
-          && !file.contains("/target/classes/io/signalbox/bench/");
-    }
+  /** Frees the classes, which would fill much of the heap during the later tests of this JVM. */
+  static void release() {
+    IMPORTED.clear();
   }
 
-  private static final class Everything {
-    static final JavaClasses CLASSES =
-        new ClassFileImporter()
-            .withImportOption(location -> !location.contains("/architecture/fixtures/"))
-            .importPaths(folders());
+  private static boolean isShipped(JavaClass type) {
+    String file = type.getSource().orElseThrow().getUri().toString();
+    return file.contains("/target/classes/io/signalbox/")
+        && !file.contains("/target/classes/io/signalbox/bench/");
+  }
 
-    private static List<Path> folders() {
-      try (Stream<Path> found =
-          Files.find(
-              repository(),
-              4,
-              (path, attributes) ->
-                  attributes.isDirectory()
-                      && (path.endsWith(Path.of("target", "classes"))
-                          || path.endsWith(Path.of("target", "test-classes"))))) {
-        return found.toList();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+  private static List<Path> folders() {
+    try (Stream<Path> found =
+        Files.find(
+            repository(),
+            4,
+            (path, attributes) ->
+                attributes.isDirectory()
+                    && (path.endsWith(Path.of("target", "classes"))
+                        || path.endsWith(Path.of("target", "test-classes"))))) {
+      return found.toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }

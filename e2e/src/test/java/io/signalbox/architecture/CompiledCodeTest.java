@@ -1,5 +1,7 @@
 package io.signalbox.architecture;
 
+import org.junit.jupiter.api.AfterAll;
+
 /**
  * Runs every check that reads the compiled classes. Importing them takes many seconds, and one test
  * class runs in one JVM, so they are imported only once.
@@ -11,4 +13,9 @@ final class CompiledCodeTest
         ModuleDependencyChecks,
         PurityChecks,
         SqlAccessChecks,
-        WalkthroughChecks {}
+        WalkthroughChecks {
+  @AfterAll
+  static void releaseClasses() {
+    CompiledClasses.release();
+  }
+}
