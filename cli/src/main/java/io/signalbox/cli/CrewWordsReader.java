@@ -30,9 +30,9 @@ final class CrewWordsReader {
     boolean ended = false;
     while (System.nanoTime() - lastContactNanos < maxOutage.toNanos()) {
       boolean connected = false;
-      try (Stream<String> lines = client.stream("/v1/runs/" + runId + "/words", cursor)) {
+      try (Stream<JsonNode> events = client.stream("/v1/runs/" + runId + "/words", cursor)) {
         connected = true;
-        lines.filter(it -> it.startsWith("data:")).forEach(it -> accept(it, consumer));
+        events.forEach(it -> accept(it, consumer));
         if (ended) {
           return;
         }
@@ -52,8 +52,7 @@ final class CrewWordsReader {
     throw client.unreachable();
   }
 
-  private void accept(String line, Consumer<JsonNode> consumer) {
-    JsonNode event = CliJson.parseLenient(line.substring("data:".length()));
+  private void accept(JsonNode event, Consumer<JsonNode> consumer) {
     if (event.has("id")) {
       cursor = event.get("id").asText();
       consumer.accept(event);

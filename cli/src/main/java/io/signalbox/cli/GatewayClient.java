@@ -102,8 +102,8 @@ public final class GatewayClient implements AutoCloseable {
     return send(newRequest(path).DELETE(), "DELETE " + path);
   }
 
-  /** Returns the lines of a Server-Sent Events stream, starting after the given sequence number. */
-  Stream<String> stream(String path, String after) throws CliException, IOException {
+  /** Returns the Server-Sent Events after an ID. The gateway writes their data on one line. */
+  Stream<JsonNode> stream(String path, String after) throws CliException, IOException {
     HttpRequest request =
         newRequest(path)
             .header("Accept", "text/event-stream")
@@ -113,7 +113,10 @@ public final class GatewayClient implements AutoCloseable {
     try {
       HttpResponse<Stream<String>> response = http.send(request, BodyHandlers.ofLines());
       if (response.statusCode() == 200) {
-        return response.body();
+        return response
+            .body()
+            .filter(it -> it.startsWith("data:"))
+            .map(it -> CliJson.parseLenient(it.substring("data:".length())));
       }
       try (Stream<String> lines = response.body()) {
         String text = String.join("\n", lines.toList());

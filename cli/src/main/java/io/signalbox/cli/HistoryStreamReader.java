@@ -1,9 +1,9 @@
 package io.signalbox.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -35,9 +35,9 @@ public final class HistoryStreamReader {
     long lastContactNanos = System.nanoTime();
     while (!ended) {
       long previousSeq = lastSeq;
-      try (Stream<String> lines =
+      try (Stream<JsonNode> events =
           client.stream("/v1/runs/" + runId + "/history", Long.toString(lastSeq))) {
-        read(lines.iterator(), consumer);
+        events.forEach(it -> accept(CliHistoryEvent.fromJson(it), consumer));
         lastContactNanos = System.nanoTime();
         ended = ended || hasRunEnded(client, runId);
       } catch (IOException | UncheckedIOException disconnected) {
@@ -64,18 +64,11 @@ public final class HistoryStreamReader {
     };
   }
 
-  private void read(Iterator<String> lines, Consumer<CliHistoryEvent> consumer) {
-    while (lines.hasNext()) {
-      String line = lines.next();
-      if (line.startsWith("data:")) {
-        CliHistoryEvent event =
-            CliHistoryEvent.fromJson(CliJson.parseLenient(line.substring("data:".length())));
-        if (event.seq() > lastSeq) {
-          lastSeq = event.seq();
-          ended = event.isTerminal();
-          consumer.accept(event);
-        }
-      }
+  private void accept(CliHistoryEvent event, Consumer<CliHistoryEvent> consumer) {
+    if (event.seq() > lastSeq) {
+      lastSeq = event.seq();
+      ended = event.isTerminal();
+      consumer.accept(event);
     }
   }
 }

@@ -140,7 +140,7 @@ public final class AnthropicLocalCalls implements LocalCallFormat {
     StringBuilder result = new StringBuilder();
     events.stream()
         .filter(it -> it.data().path("index").asInt(firstIndex) < firstIndex)
-        .forEach(it -> result.append(it.text()));
+        .forEach(it -> result.append(it.raw().text()));
     int index = firstIndex;
     for (JsonNode block : changed.path("content").valueStream().skip(firstCall(body)).toList()) {
       result.append(AnthropicEvents.block(index++, block));

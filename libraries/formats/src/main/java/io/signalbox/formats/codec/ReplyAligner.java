@@ -43,7 +43,8 @@ public final class ReplyAligner {
     LocalCallFormat format = LocalCallFormats.of(request.api());
     List<ServerSentEvents.Event> events = ServerSentEvents.parse(remainder);
     if (format.isUnambiguous(events, body)
-        && (judged.isEmpty() || events.stream().noneMatch(it -> repeatsKey(bytes(it.json()))))) {
+        && (judged.isEmpty()
+            || events.stream().noneMatch(it -> repeatsKey(bytes(it.raw().data()))))) {
       return Optional.of(remainder);
     }
     byte[] rewritten = bytes(format.rewriteEvents(events, UnaryOperator.identity()));

@@ -20,7 +20,6 @@ import io.signalbox.protocol.llm.wire.RawJson;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * Speaks OpenAI's Responses API towards clients. References to earlier responses must have been
@@ -34,8 +33,6 @@ public final class ResponsesClientCodec implements ClientCodec {
    */
   private static final String KEEP_ALIVE =
       ServerSentEvents.typed(typed("keepalive").put("sequence_number", 0));
-
-  private static final Pattern AFTER_EVENT = Pattern.compile("(?<=\n\n|\n\r\n)");
 
   private static final ResponseIdentity UNKNOWN_RESPONSE =
       new ResponseIdentity("pending", "", Instant.EPOCH);
@@ -135,9 +132,9 @@ public final class ResponsesClientCodec implements ClientCodec {
   @Override
   public String continueStream(ResponseIdentity identity, String events) {
     StringBuilder adapted = new StringBuilder();
-    for (String event : AFTER_EVENT.split(events, -1)) {
+    for (ServerSentEvents.RawEvent event : ServerSentEvents.split(events)) {
       adapted.append(
-          parseLifecycleEvent(event)
+          parseLifecycleEvent(event.data())
               .map(
                   it -> {
                     it.withObjectProperty("response").put("id", ResponsesEnvelope.id(identity));
@@ -145,17 +142,16 @@ public final class ResponsesClientCodec implements ClientCodec {
                         ? ""
                         : ServerSentEvents.typed(it);
                   })
-              .orElse(event));
+              .orElse(event.text()));
     }
     return adapted.toString();
   }
 
-  private static Optional<ObjectNode> parseLifecycleEvent(String event) {
-    if (!event.contains("\"response\"")) {
+  private static Optional<ObjectNode> parseLifecycleEvent(String data) {
+    if (!data.contains("\"response\"")) {
       return Optional.empty();
     }
-    return parseObject(ServerSentEvents.field(event, "data:"))
-        .filter(it -> it.path("response").isObject());
+    return parseObject(data).filter(it -> it.path("response").isObject());
   }
 
   /** The SDKs raise the first event as an exception, and Codex reads the second. */

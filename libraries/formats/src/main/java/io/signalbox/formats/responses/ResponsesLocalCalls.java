@@ -142,8 +142,7 @@ public final class ResponsesLocalCalls implements LocalCallFormat {
       changed.putArray("output");
     }
     writer.lifecycle(last.type().substring(last.type().indexOf('.') + 1), changed);
-    return kept.stream().map(ServerSentEvents.Event::text).collect(Collectors.joining())
-        + writer.take();
+    return kept.stream().map(it -> it.raw().text()).collect(Collectors.joining()) + writer.take();
   }
 
   private static boolean isEarlier(JsonNode event, JsonNode other) {

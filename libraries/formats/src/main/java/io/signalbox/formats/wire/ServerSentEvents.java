@@ -3,48 +3,35 @@ package io.signalbox.formats.wire;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Formats Server-Sent Events, and reads complete ones as a conforming client does. */
 public final class ServerSentEvents {
   /** A comment, which keeps a stream open and which a conforming client ignores. */
   public static final String COMMENT = ": still here\n\n";
 
-  private static final Pattern AFTER_EVENT =
-      Pattern.compile("(?<=\n\n|\n\r\n|\r\r)|(?<=\n\r)(?!\n)");
-
   private ServerSentEvents() {}
 
-  /**
-   * An event whose data is JSON.
-   *
-   * @param text the event as it was written
-   */
-  public record Event(String text, JsonNode data) {
+  /** An event with its whole text, its name and its data, each as it was written. */
+  public record RawEvent(String text, String name, String data) {}
 
+  /** An event whose data is JSON. */
+  public record Event(RawEvent raw, JsonNode data) {
     /** Returns the field {@code type} of the data, or else the event's name. */
     public String type() {
-      return data.has("type") ? data.get("type").asText() : field(text, "event:").strip();
-    }
-
-    /** Returns the data as it was written. */
-    public String json() {
-      return field(text, "data:");
+      return data.has("type") ? data.get("type").asText() : raw.name().strip();
     }
   }
 
   /** Reads whole events, and leaves out comments and data that is not JSON. */
   public static List<Event> parse(String events) {
-    List<Event> parsed = new ArrayList<>();
-    for (String text : AFTER_EVENT.split(events, -1)) {
-      parseJson(field(text, "data:")).ifPresent(it -> parsed.add(new Event(text, it)));
-    }
-    return parsed;
+    return split(events).stream().flatMap(it -> parseJson(it).stream()).toList();
   }
 
   /** Reads whole events from their bytes. */
@@ -54,26 +41,34 @@ public final class ServerSentEvents {
 
   /** Returns the data of each event of a complete response body, unless it is blank. */
   public static List<String> readData(String body) {
-    return AFTER_EVENT
-        .splitAsStream(body.startsWith("\uFEFF") ? body.substring(1) : body)
-        .map(it -> field(it, "data:"))
+    return split(body.startsWith("\uFEFF") ? body.substring(1) : body).stream()
+        .map(RawEvent::data)
         .filter(it -> !it.isBlank())
         .toList();
   }
 
-  /** Returns the value of the lines of an event that have this prefix, such as {@code data:}. */
-  public static String field(String event, String prefix) {
-    return event
-        .lines()
-        .filter(it -> it.startsWith(prefix))
-        .map(it -> it.substring(prefix.length()))
-        .map(it -> it.startsWith(" ") ? it.substring(1) : it)
-        .collect(Collectors.joining("\n"));
+  /** Splits whole events and comments. Their texts add up to the input. */
+  public static List<RawEvent> split(String events) {
+    byte[] bytes = events.getBytes(StandardCharsets.UTF_8);
+    List<RawEvent> all = new ArrayList<>();
+    SseParser.Receiver add =
+        (name, data, raw) -> all.add(new RawEvent(text(raw), name, text(data)));
+    try {
+      new SseParser().read(bytes, 0, bytes.length, true, add);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return all;
   }
 
-  private static Optional<JsonNode> parseJson(String data) {
+  private static String text(ByteBuffer bytes) {
+    return StandardCharsets.UTF_8.decode(bytes).toString();
+  }
+
+  private static Optional<Event> parseJson(RawEvent event) {
     try {
-      return Optional.of(Json.MAPPER.readTree(data)).filter(JsonNode::isContainerNode);
+      JsonNode data = Json.MAPPER.readTree(event.data());
+      return data.isContainerNode() ? Optional.of(new Event(event, data)) : Optional.empty();
     } catch (JsonProcessingException _) {
       return Optional.empty();
     }

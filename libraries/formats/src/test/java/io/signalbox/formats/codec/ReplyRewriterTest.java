@@ -107,8 +107,8 @@ class ReplyRewriterTest {
           != StreamDecoder.Release.NOW) {
         break;
       }
-      sent += event.text();
-      rest = rest.substring(event.text().length());
+      sent += event.raw().text();
+      rest = rest.substring(event.raw().text().length());
     }
     return streams;
   }

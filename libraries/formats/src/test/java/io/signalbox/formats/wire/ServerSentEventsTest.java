@@ -40,6 +40,14 @@ class ServerSentEventsTest {
   }
 
   @Test
+  void aClientRepairsNothingAndKeepsEveryByte() {
+    String stream = "\ndata: {}\nerror: x\ndata: {}\n\n\n: wait\n\ndata: a";
+    assertThat(data(stream)).containsExactly("{}\n{}", "a");
+    var texts = ServerSentEvents.split(stream).stream().map(ServerSentEvents.RawEvent::text);
+    assertThat(texts.collect(Collectors.joining())).isEqualTo(stream);
+  }
+
+  @Test
   void theLastEventNeedsNoBlankLine() {
     for (String ending : List.of("", "\r", "\n", "\r\n", "\n\n")) {
       assertThat(data("data: a" + ending)).containsExactly("a");

@@ -3,122 +3,32 @@ package io.signalbox.agents.model.provider.transport;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import java.io.ByteArrayOutputStream;
+import io.signalbox.formats.wire.SseParser;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Reads Server-Sent Events without copying them. Some servers omit the blank line between events,
- * so an event also ends where another begins after a line of complete JSON.
- */
+/** Reads a provider's Server-Sent Events as frames of JSON. */
 public final class SseFrameReader implements FrameReader {
-  private static final byte[] DATA = "data:".getBytes(StandardCharsets.US_ASCII);
-  private static final byte[] EVENT = "event:".getBytes(StandardCharsets.US_ASCII);
-
-  /** Some versions of llama.cpp report a failure in this field, and then end as if all was well. */
-  private static final byte[] ERROR = "error:".getBytes(StandardCharsets.US_ASCII);
-
-  // These positions are relative to the start of the frame, because the caller moves the bytes.
-  private int scanned;
-  private int lineStart;
-  private int dataStart = -1;
-  private int dataEnd;
-
-  private String type = "";
-  private @Nullable ByteArrayOutputStream joinedData;
+  private final SseParser parser =
+      new SseParser(it -> ProviderJson.parse(it.array(), it.position(), it.limit()).isObject());
 
   @Override
   public int read(byte[] bytes, int start, int end, boolean last, Receiver receiver)
       throws IOException {
-    int frame = start;
-    int line = start + lineStart;
-    int at = start + scanned;
-    while (true) {
-      while (at < end && bytes[at] != '\n' && bytes[at] != '\r') {
-        at++;
-      }
-      // A carriage return at the end may be followed by a line feed.
-      if (at == end || (bytes[at] == '\r' && at + 1 == end && !last)) {
-        break;
-      }
-      int next = at + (bytes[at] == '\r' && at + 1 < end && bytes[at + 1] == '\n' ? 2 : 1);
-      if (at > line) {
-        frame = readLine(bytes, frame, line, at, receiver);
-      } else {
-        if (line > frame) {
-          deliver(data(bytes, frame), ByteBuffer.wrap(bytes, frame, next - frame), receiver);
-        }
-        frame = next;
-      }
-      line = next;
-      at = next;
-    }
-    if (last && end > frame) {
-      frame = end > line ? readLine(bytes, frame, line, end, receiver) : frame;
-      deliver(data(bytes, frame), closed(bytes, frame, end), receiver);
-      return end;
-    }
-    lineStart = line - frame;
-    scanned = at - frame;
-    return frame;
+    return parser.read(
+        bytes,
+        start,
+        end,
+        last,
+        (type, data, raw) ->
+            receiver.accept(new StreamFrame(type, parse(data), raw, raw.remaining())));
   }
 
-  /** Reads a line that is not blank, and returns the start of the frame to which it belongs. */
-  private int readLine(byte[] bytes, int frame, int line, int end, Receiver receiver)
-      throws IOException {
-    boolean isData = startsWith(bytes, line, end, DATA);
-    boolean isEvent = !isData && startsWith(bytes, line, end, EVENT);
-    boolean isError = !isData && startsWith(bytes, line, end, ERROR);
-    int owner = frame;
-    if (dataStart >= 0
-        && joinedData == null
-        && (isData || isError || (isEvent && !type.isEmpty()))) {
-      JsonNode complete = ProviderJson.parse(bytes, frame + dataStart, frame + dataEnd);
-      if (complete.isObject()) {
-        deliver(complete, closed(bytes, frame, line), receiver);
-        owner = line;
-      }
-    }
-    if (isEvent) {
-      int value = valueStart(bytes, line + EVENT.length, end);
-      type = new String(bytes, value, end - value, StandardCharsets.UTF_8);
-    } else if (isData) {
-      addData(bytes, owner, valueStart(bytes, line + DATA.length, end), end);
-    } else if (isError && valueStart(bytes, line + ERROR.length, end) < end) {
-      type = "error";
-      addData(bytes, owner, valueStart(bytes, line + ERROR.length, end), end);
-    }
-    return owner;
-  }
-
-  private void addData(byte[] bytes, int frame, int start, int end) {
-    if (dataStart < 0) {
-      dataStart = start - frame;
-      dataEnd = end - frame;
-      return;
-    }
-    if (joinedData == null) {
-      joinedData = new ByteArrayOutputStream();
-      joinedData.write(bytes, frame + dataStart, dataEnd - dataStart);
-    }
-    joinedData.write('\n');
-    joinedData.write(bytes, start, end - start);
-  }
-
-  private JsonNode data(byte[] bytes, int frame) throws IOException {
-    if (joinedData != null) {
-      return parse(joinedData.toByteArray(), 0, joinedData.size());
-    }
-    return dataStart < 0
-        ? MissingNode.getInstance()
-        : parse(bytes, frame + dataStart, frame + dataEnd);
-  }
-
-  private static JsonNode parse(byte[] bytes, int start, int end) throws IOException {
-    int first = start;
+  private static JsonNode parse(ByteBuffer text) throws IOException {
+    int first = text.arrayOffset() + text.position();
+    int end = first + text.remaining();
+    byte[] bytes = text.array();
     while (first < end && bytes[first] >= 0 && bytes[first] <= ' ') {
       first++;
     }
@@ -134,30 +44,5 @@ public final class SseFrameReader implements FrameReader {
       throw new MalformedStreamException();
     }
     return data;
-  }
-
-  private void deliver(JsonNode data, ByteBuffer raw, Receiver receiver) throws IOException {
-    StreamFrame frame = new StreamFrame(type, data, raw, raw.remaining());
-    type = "";
-    dataStart = -1;
-    joinedData = null;
-    receiver.accept(frame);
-  }
-
-  /** Returns a copy of an event with the blank line that it lacks. */
-  private static ByteBuffer closed(byte[] bytes, int start, int end) {
-    int missing = bytes[end - 1] == '\n' ? 1 : 2;
-    byte[] copy = Arrays.copyOfRange(bytes, start, end + missing);
-    Arrays.fill(copy, end - start, copy.length, (byte) '\n');
-    return ByteBuffer.wrap(copy);
-  }
-
-  private static boolean startsWith(byte[] bytes, int start, int end, byte[] prefix) {
-    return end - start >= prefix.length
-        && Arrays.equals(bytes, start, start + prefix.length, prefix, 0, prefix.length);
-  }
-
-  private static int valueStart(byte[] bytes, int afterColon, int end) {
-    return afterColon < end && bytes[afterColon] == ' ' ? afterColon + 1 : afterColon;
   }
 }
