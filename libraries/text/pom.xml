@@ -6,5 +6,6 @@
   <name>Signalbox :: Text</name>
   <dependencies>
     <dependency><groupId>io.signalbox</groupId><artifactId>protocol</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
   </dependencies>
 </project>

@@ -18,6 +18,8 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.support.concurrent.EcmaPattern;
 import io.signalbox.protocol.support.net.ProxyBypassList;
+import io.signalbox.text.yaml.YamlDialect;
+import io.signalbox.text.yaml.YamlToJsonConverter;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -123,8 +125,11 @@ final class TextParserFuzzTest {
   void documentsFromTools() {
     String yaml =
         "base: &b {x: 1, y: [a, 'b', ~]}\nother:\n  <<: [*b]\n  z: *b\n  t: |\n    text\n";
-    new Fuzzer(ROUNDS, IOException.class)
-        .text(it -> call("agents.tool.openapi.YamlToJsonConverter", "toJson", it, 1 << 20), yaml);
+    for (YamlDialect dialect : YamlDialect.values()) {
+      String sample = dialect == YamlDialect.STRICT ? yaml.replace("<<", "m") : yaml;
+      new Fuzzer(ROUNDS, IOException.class)
+          .text(it -> YamlToJsonConverter.toJson(it, dialect, 1 << 20, 1 << 20), sample);
+    }
     new Fuzzer(ROUNDS)
         .text(
             it -> call("vendor.codescan.UnifiedDiffParser", "parse", it),

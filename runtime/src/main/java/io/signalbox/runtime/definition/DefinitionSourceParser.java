@@ -9,18 +9,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.primitives.Ints;
 import io.signalbox.protocol.ExactDecimalNodes;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.blob.JsonSizeEstimator;
-import java.io.StringReader;
+import io.signalbox.text.yaml.YamlDialect;
+import io.signalbox.text.yaml.YamlToJsonConverter;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
-import org.yaml.snakeyaml.error.YAMLException;
-import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.parser.ParserImpl;
-import org.yaml.snakeyaml.reader.StreamReader;
-import org.yaml.snakeyaml.resolver.Resolver;
 
 /** Parses YAML or JSON into a tree, with limits on size, depth and number of nodes. */
 final class DefinitionSourceParser {
@@ -73,7 +71,7 @@ final class DefinitionSourceParser {
       throw new UnreadableSourceException("", "the definition is empty");
     }
     JsonNode tree =
-        text.stripLeading().startsWith("{") ? parseJson(text) : parseYaml(text, maxNodes);
+        text.stripLeading().startsWith("{") ? parseJson(text) : parseYaml(text, maxBytes, maxNodes);
     if (!tree.isObject()) {
       throw new UnreadableSourceException(
           "", "a definition must be an object with 'document' and 'do'");
@@ -112,30 +110,26 @@ final class DefinitionSourceParser {
     }
   }
 
-  private static JsonNode parseYaml(String text, int maxNodes) throws UnreadableSourceException {
-    LoaderOptions options = new LoaderOptions();
-    options.setNestingDepthLimit(MAX_DEPTH);
-    options.setCodePointLimit(Integer.MAX_VALUE);
-    // YamlTree limits the expanded size instead.
-    options.setMaxAliasesForCollections(Integer.MAX_VALUE);
-    options.setAllowDuplicateKeys(true); // Duplicates are reported later, with their pointer.
+  private static JsonNode parseYaml(String text, int maxBytes, int maxNodes)
+      throws UnreadableSourceException {
+    int limit = Ints.saturatedCast((long) MAX_EXPANSION * maxBytes);
     try {
-      Composer composer =
-          new Composer(
-              new ParserImpl(new StreamReader(new StringReader(text)), options),
-              new Resolver(),
-              options);
-      Node root = composer.getSingleNode();
-      if (root == null) {
+      byte[] json = YamlToJsonConverter.toJson(text, YamlDialect.STRICT, limit, maxNodes);
+      if (json.length == 0) {
         throw new UnreadableSourceException("", "the definition is empty");
       }
-      return new DefinitionYamlConverter(maxNodes).convert(root, "");
-    } catch (MarkedYAMLException e) {
-      throw new UnreadableSourceException(
-          "", "is not valid YAML: " + oneLine(e.getProblem()) + describePosition(e));
-    } catch (YAMLException e) {
-      throw new UnreadableSourceException(
-          "", "is not valid YAML: " + oneLine(String.valueOf(e.getMessage())));
+      return JSON.readTree(
+          YamlToJsonConverter.JSON.createParser(new String(json, StandardCharsets.UTF_8)));
+    } catch (IOException e) {
+      if (e.getCause() instanceof RefusalException it
+          && it.refusal() instanceof Refusal.Invalid rule) {
+        throw new UnreadableSourceException(rule.faults().getFirst().pointer(), rule.detail());
+      }
+      String problem =
+          e.getCause() instanceof MarkedYAMLException it
+              ? it.getProblem() + describePosition(it)
+              : String.valueOf(e.getMessage());
+      throw new UnreadableSourceException("", "is not valid YAML: " + oneLine(problem));
     }
   }
 

@@ -27,7 +27,7 @@ final class DefinitionExpansionTest {
   @Test
   void aliasesCannotRepeatALargeText() {
     assertRefused(
-        "once aliases and schemas are expanded",
+        "expands to more than 3200000 bytes",
         "do: [{a: {set: {x: &x " + LARGE + ", y: [" + join(500, _ -> "*x") + "]}}}]");
   }
 

@@ -11,6 +11,8 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.support.json.UntrustedJson;
+import io.signalbox.text.yaml.YamlDialect;
+import io.signalbox.text.yaml.YamlToJsonConverter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -72,7 +74,11 @@ final class OpenApiSource {
     }
     try {
       return new OpenApiSource(
-          YamlToJsonConverter.toJson(new String(content, StandardCharsets.UTF_8), maxBytes));
+          YamlToJsonConverter.toJson(
+              new String(content, StandardCharsets.UTF_8),
+              YamlDialect.LENIENT,
+              maxBytes,
+              Integer.MAX_VALUE));
     } catch (IOException e) {
       throw OpenApiDocument.unusable("it is neither JSON nor YAML: " + e.getMessage());
     }

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
+import io.signalbox.text.yaml.YamlDialect;
+import io.signalbox.text.yaml.YamlToJsonConverter;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +36,11 @@ final class OpenApiExpansionTest {
     String repeated =
         "a: &a {x: " + "y".repeat(1000) + "}\nb: {<<: [" + "*a, ".repeat(100) + "*a]}";
 
-    assertThrows(IOException.class, () -> YamlToJsonConverter.toJson(deep, 10_000));
-    assertThrows(IOException.class, () -> YamlToJsonConverter.toJson(repeated, 10_000));
+    assertThrows(
+        IOException.class,
+        () -> YamlToJsonConverter.toJson(deep, YamlDialect.LENIENT, 10_000, 1000));
+    assertThrows(
+        IOException.class,
+        () -> YamlToJsonConverter.toJson(repeated, YamlDialect.LENIENT, 10_000, 1000));
   }
 }
