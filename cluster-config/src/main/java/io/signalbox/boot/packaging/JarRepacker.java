@@ -1,7 +1,6 @@
 package io.signalbox.boot.packaging;
 
-import com.google.common.hash.HashCode;
-import com.google.common.hash.Hashing;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.support.platform.Platform;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -55,7 +54,7 @@ record JarRepacker(Platform platform) {
   /** The build for macOS has code for two processors, and up to three copies of each library. */
   private byte[] repackPostgres(byte[] archive) throws IOException {
     var result = new ByteArrayOutputStream();
-    Map<HashCode, Path> libraries = new HashMap<>();
+    Map<String, Path> libraries = new HashMap<>();
     try (var in =
             new TarArchiveInputStream(
                 new XZCompressorInputStream(new ByteArrayInputStream(archive)));
@@ -71,7 +70,7 @@ record JarRepacker(Platform platform) {
           Path path = Path.of(name);
           Path first =
               NativeLibraries.isLibrary(name)
-                  ? libraries.putIfAbsent(Hashing.sha256().hashBytes(content), path)
+                  ? libraries.putIfAbsent(Sha256.hex(content), path)
                   : null;
           if (first != null && path.equals(first.resolveSibling(path.getFileName()))) {
             ReproducibleTar.addLink(out, name, String.valueOf(first.getFileName()));

@@ -2,14 +2,15 @@ package io.signalbox.runtime.transcript;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.hash.HashCode;
-import com.google.common.hash.Hashing;
 import io.signalbox.analysis.taint.AnalysisCache;
 import io.signalbox.formats.responses.ResponsesHistory;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.EarlierExchange;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer.Subject;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -91,9 +92,10 @@ final class TranscriptReader {
   }
 
   private <T> T parse(RawJson body, String field, RawJson.Span span, Function<JsonNode, T> reader) {
-    HashCode digest = Hashing.sha256().hashBytes(body.bytes(), span.start(), span.length());
+    MessageDigest digest = Sha256.newDigest();
+    digest.update(body.bytes(), span.start(), span.length());
     return cache.get(
-        new MessageKey(subject.request().api(), field, digest),
+        new MessageKey(subject.request().api(), field, HashCode.fromBytes(digest.digest())),
         _ -> span.length(),
         () -> reader.apply(body.parse(span)));
   }

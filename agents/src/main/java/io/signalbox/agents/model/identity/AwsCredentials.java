@@ -1,6 +1,5 @@
 package io.signalbox.agents.model.identity;
 
-import com.google.common.hash.Hashing;
 import io.signalbox.agents.tool.support.ConfiguredSecret;
 import io.signalbox.protocol.Sha256;
 import java.net.URI;
@@ -8,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -53,11 +53,11 @@ public record AwsCredentials(String keyId, ConfiguredSecret key, ConfiguredSecre
     List<String> scope = List.of(time.substring(0, 8), region, service, "aws4_request");
     byte[] signingKey = ("AWS4" + key.value()).getBytes(StandardCharsets.UTF_8);
     for (String part : scope) {
-      signingKey =
-          Hashing.hmacSha256(signingKey).hashString(part, StandardCharsets.UTF_8).asBytes();
+      signingKey = Sha256.hmac(signingKey, part.getBytes(StandardCharsets.UTF_8));
     }
     String stringToSign =
         String.join("\n", ALGORITHM, time, String.join("/", scope), Sha256.hex(canonicalRequest));
+    byte[] signature = Sha256.hmac(signingKey, stringToSign.getBytes(StandardCharsets.UTF_8));
     headers.remove("host");
     headers.put(
         "Authorization",
@@ -67,7 +67,7 @@ public record AwsCredentials(String keyId, ConfiguredSecret key, ConfiguredSecre
                 keyId,
                 String.join("/", scope),
                 names,
-                Hashing.hmacSha256(signingKey).hashString(stringToSign, StandardCharsets.UTF_8)));
+                HexFormat.of().formatHex(signature)));
     return headers;
   }
 }

@@ -2,10 +2,8 @@ package io.signalbox.agents.model.provider;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import com.google.common.hash.HashCode;
-import com.google.common.hash.Hashing;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.agent.Attachment;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -18,10 +16,10 @@ import java.util.stream.Collectors;
 final class RefusedFileCache {
   private static final int MAX_FILES = 50_000;
 
-  private final Cache<Key, Set<HashCode>> refused =
+  private final Cache<Key, Set<String>> refused =
       CacheBuilder.newBuilder()
           .maximumWeight(MAX_FILES)
-          .<Key, Set<HashCode>>weigher((_, files) -> files.size() + 1)
+          .<Key, Set<String>>weigher((_, files) -> files.size() + 1)
           .expireAfterWrite(Duration.ofHours(1))
           .build();
 
@@ -36,7 +34,7 @@ final class RefusedFileCache {
 
   /** Returns the files to leave out. Those of a message that has just arrived get another try. */
   Set<Attachment> find(ModelRequest request) {
-    Set<HashCode> known = refused.getIfPresent(Key.of(request));
+    Set<String> known = refused.getIfPresent(Key.of(request));
     if (known == null) {
       return Set.of();
     }
@@ -57,11 +55,7 @@ final class RefusedFileCache {
         leftOut.stream().map(RefusedFileCache::digest).collect(Collectors.toUnmodifiableSet()));
   }
 
-  private static HashCode digest(Attachment file) {
-    return Hashing.sha256()
-        .newHasher()
-        .putString(file.mediaType(), StandardCharsets.UTF_8)
-        .putString(file.data().or(file::url).orElse(""), StandardCharsets.UTF_8)
-        .hash();
+  private static String digest(Attachment file) {
+    return Sha256.hex(file.mediaType() + file.data().or(file::url).orElse(""));
   }
 }

@@ -1,13 +1,15 @@
 package io.signalbox.knowledge.encoder;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.hash.Hasher;
-import com.google.common.hash.Hashing;
-import com.google.common.io.MoreFiles;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Sha256;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -44,12 +46,15 @@ record ModelFolder(Path path) {
 
   /** Returns a digest of the files, which is the same wherever they came from. */
   String digest() throws IOException {
-    Hasher all = Hashing.sha256().newHasher();
+    MessageDigest all = Sha256.newDigest();
     for (String name : Stream.concat(REQUIRED.stream(), OPTIONAL.stream()).toList()) {
       if (Files.exists(path.resolve(name))) {
-        all.putBytes(MoreFiles.asByteSource(file(name)).hash(Hashing.sha256()).asBytes());
+        try (var in = new DigestInputStream(Files.newInputStream(file(name)), Sha256.newDigest())) {
+          in.transferTo(OutputStream.nullOutputStream());
+          all.update(in.getMessageDigest().digest());
+        }
       }
     }
-    return all.hash().toString().substring(0, 16);
+    return HexFormat.of().formatHex(all.digest()).substring(0, 16);
   }
 }

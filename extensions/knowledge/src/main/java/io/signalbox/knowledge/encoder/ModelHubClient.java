@@ -1,7 +1,5 @@
 package io.signalbox.knowledge.encoder;
 
-import com.google.common.hash.Hasher;
-import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.signalbox.agents.model.provider.transport.ProviderExchange;
@@ -9,6 +7,7 @@ import io.signalbox.agents.model.provider.transport.ProviderHttpClient;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.run.Outcome;
 import java.io.IOException;
 import java.net.URI;
@@ -20,8 +19,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -191,21 +192,22 @@ final class ModelHubClient {
   private void save(ProviderExchange response, Path target, String checksum) throws IOException {
     requireWithinLimit(bytes + response.contentLength());
     MoreFiles.createParentDirectories(target);
-    Hasher hasher = Hashing.sha256().newHasher();
+    MessageDigest digest = Sha256.newDigest();
     byte[] buffer = new byte[1 << 16];
     try (FileChannel out =
         FileChannel.open(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       for (int count; (count = response.read(buffer, 0, buffer.length, nextDeadline())) >= 0; ) {
         bytes += count;
         requireWithinLimit(bytes);
-        hasher.putBytes(buffer, 0, count);
+        digest.update(buffer, 0, count);
         for (ByteBuffer rest = ByteBuffer.wrap(buffer, 0, count); rest.hasRemaining(); ) {
           out.write(rest);
         }
       }
       out.force(true);
     }
-    if (checksum.matches("[0-9a-f]{64}") && !checksum.equals(hasher.hash().toString())) {
+    if (checksum.matches("[0-9a-f]{64}")
+        && !checksum.equals(HexFormat.of().formatHex(digest.digest()))) {
       throw new IOException(
           "The download of " + target.getFileName() + " does not match the hub's checksum.");
     }

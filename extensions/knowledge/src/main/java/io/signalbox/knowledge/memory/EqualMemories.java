@@ -1,9 +1,10 @@
 package io.signalbox.knowledge.memory;
 
 import com.google.common.base.CharMatcher;
-import com.google.common.hash.Hashing;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.memory.MemoryNote;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,7 +40,7 @@ final class EqualMemories {
                             Normalizer.normalize(note.text(), Normalizer.Form.NFC), ' ')))
             .map(it -> it.length() + ":" + it.toLowerCase(Locale.ROOT))
             .collect(Collectors.joining());
-    return Hashing.sha256().hashString(normal, StandardCharsets.UTF_8).asLong();
+    return ByteBuffer.wrap(Sha256.of(normal)).order(ByteOrder.LITTLE_ENDIAN).getLong();
   }
 
   /**
