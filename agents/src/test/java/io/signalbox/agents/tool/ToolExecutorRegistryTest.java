@@ -1,0 +1,53 @@
+package io.signalbox.agents.tool;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.agents.tool.http.OutboundHttpTransport;
+import io.signalbox.agents.tool.support.ToolExecutor;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class ToolExecutorRegistryTest {
+  private record ToolWithoutItsLibrary() implements ToolSet, ToolExecutor {
+    @Override
+    public List<ToolDefinition> definitions() {
+      return List.of(
+          ToolExecutionHarness.tool("builtin", ToolRisk.WRITE, OnUnknownOutcome.ASK, "{}", "{}"));
+    }
+
+    @Override
+    public Map<String, ToolExecutor> executors(OutboundHttpTransport transport) {
+      return Map.of("test.tool", this);
+    }
+
+    @Override
+    public Outcome send(Perform request) {
+      throw new NoClassDefFoundError("vendor/Client");
+    }
+
+    @Override
+    public Outcome probe(Perform request) {
+      return send(request);
+    }
+  }
+
+  @Test
+  void aMissingClassLeavesTheOutcomeOfAWriteAndOfItsProbeUnknown() {
+    ToolSet tool = new ToolWithoutItsLibrary();
+    try (var tools = ToolExecutionHarness.withTools("", _ -> List.of(tool))) {
+      for (Outcome outcome :
+          List.of(tools.call("test.tool", "{}"), tools.probe("test.tool", "{}"))) {
+        assertThat(outcome)
+            .isInstanceOf(Outcome.Unknown.class)
+            .asString()
+            .contains("vendor/Client");
+      }
+    }
+  }
+}
