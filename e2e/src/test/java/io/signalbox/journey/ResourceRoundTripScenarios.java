@@ -14,8 +14,17 @@ record ResourceRoundTripScenarios(Client admin, Database database) {
     admin
         .put("/v1/grants/echoes", "{tool: echo, arguments: {}, until: '2999-01-01T00:00:00Z'}")
         .expect(201);
+    admin.put("/v1/suites/empty", "{description: Empty}").expect(201);
+    Client.Reply workflow = admin.get("/v1/workflows/shop/check/1.0.0").expect(200);
+    assertThat(
+            admin
+                .post("/v1/workflows", workflow.response().body())
+                .expect(200)
+                .json()
+                .path("digest"))
+        .isEqualTo(workflow.json().path("digest"));
     Set<String> withOwnRoutes =
-        Set.of("workflow", "access-settings", "key", "freeze", "hold", "suite", "search");
+        Set.of("workflow", "access-settings", "key", "freeze", "hold", "search");
     for (JsonNode kind : admin.get("/v1/resources/kinds").expect(200).json().path("items")) {
       if (withOwnRoutes.contains(kind.path("kind").asText())) {
         continue;
@@ -77,7 +86,7 @@ record ResourceRoundTripScenarios(Client admin, Database database) {
     Client.Reply put = admin.put(path, before.response().body());
     assertThat(put.status()).as("PUT %s: %s", path, put.response().body()).isEqualTo(200);
     JsonNode after = admin.get(path).expect(200).json();
-    for (String field : List.of("version", "digest")) {
+    for (String field : List.of("version", "digest", "sources", "description", "checks")) {
       assertThat(after.path(field))
           .as("the %s of %s", field, path)
           .isEqualTo(before.json().path(field));

@@ -139,6 +139,7 @@ class TeamsAndPeopleJourney {
     assertThat(values(admin, "/v1/keys?principal=user:moe", "id")).containsExactly(ofMember);
     admin.get("/v1/keys?owner=moe").expect(422);
     admin.get("/v1/runs?team=shop").expect(422);
+    admin.get("/v1/keys?cursor=nonsense").expect(422);
     admin.get("/v1/keys?principal=").expect(422);
 
     lead.post("/v1/keys/" + id(created) + "/rotate", "{}").expect(201);

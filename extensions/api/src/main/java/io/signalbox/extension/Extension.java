@@ -5,6 +5,7 @@ import io.signalbox.agents.tool.ToolSet;
 import io.signalbox.http.RouteContext;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.jobs.SuiteCaseSource;
+import io.signalbox.http.rest.apply.KindDescription;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.memory.MemoryServices;
 import io.signalbox.runtime.erasure.ErasureHook;
@@ -35,6 +36,11 @@ public interface Extension {
 
   /** Returns the kinds of resource that the catalog stores for the extension. */
   default List<ResourceKind<?>> resourceKinds() {
+    return List.of();
+  }
+
+  /** Describes to the CLI the kinds of resource that the extension's own routes serve. */
+  default List<KindDescription> kindsWithOwnRoutes() {
     return List.of();
   }
 

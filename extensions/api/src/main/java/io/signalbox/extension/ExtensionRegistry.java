@@ -6,6 +6,7 @@ import io.signalbox.http.RouteContext;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.jobs.SuiteCaseSource;
 import io.signalbox.http.rest.ResourceKindRegistry;
+import io.signalbox.http.rest.apply.KindDescription;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.memory.MemoryServices;
 import io.signalbox.runtime.erasure.ErasureHook;
@@ -64,6 +65,9 @@ public record ExtensionRegistry(List<Extension> all) {
     for (Extension extension : all) {
       for (ResourceKind<?> kind : extension.resourceKinds()) {
         registry = registry.with(kind);
+      }
+      for (KindDescription kind : extension.kindsWithOwnRoutes()) {
+        registry = registry.withOwnRoutes(kind);
       }
     }
     return registry;

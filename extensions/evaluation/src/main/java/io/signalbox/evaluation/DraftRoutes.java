@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.evaluation.store.DefinitionDraft;
 import io.signalbox.evaluation.store.DraftStore;
-import io.signalbox.evaluation.suite.SuiteRoutes;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -80,7 +79,7 @@ record DraftRoutes(
 
   private ApiResponse list(ApiCall call) {
     int limit = QueryParameters.limit(call);
-    return SuiteRoutes.page(
+    return QueryParameters.page(
         drafts
             .store()
             .list(

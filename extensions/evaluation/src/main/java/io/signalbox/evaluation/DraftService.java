@@ -60,7 +60,7 @@ record DraftService(ModuleClients modules, DraftStore store) {
       ModuleClients modules, ApiCall call, DefinitionKey key, JsonNode definition) {
     return isAgent(key)
         ? new ResourceRoutes<>(new AgentKind(), modules).save(call, key.name(), definition)
-        : CrewRoutes.save(modules, call, key.name(), definition);
+        : new CrewRoutes(modules).save(call, key.name(), definition);
   }
 
   DefinitionGuard guard() {

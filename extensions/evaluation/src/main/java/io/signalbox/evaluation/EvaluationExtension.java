@@ -17,6 +17,7 @@ import io.signalbox.http.RouteContext;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.jobs.SuiteCaseSource;
+import io.signalbox.http.rest.apply.KindDescription;
 import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.reference.ResourceId;
@@ -40,6 +41,12 @@ public final class EvaluationExtension implements Extension {
   @Override
   public Optional<SuiteCaseSource> suiteCases(ExtensionContext node, RouteContext api) {
     return Optional.of(suiteAccess(node, api)::loadForReplay);
+  }
+
+  @Override
+  public List<KindDescription> kindsWithOwnRoutes() {
+    String note = "A suite holds recordings; `signalbox suites` exports it.";
+    return List.of(KindDescription.state("suite", "/v1/suites", note));
   }
 
   @Override

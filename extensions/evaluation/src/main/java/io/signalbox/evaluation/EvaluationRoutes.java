@@ -7,7 +7,6 @@ import io.signalbox.evaluation.store.Suite;
 import io.signalbox.evaluation.store.SuiteCase;
 import io.signalbox.evaluation.suite.SuiteAccess;
 import io.signalbox.evaluation.suite.SuiteCheck;
-import io.signalbox.evaluation.suite.SuiteRoutes;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -68,7 +67,7 @@ record EvaluationRoutes(
   private ApiResponse list(ApiCall call) {
     int limit = QueryParameters.limit(call);
     String suite = trials.access().require(call, call.path("name")).name();
-    return SuiteRoutes.page(
+    return QueryParameters.page(
         lookup.store().list(call.tenant(), suite, QueryParameters.cursor(call), limit + 1),
         limit,
         Evaluation::id,

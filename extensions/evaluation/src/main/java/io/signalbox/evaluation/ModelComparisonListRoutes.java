@@ -3,7 +3,6 @@ package io.signalbox.evaluation;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.evaluation.store.Evaluation;
 import io.signalbox.evaluation.store.EvaluationStore;
-import io.signalbox.evaluation.suite.SuiteRoutes;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -26,7 +25,7 @@ record ModelComparisonListRoutes(EvaluationStore store, CallLog callLog) {
 
   private ApiResponse list(ApiCall call) {
     int limit = Math.min(QueryParameters.limit(call), MAX_PAGE_SIZE);
-    return SuiteRoutes.page(
+    return QueryParameters.page(
         store.listComparisons(
             call.tenant(), requireThreadId(call), QueryParameters.cursor(call), limit + 1),
         limit,

@@ -7,7 +7,6 @@ import io.signalbox.evaluation.store.Suite;
 import io.signalbox.evaluation.store.SuiteCase;
 import io.signalbox.evaluation.store.Trial;
 import io.signalbox.evaluation.suite.SuiteAccess;
-import io.signalbox.evaluation.suite.SuiteRoutes;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -72,7 +71,7 @@ record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
     Evaluation evaluation = lookup.require(call);
     int limit = QueryParameters.limit(call);
     int after = (int) QueryParameters.number(call, "cursor", 0, 0, EvaluationRoutes.MAX_TRIALS);
-    return SuiteRoutes.page(
+    return QueryParameters.page(
         lookup.store().listTrials(evaluation.id(), after, limit + 1),
         limit,
         it -> String.valueOf(it.number()),

@@ -10,6 +10,8 @@ import io.signalbox.extension.ExtensionContext;
 import io.signalbox.extension.MemoryContext;
 import io.signalbox.http.RouteContext;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.rest.apply.KindDescription;
+import io.signalbox.http.rest.apply.KindDescription.Management;
 import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.knowledge.document.DocumentDownloader;
 import io.signalbox.knowledge.document.KnowledgeRepository;
@@ -70,6 +72,14 @@ public record KnowledgeExtension() implements Extension {
           node.system(), "knowledge", synchronizer::synchronize);
     }
     return Optional.of(new MemoryServices(memories, knowledge));
+  }
+
+  @Override
+  public List<KindDescription> kindsWithOwnRoutes() {
+    String note = "Uploaded documents are data, so only the sources are exported.";
+    return List.of(
+        new KindDescription(
+            "knowledge", "/v1/knowledge", Management.PROTECTED, Optional.of(note), "/sources"));
   }
 
   @Override

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Parses typed query parameters and builds paginated list responses. */
 public final class QueryParameters {
@@ -105,5 +106,13 @@ public final class QueryParameters {
   public static ApiResponse.JsonResponse pageResponse(
       List<? extends JsonNode> items, Optional<String> nextCursor) {
     return ListResponses.page(items, nextCursor);
+  }
+
+  /** Renders a page from the items after the cursor, of which one more than the limit suffices. */
+  public static <T> ApiResponse page(
+      List<T> found, int limit, Function<T, String> cursor, Function<T, JsonNode> render) {
+    return pageResponse(
+        found.stream().limit(limit).map(render).toList(),
+        found.size() > limit ? Optional.of(cursor.apply(found.get(limit - 1))) : Optional.empty());
   }
 }

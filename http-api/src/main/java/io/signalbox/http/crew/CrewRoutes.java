@@ -28,16 +28,11 @@ import java.util.regex.Pattern;
  * The routes for crews. A crew is stored only as its compiled workflow, whose metadata holds the
  * definition.
  */
-public final class CrewRoutes {
+public record CrewRoutes(ModuleClients modules) {
   private static final Pattern NAME =
       Pattern.compile("[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?");
   private static final String DEFINITION_POINTER = CatalogCommand.PutCrew.DEFINITION_POINTER;
   private static final Duration DEPLOY_TIMEOUT = Duration.ofSeconds(30);
-  private final ModuleClients modules;
-
-  public CrewRoutes(ModuleClients modules) {
-    this.modules = modules;
-  }
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
@@ -97,7 +92,7 @@ public final class CrewRoutes {
   }
 
   private ApiResponse put(ApiCall call) {
-    return storedResponse(call, save(modules, call, call.path("name"), call.json()));
+    return storedResponse(call, save(call, call.path("name"), call.json()));
   }
 
   /** Returns the response for a crew that was saved. It blocks. */
@@ -109,8 +104,7 @@ public final class CrewRoutes {
   }
 
   /** Checks a definition, and sends it to the catalog. It blocks. */
-  public static CatalogReply.Saved save(
-      ModuleClients modules, ApiCall call, String name, JsonNode body) {
+  public CatalogReply.Saved save(ApiCall call, String name, JsonNode body) {
     if (!NAME.matcher(name).matches()) {
       throw ProblemException.invalid(
           "A crew name must have at most 63 letters, digits and dashes.");

@@ -7,6 +7,7 @@ import io.signalbox.http.rest.agent.AgentKind;
 import io.signalbox.http.rest.agent.McpServerKind;
 import io.signalbox.http.rest.agent.OpenApiServiceKind;
 import io.signalbox.http.rest.agent.ToolKind;
+import io.signalbox.http.rest.apply.KindDescription;
 import io.signalbox.http.rest.approval.ChannelKind;
 import io.signalbox.http.rest.approval.StandingGrantKind;
 import io.signalbox.http.rest.connection.ProviderKind;
@@ -43,10 +44,13 @@ public final class ResourceKindRegistry {
       Set.of("workflow", "freeze", AccessSettings.KIND);
 
   private final List<ResourceKind<?>> kinds;
+  private final List<KindDescription> routed;
   private final PermissionKinds routePermissions;
 
-  private ResourceKindRegistry(List<ResourceKind<?>> kinds, PermissionKinds routePermissions) {
+  private ResourceKindRegistry(
+      List<ResourceKind<?>> kinds, List<KindDescription> routed, PermissionKinds routePermissions) {
     this.kinds = kinds;
+    this.routed = routed;
     this.routePermissions = routePermissions;
   }
 
@@ -64,7 +68,7 @@ public final class ResourceKindRegistry {
       ToolSources toolSources,
       ToolHealth.Source toolHealth) {
     SecretUseCheck secrets = new SecretUseCheck(connections);
-    return new ResourceKindRegistry(List.of(), PermissionKinds.BUILT_IN)
+    return new ResourceKindRegistry(List.of(), List.of(), PermissionKinds.BUILT_IN)
         .with(new AgentKind())
         .with(
             new BudgetKind(
@@ -90,26 +94,42 @@ public final class ResourceKindRegistry {
    * @throws IllegalArgumentException if its name or path is malformed or already in use
    */
   public ResourceKindRegistry with(ResourceKind<?> kind) {
-    if (!NAME.matcher(kind.name()).matches() || !PATH.matcher(kind.path()).matches()) {
+    requireAvailable(kind.name(), kind.path());
+    return new ResourceKindRegistry(
+        Stream.concat(kinds.stream(), Stream.of(kind)).toList(), routed, routePermissions);
+  }
+
+  /** Like {@link #with}, for a kind that an extension stores and serves itself. */
+  public ResourceKindRegistry withOwnRoutes(KindDescription kind) {
+    requireAvailable(kind.kind(), kind.path());
+    return new ResourceKindRegistry(
+        kinds, Stream.concat(routed.stream(), Stream.of(kind)).toList(), routePermissions);
+  }
+
+  List<KindDescription> kindsWithOwnRoutes() {
+    return routed;
+  }
+
+  private void requireAvailable(String name, String path) {
+    if (!NAME.matcher(name).matches() || !PATH.matcher(path).matches()) {
       throw new IllegalArgumentException(
           "The resource kind '%s' at %s needs a name like taint-rule and a path like /v1/taint-rules."
-              .formatted(kind.name(), kind.path()));
+              .formatted(name, path));
     }
-    if (RESERVED_NAMES.contains(kind.name())
-        || kinds.stream()
-            .anyMatch(it -> it.name().equals(kind.name()) || it.path().equals(kind.path()))) {
+    if (RESERVED_NAMES.contains(name)
+        || kinds.stream().anyMatch(it -> it.name().equals(name) || it.path().equals(path))
+        || routed.stream().anyMatch(it -> it.kind().equals(name) || it.path().equals(path))) {
       throw new IllegalArgumentException(
           "The name or path of the resource kind '%s' at %s is already in use. Choose another."
-              .formatted(kind.name(), kind.path()));
+              .formatted(name, path));
     }
-    return new ResourceKindRegistry(
-        Stream.concat(kinds.stream(), Stream.of(kind)).toList(), routePermissions);
   }
 
   /** Returns a registry whose roles may also grant the permissions of these routes. */
   public ResourceKindRegistry withPermissionsOf(List<HttpEndpoint> routes) {
     return new ResourceKindRegistry(
         kinds,
+        routed,
         routePermissions.plus(
             routes.stream()
                 .filter(HttpEndpoint::hasPermission)

@@ -122,6 +122,7 @@ public record RestEndpoints(
         new ResourceFileRoutes(
             references,
             resourceKinds.kinds(),
+            resourceKinds.kindsWithOwnRoutes(),
             features,
             trial ->
                 Stream.concat(build.apply(trial).stream(), extensionTrials.stream())

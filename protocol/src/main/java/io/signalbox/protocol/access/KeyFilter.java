@@ -7,7 +7,7 @@ import java.util.Optional;
  *
  * @param team the team that pays for the key
  * @param text a part of the key's ID, name or principal
- * @param after the ID of the last key of the previous page
+ * @param after the cursor that the previous page returned
  */
 public record KeyFilter(
     Visibility visibility,

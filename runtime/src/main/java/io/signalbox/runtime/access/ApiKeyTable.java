@@ -6,27 +6,26 @@ import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.TeamNames;
-import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
+import io.signalbox.runtime.view.PageQuery;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 
 /** Stores API keys in the database. Only the hash of a secret is stored. */
 final class ApiKeyTable {
   /** The condition for a key that can be used. */
   static final String VALID = "revoked_at is null and (expires_at is null or expires_at > now())";
 
-  private static final String COLUMNS =
-      "id, principal, roles, created_at, expires_at, scopes, name, team, personal, last_used_at";
+  private static final String DETAILS =
+      "principal, roles, expires_at, scopes, name, team, personal, last_used_at";
+  private static final String COLUMNS = "id, created_at, " + DETAILS;
   private static final String PAYER =
       "coalesce(team, substring(principal from '" + TeamNames.IN_PRINCIPAL + "'))";
 
@@ -190,48 +189,21 @@ final class ApiKeyTable {
   /** Lists the keys that are not revoked, newest first. */
   static ApiKey.Page list(Connection connection, String tenant, KeyFilter filter)
       throws SQLException {
-    VisibilitySql.Condition visible =
-        new VisibilitySql("principal", PAYER, "null::text").spending(filter.visibility());
-    List<String> conditions =
-        new ArrayList<>(List.of("tenant = ? and revoked_at is null", visible.sql()));
-    List<Object> parameters = new ArrayList<>(List.of(tenant));
-    parameters.addAll(visible.parameters());
-    BiConsumer<String, Optional<String>> where =
-        (condition, value) ->
-            value.ifPresent(
-                it -> {
-                  conditions.add(condition);
-                  parameters.add(it);
-                });
-    where.accept("id = ?", filter.id());
-    where.accept("principal = ?", filter.principal());
-    where.accept(PAYER + " = ?", filter.team());
-    where.accept("strpos(lower(concat_ws(' ', id, name, principal)), lower(?)) > 0", filter.text());
-    where.accept(
-        "(created_at, id) < (select created_at, id from api_key where tenant = k.tenant and id = ?)",
-        filter.after());
-    parameters.add(filter.limit() + 1);
-
-    List<String> ids = new ArrayList<>();
-    List<ApiKey> keys = new ArrayList<>();
-    List<String> unreadable = new ArrayList<>();
-    Sql.query(
+    PageQuery query = new PageQuery("api_key", "created_at", tenant);
+    query.where("revoked_at is null");
+    query.where(new VisibilitySql("principal", PAYER, "null::text").spending(filter.visibility()));
+    filter.id().ifPresent(it -> query.where("id = ?", it));
+    filter.principal().ifPresent(it -> query.where("principal = ?", it));
+    filter.team().ifPresent(it -> query.where(PAYER + " = ?", it));
+    String contains = "strpos(lower(concat_ws(' ', id, name, principal)), lower(?)) > 0";
+    filter.text().ifPresent(it -> query.where(contains, it));
+    return query.read(
         connection,
-        "select %s from api_key k where %s order by created_at desc, id desc limit ?"
-            .formatted(COLUMNS, String.join(" and ", conditions)),
-        row -> {
-          String id = row.getString("id");
-          if (ids.size() < filter.limit()) {
-            UnreadableRows.read("api_key", id, () -> readKey(row))
-                .ifPresentOrElse(keys::add, () -> unreadable.add(id));
-          }
-          return ids.add(id);
-        },
-        parameters.toArray());
-    return new ApiKey.Page(
-        keys,
-        unreadable,
-        ids.size() > filter.limit() ? Optional.of(ids.get(filter.limit() - 1)) : Optional.empty());
+        DETAILS,
+        filter.limit(),
+        filter.after(),
+        ApiKeyTable::readKey,
+        (keys, next, unreadable) -> new ApiKey.Page(keys, unreadable, next));
   }
 
   /** Revokes a key and the personal keys that were created with it, directly or not. */

@@ -118,8 +118,7 @@ final class DefinitionSourceParser {
       if (json.length == 0) {
         throw new UnreadableSourceException("", "the definition is empty");
       }
-      return JSON.readTree(
-          YamlToJsonConverter.JSON.createParser(new String(json, StandardCharsets.UTF_8)));
+      return JSON.readTree(YamlToJsonConverter.JSON.createParser(json));
     } catch (IOException e) {
       if (e.getCause() instanceof RefusalException it
           && it.refusal() instanceof Refusal.Invalid rule) {

@@ -73,6 +73,6 @@ final class ApprovalQueries {
     if (STATUSES.contains(text)) {
       return text;
     }
-    throw InvalidQueryException.of("/status", "must be one of " + String.join(", ", STATUSES));
+    throw PageQuery.invalid("/status", "must be one of " + String.join(", ", STATUSES));
   }
 }

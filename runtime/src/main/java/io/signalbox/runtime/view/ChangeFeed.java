@@ -61,7 +61,7 @@ final class ChangeFeed {
     }
     Matcher position = POSITION.matcher(query.after().get());
     if (!position.matches()) {
-      throw InvalidQueryException.of("/after", "is not a position in this stream");
+      throw PageQuery.invalid("/after", "is not a position in this stream");
     }
     if (Sql.exists(connection, AHEAD, position.group(1), Long.parseLong(position.group(2)))) {
       // A failover has lost this position, so every change up to it would be skipped.

@@ -1,5 +1,8 @@
 package io.signalbox.runtime.view;
 
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.storage.PageCursor;
 import io.signalbox.runtime.storage.Sql;
@@ -13,7 +16,7 @@ import java.util.Optional;
 /**
  * Reads one page of a tenant's table, newest first, starting after the end of the previous page.
  */
-final class PageQuery {
+public final class PageQuery {
   static final int MAX_SIZE = 500;
 
   private final String table;
@@ -21,33 +24,38 @@ final class PageQuery {
   private final List<String> conditions = new ArrayList<>();
   private final List<Object> values = new ArrayList<>();
 
-  PageQuery(String table, String timeColumn, String tenant) {
+  public PageQuery(String table, String timeColumn, String tenant) {
     this.table = table;
     this.timeColumn = timeColumn;
     where("tenant = ?", tenant);
   }
 
-  void where(String condition, Object... parameters) {
+  public void where(String condition, Object... parameters) {
     conditions.add(condition);
     values.addAll(List.of(parameters));
   }
 
-  void where(VisibilitySql.Condition condition) {
+  public void where(VisibilitySql.Condition condition) {
     where(condition.sql(), condition.parameters().toArray());
   }
 
   static PageCursor parseCursor(String text) {
     String advice = "is not a cursor of this list; leave it out to start at the newest";
-    return PageCursor.parse(text).orElseThrow(() -> InvalidQueryException.of("/cursor", advice));
+    return PageCursor.parse(text).orElseThrow(() -> invalid("/cursor", advice));
+  }
+
+  static RefusalException invalid(String pointer, String message) {
+    var errors = List.of(new ValidationError(pointer, message));
+    return new RefusalException(new Refusal.Invalid("The list query is invalid.", errors));
   }
 
   /** Builds the reply from the readable rows, the next cursor and the ids of the other rows. */
   @FunctionalInterface
-  interface PageBuilder<T, R> {
+  public interface PageBuilder<T, R> {
     R build(List<T> items, Optional<String> nextCursor, List<String> unreadable);
   }
 
-  <T, R> R read(
+  public <T, R> R read(
       Connection connection,
       String columns,
       int limit,

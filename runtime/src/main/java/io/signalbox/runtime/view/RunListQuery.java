@@ -155,13 +155,13 @@ final class RunListQuery {
     if (known.contains(text)) {
       return text;
     }
-    throw InvalidQueryException.of("/status", "must be one of " + String.join(", ", known));
+    throw PageQuery.invalid("/status", "must be one of " + String.join(", ", known));
   }
 
   private static String parseLabel(String text) {
     int equals = text.indexOf('=');
     if (equals < 1) {
-      throw InvalidQueryException.of("/label", "must be KEY=VALUE");
+      throw PageQuery.invalid("/label", "must be KEY=VALUE");
     }
     return Json.object().put(text.substring(0, equals), text.substring(equals + 1)).toString();
   }

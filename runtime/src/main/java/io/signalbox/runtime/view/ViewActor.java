@@ -167,9 +167,6 @@ public final class ViewActor {
 
   private Reply toRefusal(Throwable failure) {
     Throwable cause = StageFailures.unwrap(failure);
-    if (cause instanceof InvalidQueryException invalid) {
-      return new Reply.Refused(invalid.refusal());
-    }
     if (cause instanceof RefusalException refused) {
       return new Reply.Refused(refused.refusal());
     }

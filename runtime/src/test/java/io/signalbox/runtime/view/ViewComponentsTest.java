@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -52,7 +53,7 @@ class ViewComponentsTest {
   void anInvalidCursorIsRefused(String text) {
     assertThatThrownBy(() -> PageQuery.parseCursor(text))
         .isInstanceOfSatisfying(
-            InvalidQueryException.class,
+            RefusalException.class,
             bad -> assertThat(bad.refusal()).isInstanceOf(Refusal.Invalid.class));
   }
 

@@ -19,8 +19,6 @@ import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The routes for suites and their cases. */
@@ -45,17 +43,9 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
         HttpEndpoint.delete(CASE, HttpEndpoint.blocking(this::deleteCase)));
   }
 
-  /** Renders a page from up to one item more than the limit. */
-  public static <T> ApiResponse page(
-      List<T> found, int limit, Function<T, String> cursor, Function<T, JsonNode> render) {
-    return QueryParameters.pageResponse(
-        found.stream().limit(limit).map(render).toList(),
-        found.size() > limit ? Optional.of(cursor.apply(found.get(limit - 1))) : Optional.empty());
-  }
-
   private ApiResponse list(ApiCall call) {
     int limit = QueryParameters.limit(call);
-    return page(
+    return QueryParameters.page(
         access
             .store()
             .list(
@@ -145,7 +135,7 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
   private ApiResponse listCases(ApiCall call) {
     int limit = QueryParameters.limit(call);
     String suite = access.require(call, call.path("name")).name();
-    return page(
+    return QueryParameters.page(
         access
             .store()
             .listCases(call.tenant(), suite, QueryParameters.cursor(call).orElse(""), limit + 1),

@@ -86,9 +86,7 @@ public record KnowledgeRoutes(KnowledgeService knowledge, DefinitionGuard guard)
             .filter(it -> visible.map(names -> names.contains(it.name())).orElse(true))
             .filter(it -> rights.allowsInAllNamespaces("memory:knowledge:" + it.name() + ":read"))
             .toList();
-    return QueryParameters.pageResponse(
-        found.stream().limit(limit).map(Json::tree).toList(),
-        found.size() > limit ? Optional.of(found.get(limit - 1).name()) : Optional.empty());
+    return QueryParameters.page(found, limit, KnowledgeService.Overview::name, Json::tree);
   }
 
   private static String knowledgeName(ApiCall call) {

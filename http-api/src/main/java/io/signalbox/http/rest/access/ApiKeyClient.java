@@ -32,7 +32,6 @@ import java.util.regex.Pattern;
  */
 record ApiKeyClient(ModuleClients modules) {
   private static final Pattern NAME = Pattern.compile("\\P{Cc}{1,100}");
-  private static final Pattern CURSOR = Pattern.compile("key_[0-9a-f]{18}");
 
   static Optional<String> parseName(JsonFieldReader fields) {
     return fields.matching("name", NAME, "must have 1 to 100 characters on one line");
@@ -51,11 +50,6 @@ record ApiKeyClient(ModuleClients modules) {
             "The query parameter " + name + " is empty. Give it a value, or leave it out.");
       }
     }
-    Optional<String> cursor = QueryParameters.cursor(call);
-    if (cursor.filter(CURSOR.asMatchPredicate().negate()).isPresent()) {
-      throw ProblemException.invalid(
-          "The cursor is not one of this list. Leave it out to start at the newest key.");
-    }
     int limit =
         (int) QueryParameters.number(call, "limit", KeyFilter.MAX_LIMIT, 1, KeyFilter.MAX_LIMIT);
     ApiKey.Page keys =
@@ -67,7 +61,7 @@ record ApiKeyClient(ModuleClients modules) {
                 principal,
                 call.query("team"),
                 call.query("q"),
-                cursor,
+                QueryParameters.cursor(call),
                 limit));
     TenantRoles roles = roles(call);
     return ListResponses.page(

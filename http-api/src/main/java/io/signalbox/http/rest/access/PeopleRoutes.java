@@ -75,9 +75,7 @@ public final class PeopleRoutes {
                 active,
                 QueryParameters.cursor(call),
                 limit + 1));
-    return QueryParameters.pageResponse(
-        found.stream().limit(limit).map(it -> toJson(call, it, teams)).toList(),
-        found.size() > limit ? Optional.of(found.get(limit - 1).id()) : Optional.empty());
+    return QueryParameters.page(found, limit, Person::id, it -> toJson(call, it, teams));
   }
 
   private ApiResponse get(ApiCall call) {

@@ -5,10 +5,11 @@ import static io.signalbox.http.rest.apply.KindDescription.Management.NONE;
 import static io.signalbox.http.rest.apply.KindDescription.Management.PROTECTED;
 import static io.signalbox.http.rest.apply.KindDescription.Management.SINGLE;
 import static io.signalbox.http.rest.apply.KindDescription.managed;
+import static io.signalbox.http.rest.apply.KindDescription.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.http.core.HttpEndpoint;
+import com.google.common.collect.Lists;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.openapi.OpenApiService;
@@ -34,7 +35,6 @@ record KindAdapters(List<KindAdapter> all) {
 
   private static final List<String> LAST =
       List.of(
-          "knowledge",
           "mcp-server",
           "openapi-service",
           "tool",
@@ -49,22 +49,12 @@ record KindAdapters(List<KindAdapter> all) {
     all = List.copyOf(all);
   }
 
-  static KindAdapters of(List<ResourceKind<?>> registered) {
+  static KindAdapters of(List<ResourceKind<?>> registered, List<KindDescription> ofExtensions) {
     Stream<KindAdapter> simple = registered.stream().map(KindAdapters::adapt);
-    List<KindAdapter> all = new ArrayList<>(Stream.concat(simple, withOwnRoutes()).toList());
+    List<KindAdapter> all =
+        new ArrayList<>(Stream.concat(simple, withOwnRoutes(ofExtensions)).toList());
     all.sort(Comparator.comparingInt(KindAdapters::rank));
     return new KindAdapters(all);
-  }
-
-  /** Leaves out the kinds of extensions that are not installed. */
-  KindAdapters servedBy(List<HttpEndpoint> routes) {
-    return new KindAdapters(
-        all.stream()
-            .filter(
-                kind ->
-                    routes.stream()
-                        .anyMatch(it -> it.pattern().startsWith(kind.description().path())))
-            .toList());
   }
 
   Optional<KindAdapter> find(String kind) {
@@ -85,8 +75,7 @@ record KindAdapters(List<KindAdapter> all) {
                   description.with(
                       PROTECTED, "A value cannot be read, so a file only names its source.")));
       case StandingGrant.KIND ->
-          state(
-              kind.name(), kind.path(), "A standing grant is a person's decision, and it expires.");
+          named(description.with(NONE, "A standing grant is a person's decision, and it expires."));
       case ResourceId.TOOL -> new NamedKindAdapter(description, toSpec, KindAdapters::toolOrigin);
       default -> new NamedKindAdapter(description, toSpec, KindAdapters::derivedOrigin);
     };
@@ -103,35 +92,34 @@ record KindAdapters(List<KindAdapter> all) {
     return adapter.description().isConfiguration() ? 0 : Integer.MAX_VALUE;
   }
 
-  private static Stream<KindAdapter> withOwnRoutes() {
-    return Stream.of(
-        new NamedKindAdapter(
-            managed("knowledge", "/v1/knowledge")
-                .with(PROTECTED, "Uploaded documents are data, so only the sources are exported."),
-            it -> it.withObjectProperty("sources"),
-            _ -> Optional.empty()),
-        named(managed("crew", "/v1/crews")),
-        new WorkflowKindAdapter(
-            managed(WorkflowKindAdapter.KIND, "/v1/workflows")
-                .with(FULL, "An earlier version is exported only if another workflow runs it.")),
-        named(
+  private static Stream<KindAdapter> withOwnRoutes(List<KindDescription> ofExtensions) {
+    List<KindDescription> kinds =
+        Lists.newArrayList(
+            managed("crew", "/v1/crews"),
             new KindDescription(
-                "access-settings", "/v1/access-settings", SINGLE, Optional.empty())),
-        state("key", "/v1/keys", "The gateway generates each API key and stores only its hash."),
-        state("freeze", "/v1/freezes", "A freeze answers an incident; no file may lift it."),
-        state("hold", "/v1/audit/holds", "A legal hold protects runs that only this gateway has."),
-        state("suite", "/v1/suites", "A suite holds recordings; `signalbox suites` exports it."),
-        state("search", "/v1/searches", "A saved search is private to its owner."));
+                "access-settings", "/v1/access-settings", SINGLE, Optional.empty(), ""),
+            state(
+                "key", "/v1/keys", "The gateway generates each API key and stores only its hash."),
+            state("freeze", "/v1/freezes", "A freeze answers an incident; no file may lift it."),
+            state(
+                "hold",
+                "/v1/audit/holds",
+                "A legal hold protects runs that only this gateway has."));
+    kinds.addAll(ofExtensions);
+    kinds.add(state("search", "/v1/searches", "A saved search is private to its owner."));
+    KindDescription workflow =
+        managed(WorkflowKindAdapter.KIND, "/v1/workflows")
+            .with(FULL, "An earlier version is exported only if another workflow runs it.");
+    return Stream.concat(
+        kinds.stream().map(KindAdapters::named), Stream.of(new WorkflowKindAdapter(workflow)));
   }
 
   private static NamedKindAdapter named(KindDescription kind) {
-    return new NamedKindAdapter(
-        kind, it -> it.remove(RESPONSE_FIELDS), KindAdapters::derivedOrigin);
-  }
-
-  private static KindAdapter state(String kind, String path, String reason) {
-    return new NamedKindAdapter(
-        managed(kind, path).with(NONE, reason), it -> it, _ -> Optional.empty());
+    UnaryOperator<ObjectNode> toSpec =
+        it -> it.remove(RESPONSE_FIELDS).withObject(kind.specPointer());
+    return kind.isConfiguration()
+        ? new NamedKindAdapter(kind, toSpec, KindAdapters::derivedOrigin)
+        : new NamedKindAdapter(kind, it -> it, _ -> Optional.empty());
   }
 
   private static Optional<String> derivedOrigin(JsonNode item) {

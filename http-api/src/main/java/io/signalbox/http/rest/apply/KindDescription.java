@@ -10,11 +10,13 @@ import java.util.Optional;
  *
  * @param path the path of the collection
  * @param note the part of this kind that files do not hold, and the reason
+ * @param specPointer the JSON pointer of the configuration in a response
  */
-record KindDescription(String kind, String path, Management management, Optional<String> note) {
+public record KindDescription(
+    String kind, String path, Management management, Optional<String> note, String specPointer) {
 
   /** How files treat a kind. */
-  enum Management {
+  public enum Management {
     /** Files create, change and delete it. */
     FULL,
     /** It holds data that no file can restore, so pruning it must be requested by name. */
@@ -26,11 +28,16 @@ record KindDescription(String kind, String path, Management management, Optional
   }
 
   static KindDescription managed(String kind, String path) {
-    return new KindDescription(kind, path, Management.FULL, Optional.empty());
+    return new KindDescription(kind, path, Management.FULL, Optional.empty(), "");
   }
 
   KindDescription with(Management other, String otherNote) {
-    return new KindDescription(kind, path, other, Optional.of(otherNote));
+    return new KindDescription(kind, path, other, Optional.of(otherNote), specPointer);
+  }
+
+  /** Describes a kind that is not configuration, for the given reason. */
+  public static KindDescription state(String kind, String path, String reason) {
+    return managed(kind, path).with(Management.NONE, reason);
   }
 
   boolean isConfiguration() {

@@ -61,11 +61,12 @@ public final class ResourceFileRoutes {
   public ResourceFileRoutes(
       ReferenceChecker references,
       List<ResourceKind<?>> registered,
+      List<KindDescription> ofExtensions,
       List<HttpEndpoint> endpoints,
       Function<ModuleClients, List<HttpEndpoint>> trialEndpoints) {
     this.references = references;
     this.modules = references.modules();
-    this.kinds = KindAdapters.of(registered).servedBy(endpoints);
+    this.kinds = KindAdapters.of(registered, ofExtensions);
     this.endpoints = List.copyOf(endpoints);
     this.trialEndpoints = trialEndpoints;
   }

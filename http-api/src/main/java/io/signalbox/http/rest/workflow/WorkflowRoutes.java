@@ -36,7 +36,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 
 /** The routes for deploying, validating, reading and deleting workflow definitions. */
-public final class WorkflowRoutes {
+public record WorkflowRoutes(ModuleClients modules) {
   private static final Set<String> YAML_TYPES =
       Set.of("application/yaml", "application/x-yaml", "text/yaml", "text/x-yaml");
   private static final ContentType.WithFixedCharset YAML =
@@ -44,12 +44,6 @@ public final class WorkflowRoutes {
 
   // The first definition on a node waits for the validators to load.
   private static final Duration DEPLOY_TIMEOUT = Duration.ofSeconds(30);
-
-  private final ModuleClients modules;
-
-  public WorkflowRoutes(ModuleClients modules) {
-    this.modules = modules;
-  }
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
@@ -106,10 +100,12 @@ public final class WorkflowRoutes {
         : json(call);
   }
 
-  /** Returns the body as it was sent, after checking that it is JSON. */
+  /** Returns a JSON body as it was sent, or the definition in it if it is the response of a GET. */
   private static String json(ApiCall call) {
-    call.json();
-    return RequestBodyReader.text(call.body().toArrayUnsafe());
+    JsonNode body = call.json();
+    return !body.has("document") && body.has("digest") && body.path("definition").isObject()
+        ? body.path("definition").toString()
+        : RequestBodyReader.text(call.body().toArrayUnsafe());
   }
 
   private static ApiResponse deployedResponse(
