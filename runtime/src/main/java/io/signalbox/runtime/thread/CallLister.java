@@ -93,16 +93,16 @@ record CallLister(Connection connection, CallLog.Visibility reader, CallLog.Page
                     ThreadDigests.parse(it.id()).orElseThrow(CallLogPages::invalidCursor)));
     String sql =
         ThreadRow.SELECT + " order by created_at desc, id desc limit " + (page.limit() + 1);
-    List<Map.Entry<ThreadRow, ObjectNode>> threads = new ArrayList<>();
-    for (ThreadRow thread :
-        newest(
-            where, filter, it -> it.query(connection, sql, ThreadRow::read), ThreadRow::cursor)) {
-      ObjectNode item = thread.describe(connection, owners);
-      threads.add(
-          Map.entry(thread, owners.listsContentOf(thread.owner()) ? item : item.without("name")));
-    }
+    List<ThreadRow> threads =
+        newest(where, filter, it -> it.query(connection, sql, ThreadRow::read), ThreadRow::cursor);
     return CallLogPages.page(
-        threads, page.limit(), Map.Entry::getValue, it -> it.getKey().cursor());
+        ThreadRow.describeAll(connection, owners, threads),
+        page.limit(),
+        it ->
+            owners.listsContentOf(it.getKey().owner())
+                ? it.getValue()
+                : it.getValue().without("name"),
+        it -> it.getKey().cursor());
   }
 
   private void addCallConditions(

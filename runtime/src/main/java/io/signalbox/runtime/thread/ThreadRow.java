@@ -15,6 +15,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -74,29 +75,45 @@ record ThreadRow(UUID id, Optional<String> name, Owner owner, Instant createdAt)
 
   /** Describes the thread with the totals of those of its calls that the reader sees. */
   ObjectNode describe(Connection connection, Visibility reader) throws SQLException {
+    return describeAll(connection, reader, List.of(this)).getFirst().getValue();
+  }
+
+  /** Describes each of the threads in one statement, and keeps their order. */
+  static List<Map.Entry<ThreadRow, ObjectNode>> describeAll(
+      Connection connection, Visibility reader, List<ThreadRow> threads) throws SQLException {
+    VisibilitySql.Condition listed = CallOwnerColumns.SQL.listed(reader);
+    return Sql.query(
+        connection,
+        """
+        select n, totals.* from unnest(cast(? as uuid[])) with ordinality page (wanted, n), lateral (
+          select max(started_at) as last_call_at, count(*) as calls, sum(input_tokens) as input_tokens,
+            sum(cached_tokens) as cached_tokens, sum(output_tokens) as output_tokens,
+            coalesce(sum(cost_micros), 0) as cost_micros
+          from model_call where thread = wanted and %s) totals
+        order by n
+        """
+            .formatted(listed.sql()),
+        row -> {
+          ThreadRow thread = threads.get(row.getInt("n") - 1);
+          return Map.entry(thread, thread.toJson(row));
+        },
+        Stream.concat(
+                Stream.of(ColumnArrays.literal(threads.stream().map(ThreadRow::id))),
+                listed.parameters().stream())
+            .toArray());
+  }
+
+  private ObjectNode toJson(ResultSet totals) throws SQLException {
     ObjectNode json = Json.object().put("id", ThreadDigests.format(id));
     name.ifPresent(it -> json.put("name", it));
     ModelCallRows.putOwner(json, owner);
     json.put("createdAt", createdAt.toString());
-    VisibilitySql.Condition listed = CallOwnerColumns.SQL.listed(reader);
-    return Sql.single(
-        connection,
-        """
-            select max(started_at) as last_call_at, count(*) as calls, sum(input_tokens) as input_tokens,
-              sum(cached_tokens) as cached_tokens, sum(output_tokens) as output_tokens,
-              coalesce(sum(cost_micros), 0) as cost_micros
-            from model_call where thread = ? and %s
-            """
-            .formatted(listed.sql()),
-        row -> {
-          Sql.optionalInstant(row, "last_call_at")
-              .ifPresent(it -> json.put("lastCallAt", it.toString()));
-          return json.put("calls", row.getLong("calls"))
-              .put("inputTokens", row.getLong("input_tokens"))
-              .put("cachedInputTokens", row.getLong("cached_tokens"))
-              .put("outputTokens", row.getLong("output_tokens"))
-              .put("costMicros", row.getBigDecimal("cost_micros").toBigInteger());
-        },
-        Stream.concat(Stream.of(id), listed.parameters().stream()).toArray());
+    Sql.optionalInstant(totals, "last_call_at")
+        .ifPresent(it -> json.put("lastCallAt", it.toString()));
+    return json.put("calls", totals.getLong("calls"))
+        .put("inputTokens", totals.getLong("input_tokens"))
+        .put("cachedInputTokens", totals.getLong("cached_tokens"))
+        .put("outputTokens", totals.getLong("output_tokens"))
+        .put("costMicros", totals.getBigDecimal("cost_micros").toBigInteger());
   }
 }
