@@ -173,6 +173,8 @@ class ConfigurationInGitJourney {
     assertThat(cli.run("apply", exported.resolve("agents"), "--prune").expect(1))
         .contains("only a part of the configuration");
     admin.put("/v1/secrets/spare", "{value: not-in-any-file}").expect(201);
+    admin.put("/v1/knowledge/unused", "{}");
+    admin.get("/v1/knowledge/unused").expect(200);
     Path tool = exported.resolve("tools/lookup.yaml");
     Files.move(tool, root.resolve("lookup.yaml"));
     assertThat(cli.run("apply", exported, "--prune").expect(1))
@@ -186,7 +188,8 @@ class ConfigurationInGitJourney {
     assertThat(cli.run("apply", exported, "--prune").expect(0))
         .contains("0 created, 1 updated, 3 deleted", "kept secret spare");
     assertThat(cli.run("diff", exported, "--json").expect(1)).contains("spare");
-    cli.run("apply", exported, "--prune", "--also-prune", "secrets", "--json").expect(0);
+    cli.run("apply", exported, "--prune", "--also-prune", "secrets,knowledge", "--json").expect(0);
+    admin.get("/v1/knowledge/unused").problem(404);
     admin.get("/v1/secrets/spare").problem(404);
     admin.get("/v1/model-routes/cheap").problem(404);
   }

@@ -86,9 +86,15 @@ public record HttpEndpoint(
 
   /** Returns the variant of this endpoint that changes nothing, if it has one. */
   public Optional<HttpEndpoint> forTrial() {
-    return handler instanceof HandlerWithTrial it
-        ? Optional.of(withHandler(it.trial()))
-        : Optional.of(this).filter(_ -> method.equals("GET"));
+    if (handler instanceof HandlerWithTrial it) {
+      return Optional.of(withHandler(it.trial()));
+    }
+    return switch (method) {
+      case "GET" -> Optional.of(this);
+      // A deletion has no body, so only its permission needs a check.
+      case "DELETE" -> Optional.of(withHandler(blocking(_ -> ApiResponse.noContent())));
+      default -> Optional.empty();
+    };
   }
 
   public HttpEndpoint unauthenticated() {
