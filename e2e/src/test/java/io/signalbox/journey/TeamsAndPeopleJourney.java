@@ -299,6 +299,7 @@ class TeamsAndPeopleJourney {
       callTool("rita").expect(403);
       callTool("both", "Signalbox-Team", "red").expect(403);
       callTool("bob", "Signalbox-On-Behalf-Of", "eve").expect(403);
+      person("bob").post("/v1/tools/ping/call?onBehalfOf=eve", "arguments: {}").expect(403);
       assertThat(
               admin
                   .post("/v1/policies/simulate", "{principal: 'user:rita', tool: ping}")

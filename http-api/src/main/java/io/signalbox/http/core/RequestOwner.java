@@ -12,14 +12,15 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 public final class RequestOwner {
   private static final String TEAM_HEADER = "Signalbox-Team";
   private static final String END_USER_HEADER = "Signalbox-On-Behalf-Of";
+  private static final String END_USER_PARAMETER = "onBehalfOf";
   private static final Pattern END_USER = Pattern.compile("[^\\p{Cc}\\p{Cs}]{1,128}");
 
   private RequestOwner() {}
 
   /**
-   * Returns the principal with the team and end user in the request's headers. It fails if the
-   * principal does not belong to the team that the request or its key names, so that no other team
-   * pays instead. An administrator may name any team.
+   * Returns the principal with the team and end user in the request's headers or query. It fails if
+   * the principal does not belong to the team that the request or its key names, so that no other
+   * team pays instead. An administrator may name any team.
    */
   public static Principal applyHeaders(HttpRequest request, Principal principal) {
     Membership membership = principal.membership();
@@ -36,10 +37,16 @@ public final class RequestOwner {
               .formatted(principal.id(), team.get()));
     }
     Principal paying = header.map(it -> principal.with(membership.paidBy(it))).orElse(principal);
+    Principal named =
+        request.getHeader(END_USER_HEADER).map(it -> forEndUser(paying, it.value())).orElse(paying);
     return request
-        .getHeader(END_USER_HEADER)
-        .map(it -> forEndUser(paying, it.value()))
-        .orElse(paying);
+        .getUri()
+        .rawQueryString()
+        .filter(it -> it.contains(END_USER_PARAMETER))
+        .flatMap(_ -> request.getUri().query().get(END_USER_PARAMETER))
+        .filter(it -> !it.isEmpty())
+        .map(it -> forEndUser(named, it))
+        .orElse(named);
   }
 
   static Principal forEndUser(Principal principal, String name) {

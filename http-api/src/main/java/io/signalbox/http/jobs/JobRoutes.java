@@ -140,8 +140,7 @@ public record JobRoutes(JobService jobs, SuiteCaseSource suiteCases) {
   /** A request that was meant as a replay in any way is refused before a real job can start. */
   private JsonNode open(ApiCall request) {
     JsonFieldReader fields = JsonFieldReader.of(request.jsonOrEmpty());
-    ApiCall named = request.query("onBehalfOf").map(request::forEndUser).orElse(request);
-    ApiCall call = fields.text("onBehalfOf").map(named::forEndUser).orElse(named);
+    ApiCall call = fields.text("onBehalfOf").map(request::forEndUser).orElse(request);
     if (JobService.parameter(call, "replay").isPresent()) {
       fields.addError("replay", "must be in the body, not in the query or a header");
     }

@@ -113,8 +113,7 @@ public final class ModelRequestService {
   }
 
   private ModelExchangeService.Admission admit(ApiCall received, ModelEndpointRequest sent) {
-    ApiCall named = received.query("onBehalfOf").map(received::forEndUser).orElse(received);
-    ApiCall forEndUser = sent.endUser().map(named::forEndUser).orElse(named);
+    ApiCall forEndUser = sent.endUser().map(received::forEndUser).orElse(received);
     ModelEndpointRequest parsed = sent.withoutEndUser();
     ModelCallRules rules = authorizer.rules(forEndUser);
     String qualified = authorizer.authorize(forEndUser, rules, parsed.request());

@@ -64,7 +64,7 @@ public record MemoryRoutes(
   }
 
   private MemoryAccess access(ApiCall call) {
-    return new MemoryAccess(call.query("onBehalfOf").map(call::forEndUser).orElse(call), journals);
+    return new MemoryAccess(call, journals);
   }
 
   /**

@@ -141,7 +141,7 @@ public record TeamKind() implements ResourceKind<Team> {
       if (it.lacksTeam() && members.contains(it.owner().principal())) {
         throw LeadAccess.refuse(
             context.call(),
-            "Adding %s would give the team that person's private definitions. Ask an administrator to do it."
+            "Adding %s would give the team that person's private definitions."
                 .formatted(it.owner().principal()));
       }
     }

@@ -186,10 +186,9 @@ public record AgentSessionRoutes(
     MessageContext.MessageRef from =
         new MessageContext.MessageRef(sessionId(call, AccessLevel.FULL), through);
     // The fork of an end user's session is that end user's too.
-    ApiCall forker = call.query("onBehalfOf").map(call::forEndUser).orElse(call);
     SessionId to =
         fork
-            ? new SessionLocator(journals).findOwn(forker, from.session().agent(), name)
+            ? new SessionLocator(journals).findOwn(call, from.session().agent(), name)
             : from.session();
     if (fork && to.equals(from.session())) {
       throw ProblemException.conflict("A fork must have a different name from its source session.");

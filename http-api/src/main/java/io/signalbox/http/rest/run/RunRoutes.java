@@ -60,8 +60,7 @@ public final class RunRoutes {
 
   private CompletionStage<ApiResponse> start(ApiCall request) {
     JsonFieldReader fields = JsonFieldReader.of(request.json());
-    ApiCall named = request.query("onBehalfOf").map(request::forEndUser).orElse(request);
-    ApiCall call = fields.text("onBehalfOf").map(named::forEndUser).orElse(named);
+    ApiCall call = fields.text("onBehalfOf").map(request::forEndUser).orElse(request);
     Optional<Duration> wait = QueryParameters.duration(call, "wait", waitLimit);
     RunStarter.StartRequest startRequest = parseStartRequest(fields);
     NamespaceScopeGuard.requireCanStart(
@@ -108,8 +107,7 @@ public final class RunRoutes {
 
   private CompletionStage<ApiResponse> list(ApiCall call) {
     // Other unknown parameters have always been ignored here, and programs may send them.
-    if (Stream.of("team", "person", "endUser", "onBehalfOf")
-        .anyMatch(it -> call.query(it).isPresent())) {
+    if (Stream.of("team", "person", "endUser").anyMatch(it -> call.query(it).isPresent())) {
       throw ProblemException.invalid(
           "Runs cannot be filtered by their owner. Filter by a label, or use GET /v1/model-calls.");
     }
