@@ -87,10 +87,10 @@ public record RecordingLoader(ModuleClients modules, SharedAgentServices service
     }
   }
 
-  /** Returns whether the caller could read this session through the agent's own routes. */
+  /** Returns whether the caller may read this session's history in a replay or a case. */
   boolean mayRead(ApiCall call, SessionId session) {
     return call.caller().rights().allowsInAnyNamespace("agent:read")
-        && sessions().mayRead(call, session);
+        && sessions().mayCopy(call, session);
   }
 
   private SessionLocator sessions() {

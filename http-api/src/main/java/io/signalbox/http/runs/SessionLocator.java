@@ -91,10 +91,15 @@ public record SessionLocator(SessionJournalReader journals) {
     return found.id();
   }
 
-  /** Returns whether the caller may read a session whose stored name it has from a run. */
-  public boolean mayRead(ApiCall call, SessionId session) {
+  /** Returns whether the caller may copy a session whose stored name it has from a run. */
+  public boolean mayCopy(ApiCall call, SessionId session) {
     Owner owner = journals.findOwner(session).orElse(Owner.ADMINISTRATORS);
-    boolean isReadable = visibility(call).accessTo(owner).allows(AccessLevel.READ);
+    // Without separation, every member could read the copy that a replay or a case makes.
+    boolean staysPrivate =
+        !call.caller().membership().separated()
+            && OwnedNames.findKey(session.session()).isPresent()
+            && !owner.principal().equals(call.caller().id());
+    boolean isReadable = !staysPrivate && visibility(call).accessTo(owner).allows(AccessLevel.READ);
     if (isReadable) {
       call.noteReading(owner, SESSION, session.agent() + "/" + OwnedNames.plain(session.session()));
     }
