@@ -7,6 +7,7 @@ import io.signalbox.runtime.dryrun.DryRunExecutor;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.run.interpreter.decision.RunBounds;
 import io.signalbox.runtime.storage.Database;
+import java.time.Duration;
 import java.util.List;
 
 /** Creates catalogs with default settings. */
@@ -24,6 +25,7 @@ public final class TestCatalogs {
         builtins,
         new DefinitionReader(),
         DryRunExecutor.withBounds(RunBounds.STANDARD),
-        keys);
+        keys,
+        Duration.ofSeconds(1));
   }
 }

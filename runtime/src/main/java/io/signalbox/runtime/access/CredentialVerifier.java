@@ -134,7 +134,7 @@ public record CredentialVerifier(
     }
     AuthenticationResult here = checkHomeCluster(reply);
     return here instanceof Authenticated(Principal principal)
-        ? SignInRecorder.record(connection, principal, claims)
+        ? SignInRecorder.record(connection, tokens.issuers(), principal, claims)
         : here;
   }
 
@@ -173,7 +173,8 @@ public record CredentialVerifier(
                 TokenRevocationTable.isRevoked(connection, principal, TokenIdentity.of(bearer))
                     ? new Rejected(
                         "token:revoked", "The token is not accepted: it has been revoked.")
-                    : SignInRecorder.record(connection, principal, TokenIdentity.claimsOf(bearer)))
+                    : SignInRecorder.record(
+                        connection, tokens.issuers(), principal, TokenIdentity.claimsOf(bearer)))
         : CompletableFuture.completedStage(reply);
   }
 

@@ -8,6 +8,7 @@ import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.secrets.TestSecrets;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.connection.ConnectionDirectory;
@@ -184,6 +185,25 @@ class StoredProvidersTest {
 
     store(provider("work", "openai", "/v1", ""), "unused");
     assertThat(providers.prices().forTenant("acme").find("work/gpt-5-mini")).isEmpty();
+  }
+
+  @Test
+  void aPriceForAllModelsListsThoseThatTheProviderOffers() throws Exception {
+    String json =
+        """
+        {"name": "own", "kind": "openai", "baseUrl": "%s", "apis": [],
+         "prices": {"*": {"input": 1, "output": 2}}}
+        """
+            .formatted(server.at("/v1"));
+    store(Json.MAPPER.readValue(json, ProviderDefinition.class), "unused");
+    server.willAnswer(200, "{\"data\": [{\"id\": \"small\"}]}").willAnswer(500, "{}");
+    ProviderResolver providers = dispatcher("", LOCAL).providers();
+
+    assertThat(providers.listedModels("acme")).contains("own/small");
+    assertThat(providers.listedModels("acme")).as("from the cache").contains("own/small");
+    assertThat(dispatcher("", LOCAL).providers().listedModels("acme"))
+        .as("after a failure")
+        .containsExactly("own/*");
   }
 
   @Test

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** The routes for starting, reading and listing runs. */
 public final class RunRoutes {
@@ -105,6 +106,11 @@ public final class RunRoutes {
   }
 
   private CompletionStage<ApiResponse> list(ApiCall call) {
+    // Other unknown parameters have always been ignored here, and programs may send them.
+    if (Stream.of("team", "person", "endUser").anyMatch(it -> call.query(it).isPresent())) {
+      throw ProblemException.invalid(
+          "Runs cannot be filtered by their owner. Filter by a label, or use GET /v1/model-calls.");
+    }
     int limit = QueryParameters.limit(call);
     Optional<String> status = QueryParameters.choice(call, "status", STATUSES);
     Optional<String> hidden = QueryParameters.choice(call, "hidden", List.of("true", "false"));

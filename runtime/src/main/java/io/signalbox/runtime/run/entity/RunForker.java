@@ -15,6 +15,7 @@ import io.signalbox.protocol.support.crypto.EntityEncryption;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.entity.RunEntity.PersistedRun;
 import io.signalbox.runtime.run.interpreter.MigrationChecker;
+import io.signalbox.runtime.run.interpreter.RunInputValidator;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunState;
 import java.time.Instant;
@@ -82,6 +83,12 @@ final class RunForker {
       rows.add(row);
       boolean claimed = copy.claimed() || batch.claims().isPresent();
       copy = new PersistedRun(copy.state().after(batch), row.digest(), claimed);
+    }
+    Optional<Refusal> secondUse =
+        RunInputValidator.checkApprovedCalls(
+            copy.state(), source.prefix().stream().flatMap(it -> it.facts().stream()));
+    if (rules.separatesTeams() && secondUse.isPresent()) {
+      return new Step.Refuse(secondUse.get());
     }
     RunInput forked =
         new RunInput.Forked(
