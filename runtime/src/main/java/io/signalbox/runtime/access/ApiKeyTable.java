@@ -6,6 +6,7 @@ import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.TeamNames;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
 import io.signalbox.runtime.view.PageQuery;
