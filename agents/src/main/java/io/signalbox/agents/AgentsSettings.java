@@ -10,6 +10,7 @@ import io.signalbox.agents.tool.ToolSet;
 import io.signalbox.agents.tool.ToolSettings;
 import io.signalbox.agents.tool.quota.QuotaTimeouts;
 import io.signalbox.agents.tool.sql.GatewayDatabase;
+import io.signalbox.protocol.account.UserConnectionStore;
 import io.signalbox.protocol.connection.TenantConnectionSource;
 import java.util.List;
 import java.util.Optional;
@@ -43,8 +44,14 @@ public record AgentsSettings(
   }
 
   /** Returns these settings for a node whose catalog provides stored secrets and providers. */
-  public AgentsSettings withStored(TenantConnectionSource source) {
+  public AgentsSettings withStored(TenantConnectionSource source, UserConnectionStore store) {
     return new AgentsSettings(
-        sessions, models, tools.withStored(source), notifications, quota, estimate, guardrails);
+        sessions,
+        models,
+        tools.withSecrets(tools.secrets().withStored(source, Optional.of(store))),
+        notifications,
+        quota,
+        estimate,
+        guardrails);
   }
 }

@@ -3,6 +3,7 @@ package io.signalbox.agents;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
 import io.signalbox.protocol.access.PersonDirectory;
+import io.signalbox.protocol.account.ConnectionService;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.calllog.CallJournal;
@@ -35,7 +36,8 @@ public final class UnavailableAgentServices {
           away(PolicyLinter.class),
           away(ReplayStore.class),
           away(RecordingReader.class),
-          away(PersonDirectory.class));
+          away(PersonDirectory.class),
+          away(ConnectionService.class));
 
   private UnavailableAgentServices() {}
 

@@ -144,7 +144,11 @@ final class NodeAssembly implements AutoCloseable {
     rejectForeignTenants();
     CompletableFuture<TenantConnectionSource> catalog = new CompletableFuture<>();
     TenantConnectionSource stored = TenantConnectionSource.deferred(catalog);
-    AgentsSettings agentSettings = settings.agents().withStored(stored);
+    AgentsSettings agentSettings =
+        settings
+            .agents()
+            .withStored(
+                stored, SharedServicesModule.userConnections(system, database, settings.runtime()));
     ExtensionContext node = new ExtensionContext(system, database, agentSettings);
 
     BlobStore blobs = RuntimeModule.blobs(system, database, settings.runtime());
@@ -161,7 +165,8 @@ final class NodeAssembly implements AutoCloseable {
             pricing,
             AgentsModule.pushNotifier(settings.agents()),
             tenant -> Blocking.await(memoryCalls).isFrozen(tenant),
-            PortableCheckpoints::readBefore);
+            PortableCheckpoints::readBefore,
+            ToolSourceAssembly.connections(agentSettings.tools()));
     boolean hasMemory = !sharedServices.memories().equals(MemoryServices.ABSENT.memories());
     ExtensionEraser eraser =
         new ExtensionEraser(database, extensions.erasureHooks(node), hasMemory);

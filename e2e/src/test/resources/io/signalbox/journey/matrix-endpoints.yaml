@@ -149,6 +149,13 @@ unrelated:
     /v1/keys/{id}/rotate: POST
     /v1/me/keys: GET POST
     /v1/me/keys/{id}: DELETE
+    /v1/me/connections: GET
+    /v1/me/connections/{server}: PUT DELETE
+    /connect/{server}: GET
+    /v1/connections: GET
+    /v1/connections/return: GET
+    /v1/connections/client: GET
+    /v1/connections/keys: GET
     /v1/teams: GET
     /v1/teams/{name}: GET PUT DELETE
     /v1/people: GET

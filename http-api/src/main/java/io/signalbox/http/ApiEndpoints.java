@@ -14,6 +14,7 @@ import io.signalbox.http.mcp.McpOriginPolicy;
 import io.signalbox.http.rest.RestEndpoints;
 import io.signalbox.http.rest.access.PersonalKeyRoutes;
 import io.signalbox.http.rest.access.TerminalLoginRoutes;
+import io.signalbox.http.rest.account.UserConnectionRoutes;
 import io.signalbox.http.rest.support.RequestTimeouts;
 import io.signalbox.http.runs.ApprovalDecisionService;
 import io.signalbox.http.runs.ModuleClients;
@@ -123,6 +124,9 @@ final class ApiEndpoints {
                     LiveExchanges.of(system))
                 .endpoints(),
             personalKeys.endpoints(),
+            new UserConnectionRoutes(
+                    modules, dependencies.sharedServices().connections(), cookie::publicUrl)
+                .endpoints(),
             new TerminalLoginRoutes(
                     dependencies.signOn().logins(), personalKeys, cookie::publicUrl, clock)
                 .endpoints(),

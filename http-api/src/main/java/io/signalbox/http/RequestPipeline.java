@@ -18,6 +18,7 @@ import io.signalbox.http.core.ResponseRenderer;
 import io.signalbox.http.homecluster.HomeClusterProxy;
 import io.signalbox.http.llm.error.ModelErrors;
 import io.signalbox.http.mcp.McpOriginPolicy;
+import io.signalbox.http.rest.account.UserConnectionRoutes;
 import io.signalbox.http.runs.BlobInliner;
 import io.signalbox.http.runs.ContentMaskFilter;
 import io.signalbox.http.runs.ModuleClients;
@@ -130,7 +131,9 @@ final class RequestPipeline {
   /** Renders the response in the format of the protocol that the request uses. */
   private static HttpResponse render(HttpRequest request, ApiResponse response) {
     return ResponseRenderer.render(
-        ScimResponses.adapt(request, ModelErrors.adapt(request, response)));
+        ScimResponses.adapt(
+            request,
+            ModelErrors.adapt(request, UserConnectionRoutes.adaptForBrowser(request, response))));
   }
 
   /** Makes a stopping node wait for a model's stream that it passes on from another cluster. */

@@ -2804,6 +2804,70 @@ paths:
   /v1/me/keys/{id}:
     parameters: [{name: id, in: path, required: true, schema: {type: string}}]
     delete: {operationId: revokeOwnKey, summary: Revoke one of your own keys, description: Also revokes the personal keys that were created with it., tags: [keys], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+  /v1/me/connections:
+    get:
+      operationId: listOwnConnections
+      summary: List your own connections
+      description: Includes the servers, services and tools to which the caller has not connected yet.
+      tags: [people]
+      responses: {"200": {description: The connections., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Connection"}}, nextCursor: {type: string}}}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/me/connections/{server}:
+    parameters: [{name: server, in: path, required: true, description: "The name of an MCP server, an OpenAPI service or an HTTP tool.", schema: {type: string}}]
+    put:
+      operationId: putOwnConnection
+      summary: Store a personal token
+      description: Replaces the connection. No response ever contains the token.
+      tags: [people]
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [token], properties: {token: {type: string, minLength: 4, maxLength: 16384}}}}}}
+      responses: {"200": {description: The connection., content: {application/json: {schema: {$ref: "#/components/schemas/Connection"}}}}, default: {$ref: "#/components/responses/Problem"}}
+    delete:
+      operationId: deleteOwnConnection
+      summary: End one of your own connections
+      description: Destroys the tokens, and asks their OAuth issuer to revoke them.
+      tags: [people]
+      responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
+  /connect/{server}:
+    parameters: [{name: server, in: path, required: true, description: "The name of an MCP server, an OpenAPI service or an HTTP tool.", schema: {type: string}}]
+    get:
+      operationId: beginConsent
+      summary: Connect an account in a browser
+      description: A link with the parameter `for` is refused to everybody except the person for whom it was made.
+      tags: [people]
+      parameters: [{name: for, in: query, schema: {type: string}}]
+      responses: {"303": {description: A redirect to the issuer or to the console.}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/connections:
+    get:
+      operationId: listConnections
+      summary: List the connections of all principals
+      description: The list contains no tokens.
+      tags: [people]
+      parameters: [{name: principal, in: query, schema: {type: string}}, {$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses: {"200": {description: A page of connections., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Connection"}}, nextCursor: {type: string}}}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/connections/return:
+    get:
+      operationId: completeConsent
+      summary: Complete a consent
+      description: The OAuth redirect URI of connections. Only the principal that began the consent can complete it.
+      tags: [people]
+      parameters: [{name: state, in: query, schema: {type: string}}, {name: code, in: query, schema: {type: string}}, {name: iss, in: query, schema: {type: string}}, {name: error, in: query, schema: {type: string}}, {name: error_description, in: query, schema: {type: string}}]
+      responses: {"303": {description: A redirect to the console.}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/connections/client:
+    get:
+      operationId: getConnectionClient
+      summary: Get the gateway's client ID metadata document
+      description: An issuer reads it instead of registering the gateway.
+      tags: [people]
+      security: []
+      responses: {"200": {description: The document., content: {application/json: {schema: {type: object}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/connections/keys:
+    get:
+      operationId: getAssertionKeys
+      summary: Get the keys that verify assertions
+      description: Each tenant has its own keys. The default tenant is `default`.
+      tags: [people]
+      security: []
+      parameters: [{name: tenant, in: query, schema: {type: string}}]
+      responses: {"200": {description: A JWK set., content: {application/json: {schema: {type: object}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/teams:
     get: {operationId: listTeams, summary: List teams, description: "A caller without `admin:team:read` gets its own teams.", tags: [people], parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}], responses: {"200": {description: A page of teams., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Team"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/teams/{name}:
@@ -4940,6 +5004,7 @@ components:
         secret: {type: string, description: The name of the secret that authenticates the calls.}
         scheme: {enum: [bearer, basic, header, query], description: How the secret is sent. The default is each operation's security scheme.}
         keyName: {type: string, description: The header or query parameter for the schemes `header` and `query`.}
+        authentication: {type: object, properties: {user: {$ref: "#/components/schemas/UserAuthentication"}}, description: Replaces `secret` with each caller's own account.}
         prefix: {type: string, description: The prefix of the tools' names. The default is the service's name followed by a dot.}
         timeout: {type: string, format: duration, description: The timeout of one call. The default is PT30S.}
         tools:
@@ -5010,7 +5075,7 @@ components:
         transport: {enum: [http, stdio]}
         url: {type: string, description: The Streamable HTTP endpoint.}
         headers: {type: object, additionalProperties: {type: string}}
-        authentication: {type: object, description: "`{SCHEME: {use: SECRET}}`, where the scheme is `basic`, `bearer`, `digest`, `oauth2` or `oidc`. The secret is a JSON object with the fields that the scheme needs. Inline credentials are rejected."}
+        authentication: {type: object, additionalProperties: true, properties: {user: {$ref: "#/components/schemas/UserAuthentication"}}, description: "Either `{user: {method}}` for each caller's own account, or `{SCHEME: {use: SECRET}}`, where the scheme is `basic`, `bearer`, `digest`, `oauth2` or `oidc`. The secret is a JSON object with the fields that the scheme needs. Inline credentials are rejected."}
         command: {type: string, description: The command that starts the server. The operator must enable the `stdio` transport.}
         args: {type: array, items: {type: string}}
         env: {type: object, additionalProperties: {type: string}}
@@ -6028,6 +6093,41 @@ components:
         memberBudget: {type: string, description: The dollars that each person may spend.}
         allowances: {type: object, additionalProperties: {type: string}, description: The amounts that replace `memberBudget` for single people.}
         version: {type: string}
+    Connection:
+      type: object
+      required: [server, state]
+      properties:
+        server: {type: string}
+        method: {type: string, enum: [token, oauth, exchange, id-jag], description: Absent if the server no longer takes connections.}
+        state: {type: string, enum: [missing, connected, expired]}
+        principal: {type: string}
+        id: {type: string, description: Changes whenever the upstream account may have changed.}
+        account: {type: string}
+        scopes: {type: array, items: {type: string}}
+        missingScopes: {type: array, items: {type: string}, description: Further scopes that the server has demanded. The next consent asks for them.}
+        connectedAt: {type: string, format: date-time}
+        lastUsedAt: {type: string, format: date-time}
+    ConnectionIssuer:
+      type: object
+      properties:
+        issuer: {type: string}
+        client: {type: object, required: [use], properties: {use: {type: string, description: A secret with the fields `id` and `secret`.}}}
+        scopes: {type: array, items: {type: string}}
+        authorizationUrl: {type: string}
+        tokenUrl: {type: string}
+        revocationUrl: {type: string}
+        metadataDocument: {type: string, description: "The address of a copy of the gateway's client ID metadata document, or `none`."}
+    UserAuthentication:
+      description: Makes each call under the account of its owner.
+      allOf: [{$ref: "#/components/schemas/ConnectionIssuer"}]
+      type: object
+      required: [method]
+      properties:
+        method: {type: string, enum: [token, oauth, exchange, id-jag, assertion]}
+        provider: {$ref: "#/components/schemas/ConnectionIssuer"}
+        audience: {type: string}
+        scheme: {type: string, enum: [bearer, basic, header]}
+        keyName: {type: string}
     Person:
       type: object
       required: [id, status, teams, leads, groups, roles]

@@ -6,6 +6,7 @@ import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.protocol.access.ScimStore;
 import io.signalbox.protocol.access.SignOnServices;
 import io.signalbox.protocol.access.TerminalLoginStore;
+import io.signalbox.protocol.account.ConnectionService;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.calllog.CallJournal;
@@ -40,7 +41,8 @@ public final class UnavailableAgentServices {
           away(PolicyLinter.class),
           away(ReplayStore.class),
           away(RecordingReader.class),
-          away(PersonDirectory.class));
+          away(PersonDirectory.class),
+          away(ConnectionService.class));
 
   public static final SignOnServices SIGN_ON =
       new SignOnServices(away(ScimStore.class), away(TerminalLoginStore.class));

@@ -293,6 +293,10 @@ public enum ErrorCode {
       Category.CALLS,
       "A secret or a provider's API key is not configured.",
       "Configure the secret that the detail names."),
+  CONNECTION_REQUIRED(
+      Category.CALLS,
+      "The tool acts under its caller's own account, which is not connected or needs a new consent.",
+      "Open the link in the detail, or store a token with PUT /v1/me/connections/SERVER."),
   SECRET_INVALID(
       Category.CALLS,
       "A secret exists, but its value cannot be used.",

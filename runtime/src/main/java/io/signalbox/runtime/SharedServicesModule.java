@@ -4,15 +4,19 @@ import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
 import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.protocol.access.SignOnServices;
+import io.signalbox.protocol.account.ConnectionService;
+import io.signalbox.protocol.account.UserConnectionStore;
 import io.signalbox.protocol.agent.SessionCheckpointReader;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
+import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.memory.MemoryServices;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.runtime.access.JdbcPersonDirectory;
 import io.signalbox.runtime.access.JdbcScimStore;
 import io.signalbox.runtime.access.JdbcTerminalLoginStore;
+import io.signalbox.runtime.account.JdbcUserConnectionStore;
 import io.signalbox.runtime.activity.ActivityStores;
 import io.signalbox.runtime.activity.JoinedThreadActivity;
 import io.signalbox.runtime.activity.StoredContentSearch;
@@ -60,7 +64,8 @@ public final class SharedServicesModule {
       CallLog.Pricing pricing,
       BiPredicate<A2aPushConfigStore.PushConfig, String> pusher,
       Predicate<String> isFrozen,
-      SessionCheckpointReader checkpoints) {
+      SessionCheckpointReader checkpoints,
+      ConnectionService connections) {
     ContentKeyStore keys = ContentKeyStore.of(system.classicSystem());
     ClusterSharding sharding = ClusterSharding.get(system);
     sharding.init(
@@ -96,7 +101,18 @@ public final class SharedServicesModule {
         new CallViewLinter(),
         new PostgresReplayStore(database, keys),
         new JournalRecordingReader(stores, journals, checkpoints),
-        new JdbcPersonDirectory(system, database));
+        new JdbcPersonDirectory(system, database, connections::revoke),
+        connections);
+  }
+
+  /** Creates the store of the principals' own credentials. */
+  public static UserConnectionStore userConnections(
+      ActorSystem<?> system, Database database, RuntimeSettings settings) {
+    return new JdbcUserConnectionStore(
+        database,
+        ContentKeyStore.of(system.classicSystem()),
+        AuditTrail.of(system),
+        settings.notifications().publicUrl());
   }
 
   /** Creates the stores of SCIM and of terminal logins. */

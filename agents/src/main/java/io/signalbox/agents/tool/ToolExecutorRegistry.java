@@ -3,6 +3,7 @@ package io.signalbox.agents.tool;
 import io.signalbox.agents.tool.a2a.A2aExecutor;
 import io.signalbox.agents.tool.auth.AuthorizationResolver;
 import io.signalbox.agents.tool.auth.OAuthTokenCache;
+import io.signalbox.agents.tool.auth.UserCredentials;
 import io.signalbox.agents.tool.call.HttpCallExecutor;
 import io.signalbox.agents.tool.call.OpenApiCallExecutor;
 import io.signalbox.agents.tool.http.HttpToolExecutor;
@@ -76,9 +77,15 @@ public final class ToolExecutorRegistry implements AutoCloseable {
     this.openapi =
         new OpenApiCallExecutor(
             transport, secretStore, authorizations, new OpenApiDocumentLoader(settings.openapi()));
+    var users = new UserCredentials(secretStore, transport, settings.tokens());
     this.httpTool =
-        new HttpToolExecutor(transport, settings.credentials(), secretStore, this::maskCredentials);
-    this.openApiTool = new OpenApiToolExecutor(transport, secretStore);
+        new HttpToolExecutor(
+            transport,
+            settings.credentials(),
+            secretStore,
+            users::authorize,
+            this::maskCredentials);
+    this.openApiTool = new OpenApiToolExecutor(transport, secretStore, users::authorize);
     this.process = new ProcessExecutor(settings.processes(), clock);
     this.mcp = new McpToolExecutor(servers);
     this.clusterExecutor = clusterExecutor;

@@ -75,6 +75,11 @@ public record ToolSettings(
 
   /** Returns these settings for executors that can also use the tenants' stored secrets. */
   public ToolSettings withStored(TenantConnectionSource source) {
+    return withSecrets(secrets.withStored(source, secrets.users()));
+  }
+
+  /** Returns these settings with other sources of secrets. */
+  public ToolSettings withSecrets(SecretsSettings sources) {
     return new ToolSettings(
         maxInFlight,
         http,
@@ -82,7 +87,7 @@ public record ToolSettings(
         credentials,
         toolSets,
         datasources,
-        secrets.withStored(source),
+        sources,
         tokens,
         openapi,
         gateway,

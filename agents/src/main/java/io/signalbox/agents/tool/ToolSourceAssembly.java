@@ -1,7 +1,10 @@
 package io.signalbox.agents.tool;
 
+import io.signalbox.agents.tool.auth.ConsentService;
 import io.signalbox.agents.tool.http.OutboundHttpTransport;
 import io.signalbox.agents.tool.openapi.OpenApiDocumentImporter;
+import io.signalbox.agents.tool.secrets.SecretStore;
+import io.signalbox.protocol.account.ConnectionService;
 import io.signalbox.protocol.openapi.ToolSources;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -19,6 +22,15 @@ public final class ToolSourceAssembly {
     return new ToolSources(
         new OpenApiDocumentImporter(settings.openapi().maxBytes(), transports, clock),
         missingCredentials(settings));
+  }
+
+  /** Creates the service with which people connect their own accounts. */
+  public static ConnectionService connections(ToolSettings settings) {
+    InstantSource clock = InstantSource.system();
+    return new ConsentService(
+        settings.secrets().users().orElseThrow(),
+        new SecretStore(settings.secrets(), clock),
+        () -> new OutboundHttpTransport(settings.http(), settings.egress(), clock));
   }
 
   private static Map<String, String> missingCredentials(ToolSettings settings) {

@@ -113,7 +113,8 @@ final class OpenApiImportTest {
         Optional.empty(),
         "shop.",
         Duration.ofSeconds(20),
-        Map.of());
+        Map.of(),
+        Optional.empty());
   }
 
   private ToolDefinition tool(String operation) {

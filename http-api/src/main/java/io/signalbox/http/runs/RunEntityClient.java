@@ -7,6 +7,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.calllog.AdoptCall;
 import io.signalbox.protocol.calllog.CallStart;
+import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
@@ -241,5 +242,10 @@ public final class RunEntityClient {
                 : Optional.empty(),
         timeout,
         system.scheduler());
+  }
+
+  /** Returns whether runs on every node can call tools under their owners' own accounts. */
+  public boolean allNodesUseConnections() {
+    return LiveExchanges.of(system).allNodesUseConnections();
   }
 }

@@ -2,6 +2,7 @@ package io.signalbox.protocol.agent;
 
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
 import io.signalbox.protocol.access.PersonDirectory;
+import io.signalbox.protocol.account.ConnectionService;
 import io.signalbox.protocol.calllog.CallJournal;
 import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.incident.IncidentSearch;
@@ -29,4 +30,5 @@ public record SharedAgentServices(
     PolicyLinter policyLinter,
     ReplayStore replays,
     RecordingReader recordings,
-    PersonDirectory people) {}
+    PersonDirectory people,
+    ConnectionService connections) {}

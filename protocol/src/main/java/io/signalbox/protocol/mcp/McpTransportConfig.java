@@ -26,7 +26,7 @@ public sealed interface McpTransportConfig {
                   it.secrets().values().stream(),
                   it.authentication().stream()
                       .flatMap(JsonNode::valueStream)
-                      .map(options -> options.path("use"))
+                      .flatMap(options -> options.findValues("use").stream())
                       .filter(JsonNode::isTextual)
                       .map(JsonNode::textValue))
               .toList();

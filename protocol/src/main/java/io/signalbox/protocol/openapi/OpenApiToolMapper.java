@@ -108,6 +108,7 @@ public final class OpenApiToolMapper {
         .secret()
         .flatMap(secret -> support.placement().map(it -> it.forSecret(secret)))
         .ifPresent(it -> config.set("credential", it));
+    service.authentication().ifPresent(it -> config.set("authentication", it));
     return new ToolDefinition(
             toolName(service, operation.id()),
             OpenApiService.TOOL_KIND,

@@ -123,6 +123,8 @@ final class ReferenceCollector {
   /** Adds the secrets of a policy in the form {@code {SCHEME: {use: SECRET}}}. */
   void authentication(Place policy) {
     policy.each().forEach(scheme -> secrets(scheme.at("use")));
+    secrets(policy.at("user").at("client").at("use"));
+    secrets(policy.at("user").at("provider").at("client").at("use"));
   }
 
   void workflow(Place call) {

@@ -92,6 +92,7 @@ public final class ReferenceExtractor {
           found.add(ResourceId.OPENAPI_SERVICE, config.at("service"), Relation.BELONGS_TO);
       default -> {
         found.secrets(config.at("credential").at("secret"));
+        found.authentication(config.at("authentication"));
         approvalRule(tool);
       }
     }

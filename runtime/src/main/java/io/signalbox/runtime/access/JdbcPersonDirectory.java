@@ -6,8 +6,11 @@ import io.signalbox.protocol.access.KeyRevoked;
 import io.signalbox.protocol.access.Person;
 import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.account.UserConnectionStore;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.runtime.account.UserConnectionTable;
+import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -16,6 +19,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -27,10 +31,17 @@ import org.apache.pekko.actor.typed.pubsub.Topic;
  */
 public final class JdbcPersonDirectory implements PersonDirectory {
   private final Database database;
+  private final ContentKeyStore contentKeys;
+  private final Consumer<UserConnectionStore.Stored> revokeUpstream;
   private final AuditTrail audit;
   private final ActorRef<Topic.Command<KeyRevoked>> revocations;
 
-  public JdbcPersonDirectory(ActorSystem<?> system, Database database) {
+  public JdbcPersonDirectory(
+      ActorSystem<?> system,
+      Database database,
+      Consumer<UserConnectionStore.Stored> revokeUpstream) {
+    this.contentKeys = ContentKeyStore.of(system.classicSystem());
+    this.revokeUpstream = revokeUpstream;
     this.database = database;
     this.audit = AuditTrail.of(system);
     this.revocations =
@@ -80,7 +91,7 @@ public final class JdbcPersonDirectory implements PersonDirectory {
     return result;
   }
 
-  private static Offboarded disable(Connection connection, String tenant, Revocation revocation)
+  private Offboarded disable(Connection connection, String tenant, Revocation revocation)
       throws SQLException {
     PersonTable.disable(connection, tenant, revocation.id(), revocation.by());
     List<Possession> keys = endCredentials(connection, tenant, revocation);
@@ -89,14 +100,17 @@ public final class JdbcPersonDirectory implements PersonDirectory {
   }
 
   /** Console sessions and streams end with the key or the tokens with which they began. */
-  private static List<Possession> endCredentials(
+  private List<Possession> endCredentials(
       Connection connection, String tenant, Revocation revocation) throws SQLException {
     TokenRevocationTable.insert(connection, tenant, revocation, Optional.empty());
     return endKeysAndLinks(connection, tenant, revocation.id(), revocation.revokedAt());
   }
 
-  private static List<Possession> endKeysAndLinks(
+  private List<Possession> endKeysAndLinks(
       Connection connection, String tenant, String id, Instant until) throws SQLException {
+    // An issuer that is down must not delay the offboarding.
+    UserConnectionTable.delete(connection, contentKeys, tenant, id, Optional.empty())
+        .forEach(it -> Thread.startVirtualThread(() -> revokeUpstream.accept(it)));
     Sql.update(
         connection,
         "update decision_link set expires_at = now() where tenant = ? and principal = ? and expires_at > now()",

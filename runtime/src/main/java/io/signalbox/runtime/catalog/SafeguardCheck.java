@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.catalog.CatalogCommand;
@@ -35,7 +36,8 @@ final class SafeguardCheck {
     String name = it.tool().name();
     if (!it.rights().allowsInAllNamespaces(ToolSafeguards.PERMISSION)) {
       Optional<CatalogResource> stored = lockAndFindLast(connection, it.tenant(), "tool", name);
-      if (it.tool().config().path("credential").isObject()
+      if ((it.tool().config().path("credential").isObject()
+              || ConnectionTarget.of(it.tool()).isPresent())
           && stored.filter(last -> sendsAlike(last.body(), it.body())).isEmpty()) {
         return refuse("sets where the tool '" + name + "' sends a secret");
       }

@@ -9,11 +9,8 @@ import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.connection.StoredSecret;
-import io.signalbox.protocol.encryption.ContentCipher;
-import io.signalbox.protocol.support.crypto.EntityKeyExchange;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
@@ -38,10 +35,7 @@ final class SecretTable {
   static CatalogReply put(Connection connection, ContentKeyStore keys, CatalogCommand.PutSecret it)
       throws SQLException {
     if (!keys.isEnabled()) {
-      return refuse(
-          "Secrets are stored only encrypted, and this gateway has no master key. Set "
-              + EntityKeyExchange.KEY_FILE
-              + " on every node (docs/administration/encryption-at-rest.md).");
+      return refuse(ContentKeyStore.NO_MASTER_KEY);
     }
     String tenant = it.tenant();
     ResourceRepository.lock(connection, tenant, StoredSecret.KIND, "", it.name());
@@ -61,14 +55,12 @@ final class SecretTable {
           "The tenant has " + MAX_SECRETS + " secrets, which is the limit. Delete one first.");
     }
     destroy(connection, tenant, it.name());
-    ContentCipher cipher = ContentCipher.generate();
-    keys.store(connection, keyPrefix(tenant) + it.name(), cipher);
     Sql.update(
         connection,
         "insert into secret_value (tenant, name, ciphertext) values (?, ?, ?)",
         tenant,
         it.name(),
-        cipher.encrypt(it.value().text().getBytes(StandardCharsets.UTF_8)));
+        keys.encrypt(connection, keyPrefix(tenant) + it.name(), it.value()));
     // The random id makes this a new version without revealing anything about the value.
     ObjectNode body = Json.object().put("id", UUID.randomUUID().toString());
     origins.forEach(origin -> body.withArrayProperty("origins").add(origin));
@@ -112,14 +104,7 @@ final class SecretTable {
             "select s.tenant, s.name, s.ciphertext, k.master, k.wrapped from secret_value s"
                 + " join content_key k on k.persistence_id = ? || s.name"
                 + " where s.tenant = ? and s.name = any (?) and k.wrapped is not null",
-            row -> {
-              ContentCipher cipher =
-                  keys.unwrap(row.getString("master"), Optional.of(row.getBytes("wrapped")))
-                      .orElseThrow();
-              String text =
-                  new String(cipher.decrypt(row.getBytes("ciphertext")), StandardCharsets.UTF_8);
-              return Map.entry(row.getString("name"), new SecretValue(text));
-            },
+            row -> Map.entry(row.getString("name"), keys.decrypt(row)),
             keyPrefix(tenant),
             tenant,
             names)

@@ -1,12 +1,14 @@
 package io.signalbox.runtime.encryption;
 
 import com.typesafe.config.Config;
+import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.support.crypto.EntityKeyExchange;
 import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -32,6 +34,12 @@ import org.apache.pekko.actor.ExtensionId;
  * large value until it is erased. No key is cached here, so an erased key is gone on every node.
  */
 public final class ContentKeyStore implements Extension {
+  /** The reason why a gateway without a master key refuses to store a secret. */
+  public static final String NO_MASTER_KEY =
+      "Secrets are stored only encrypted, and this gateway has no master key. Set "
+          + EntityKeyExchange.KEY_FILE
+          + " on every node (docs/administration/encryption-at-rest.md).";
+
   private static final ExtensionId<ContentKeyStore> ID =
       new ExtensionId<>() {
         @Override
@@ -79,6 +87,21 @@ public final class ContentKeyStore implements Extension {
   public void store(Connection connection, String id, ContentCipher cipher) throws SQLException {
     String sql = "insert into content_key (persistence_id, master, wrapped) values (?, ?, ?)";
     Sql.update(connection, sql, id, currentMasterId(), wrap(cipher));
+  }
+
+  /** Encrypts a secret under a new key, which is stored with this id. */
+  public byte[] encrypt(Connection connection, String id, SecretValue value) throws SQLException {
+    ContentCipher cipher = ContentCipher.generate();
+    store(connection, id, cipher);
+    return cipher.encrypt(value.text().getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Decrypts the secret in a row with the columns ciphertext, master and wrapped. */
+  public SecretValue decrypt(ResultSet row) throws SQLException {
+    ContentCipher cipher =
+        requireMasterKeys().unwrap(row.getString("master"), row.getBytes("wrapped"));
+    return new SecretValue(
+        new String(cipher.decrypt(row.getBytes("ciphertext")), StandardCharsets.UTF_8));
   }
 
   /** Validates a master key file. */

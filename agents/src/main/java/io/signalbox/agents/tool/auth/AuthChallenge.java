@@ -1,5 +1,6 @@
 package io.signalbox.agents.tool.auth;
 
+import io.signalbox.agents.tool.http.OutboundResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -7,9 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** One challenge of a WWW-Authenticate header (RFC 9110, section 11.6.1). */
 record AuthChallenge(String scheme, Map<String, String> parameters) {
+  static final AuthChallenge NONE = new AuthChallenge("Bearer", Map.of());
+
   private static final String TOKEN = "[A-Za-z0-9!#$%&'*+.^_`|~-]+";
 
   /** Matches a parameter or the name of the next scheme. */
@@ -29,6 +33,23 @@ record AuthChallenge(String scheme, Map<String, String> parameters) {
 
   Optional<String> parameter(String name) {
     return Optional.ofNullable(parameters.get(name));
+  }
+
+  /** Returns a response's Bearer challenge, which has no parameters if it is missing. */
+  static AuthChallenge bearerOf(OutboundResponse response) {
+    return parseAll(response.headers().allValues("WWW-Authenticate")).stream()
+        .filter(it -> it.scheme().equalsIgnoreCase("Bearer"))
+        .findFirst()
+        .orElse(NONE);
+  }
+
+  List<String> scopes() {
+    return splitScopes(parameter("scope").orElse(""));
+  }
+
+  /** Some issuers, such as GitHub, separate scopes with commas. */
+  static List<String> splitScopes(String scope) {
+    return Stream.of(scope.split("[ ,]")).filter(it -> !it.isEmpty()).toList();
   }
 
   /** Parses the challenges of all header lines, in order. */

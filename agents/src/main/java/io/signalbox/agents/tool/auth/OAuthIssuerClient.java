@@ -17,6 +17,7 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.support.json.UntrustedJson;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -67,7 +68,15 @@ final class OAuthIssuerClient {
   static OAuthToken requestToken(
       HttpCallScope http, OAuthTokenRequest request, String endpoint, Optional<String> refreshToken)
       throws CallException {
-    var fields = new ArrayList<>(request.grantFields(refreshToken));
+    return readToken(
+        http, request, endpoint, post(http, request, endpoint, request.grantFields(refreshToken)));
+  }
+
+  /** Sends a form with the client's authentication. */
+  static OutboundResponse post(
+      HttpCallScope http, OAuthTokenRequest request, String endpoint, List<FormField> form)
+      throws CallException {
+    var fields = new ArrayList<>(form);
     var headers = new TreeMap<String, List<String>>(String.CASE_INSENSITIVE_ORDER);
     OAuthClientAuthentication.apply(request, endpoint, http.now(), fields)
         .ifPresent(header -> headers.put("Authorization", List.of(header)));
@@ -79,8 +88,15 @@ final class OAuthIssuerClient {
     var body =
         request.usesJsonEncoding() ? HttpRequestEncoder.json(toJson(fields)) : toForm(fields);
     var uri = HttpRequestEncoder.uri(endpoint, Json.object());
-    var response = http.send(new OutboundRequest("POST", uri, headers, Optional.of(body), false));
+    return http.send(new OutboundRequest("POST", uri, headers, Optional.of(body), false));
+  }
+
+  /** Reads a token endpoint's response. */
+  static OAuthToken readToken(
+      HttpCallScope http, OAuthTokenRequest request, String endpoint, OutboundResponse response)
+      throws CallException {
     if (!response.isSuccess()) {
+      var uri = URI.create(endpoint);
       throw errorResponse(http, "The token endpoint " + uri.getHost() + uri.getPath(), response);
     }
     return parseTokenResponse(
@@ -99,7 +115,7 @@ final class OAuthIssuerClient {
           "The token endpoint returned a token of type '" + type + "', which is not supported.");
     }
     if (!request.issuers().isEmpty()) {
-      var issuer = issuerOf(token);
+      var issuer = claimsOf(token).path("iss").asText("");
       if (request.issuers().stream().noneMatch(it -> isSameIssuer(it, issuer))) {
         throw authenticationFailure(
             issuer.isEmpty()
@@ -113,28 +129,33 @@ final class OAuthIssuerClient {
         body.path("expires_in").isNumber() || body.path("expires_in").isTextual()
             ? Optional.of(http.now().plusSeconds(Math.max(0, body.path("expires_in").asLong(0))))
             : Optional.empty(),
-        refresh.isEmpty() ? Optional.empty() : Optional.of(refresh));
+        refresh.isEmpty() ? Optional.empty() : Optional.of(refresh),
+        Optional.ofNullable(body.path("id_token").textValue()),
+        Optional.ofNullable(body.path("scope").textValue()));
   }
 
-  /** Returns the issuer claim of a JWT. No other part of the token is used. */
-  private static String issuerOf(String token) {
+  /** Returns the claims of a JWT that came straight from its issuer. Other tokens have none. */
+  static JsonNode claimsOf(String token) {
     var parts = token.split("\\.", -1);
-    if (parts.length != 3) {
-      return "";
-    }
     try {
-      return UntrustedJson.READER
-          .readTree(Base64.getUrlDecoder().decode(parts[1]))
-          .path("iss")
-          .asText("");
-    } catch (IllegalArgumentException | JsonProcessingException _) {
-      return "";
-    } catch (IOException _) {
-      return "";
+      return parts.length == 3
+          ? UntrustedJson.READER.readTree(Base64.getUrlDecoder().decode(parts[1]))
+          : Json.object();
+    } catch (IllegalArgumentException | IOException _) {
+      return Json.object();
     }
   }
 
-  private static boolean isSameIssuer(String one, String other) {
+  /** Returns the JSON in a response, or an empty object if it has none. */
+  static JsonNode bodyOf(OutboundResponse response) {
+    try {
+      return UntrustedJson.READER.readTree(response.text());
+    } catch (JsonProcessingException _) {
+      return Json.object();
+    }
+  }
+
+  static boolean isSameIssuer(String one, String other) {
     return one.replaceAll("/+$", "").equals(other.replaceAll("/+$", ""));
   }
 
@@ -142,8 +163,7 @@ final class OAuthIssuerClient {
    * Builds the error from the endpoint's response (RFC 6749, section 5.2). It includes nothing from
    * the request.
    */
-  private static CallException errorResponse(
-      HttpCallScope http, String source, OutboundResponse response) {
+  static CallException errorResponse(HttpCallScope http, String source, OutboundResponse response) {
     var detail = "%s answered %d: %s".formatted(source, response.status(), response.excerpt());
     return response.status() >= 500 || response.status() == 429
         ? CallException.failed(
@@ -151,7 +171,7 @@ final class OAuthIssuerClient {
         : CallException.failed("authentication", 401, detail);
   }
 
-  private static CallException authenticationFailure(String reason) {
+  static CallException authenticationFailure(String reason) {
     return CallException.failed("authentication", 401, reason);
   }
 

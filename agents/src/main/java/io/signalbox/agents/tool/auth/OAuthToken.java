@@ -4,7 +4,29 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** An access token issued by a token endpoint. */
-record OAuthToken(String token, Optional<Instant> expires, Optional<String> refreshToken) {
+record OAuthToken(
+    String token,
+    Optional<Instant> expires,
+    Optional<String> refreshToken,
+    Optional<String> idToken,
+    Optional<String> scope) {
+
+  /** Returns a token about which nothing else is known. */
+  static OAuthToken of(String token) {
+    return new OAuthToken(
+        token, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+  }
+
+  /** Returns a copy that keeps the parts which an issuer need not repeat in a refresh. */
+  OAuthToken succeeding(OAuthToken earlier) {
+    return new OAuthToken(
+        token,
+        expires,
+        refreshToken.or(earlier::refreshToken),
+        idToken.or(earlier::idToken),
+        scope);
+  }
+
   @Override
   public String toString() {
     return "Grant[expires=" + expires + "]";

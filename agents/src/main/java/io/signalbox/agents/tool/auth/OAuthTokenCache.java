@@ -75,18 +75,13 @@ public final class OAuthTokenCache {
     var refresh = entry.grant.flatMap(OAuthToken::refreshToken);
     if (refresh.isPresent()) {
       try {
-        return keepRefreshToken(
-            OAuthIssuerClient.requestToken(http, request, endpoint, refresh), refresh.get());
+        return OAuthIssuerClient.requestToken(http, request, endpoint, refresh)
+            .succeeding(entry.grant.orElseThrow());
       } catch (CallException _) {
         entry.grant = Optional.empty();
       }
     }
     return OAuthIssuerClient.requestToken(http, request, endpoint, Optional.empty());
-  }
-
-  private static OAuthToken keepRefreshToken(OAuthToken grant, String refresh) {
-    return new OAuthToken(
-        grant.token(), grant.expires(), grant.refreshToken().or(() -> Optional.of(refresh)));
   }
 
   private String endpoint(HttpCallScope http, OAuthTokenRequest request, Entry entry)

@@ -17,6 +17,7 @@ import java.util.Optional;
  */
 record OAuthTokenRequest(JsonNode options, boolean usesDiscovery) {
   static final String EXCHANGE = "urn:ietf:params:oauth:grant-type:token-exchange";
+  static final String JWT_BEARER = "urn:ietf:params:oauth:grant-type:jwt-bearer";
   private static final String WELL_KNOWN = "/.well-known/openid-configuration";
 
   static OAuthTokenRequest parse(JsonNode options, boolean usesDiscovery) throws CallException {
@@ -26,7 +27,7 @@ record OAuthTokenRequest(JsonNode options, boolean usesDiscovery) {
     }
     if (request.text("grant").equals("authorization_code")) {
       throw invalid(
-          "The grant authorization_code needs a person at a browser, so a workflow cannot use it.");
+          "The grant authorization_code needs a person at a browser, so a workflow cannot use it. Give the tool or server authentication: {user: {method: oauth}} instead.");
     }
     return request;
   }
@@ -84,6 +85,7 @@ record OAuthTokenRequest(JsonNode options, boolean usesDiscovery) {
         var token = refreshToken.isPresent() ? refreshToken.get() : subject("token");
         fields.add(new FormField("refresh_token", token));
       }
+      case JWT_BEARER -> fields.add(new FormField("assertion", subject("token")));
       case EXCHANGE -> {
         fields.add(new FormField("subject_token", subject("token")));
         fields.add(new FormField("subject_token_type", subject("type")));

@@ -141,6 +141,20 @@ public final class HttpCallScope {
     }
   }
 
+  /** Waits for another node's work, and fails if the deadline would pass. */
+  public void pause(Duration time) throws CallException {
+    if (clock.instant().plus(time).isAfter(deadline)) {
+      throw CallException.failed("timeout", 408, "The call timed out before the request was sent.");
+    }
+    try {
+      Thread.sleep(time);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw CallException.failed(
+          "communication", 503, "The call was interrupted because the gateway is stopping.");
+    }
+  }
+
   /** Returns the classifier for a request, depending on whether it writes. */
   OutcomeClassifier classifier(boolean writes) {
     return writes ? classifier : OutcomeClassifier.READ;

@@ -33,6 +33,7 @@ public final class HttpToolExecutor implements ToolExecutor {
   private final OutboundHttpTransport transport;
   private final Map<String, ToolCredential> credentials;
   private final SecretStore secretStore;
+  private final RequestAuthorization.Source users;
   private final BiFunction<Perform, ByteString, ByteString> maskBody;
 
   /**
@@ -45,8 +46,10 @@ public final class HttpToolExecutor implements ToolExecutor {
       OutboundHttpTransport transport,
       Map<String, ToolCredential> credentials,
       SecretStore secretStore,
+      RequestAuthorization.Source users,
       BiFunction<Perform, ByteString, ByteString> maskBody) {
     this.secretStore = secretStore;
+    this.users = users;
     this.maskBody = maskBody;
     this.transport = transport;
     this.credentials = Map.copyOf(credentials);
@@ -56,15 +59,16 @@ public final class HttpToolExecutor implements ToolExecutor {
   public Outcome send(Perform call) throws CallException {
     var tool = call.tool().orElseThrow();
     var masker = maskerFor(call);
+    var user = users.authorize(call);
     try {
       return masker.mask(
           HttpCallRunner.execute(
               transport.scope(call),
               buildCall(tool, call, masker),
-              RequestAuthorization.NONE,
-              body -> masker.mask(maskBody.apply(call, body))));
+              user,
+              body -> user.addTo(masker).mask(maskBody.apply(call, body))));
     } catch (CallException e) {
-      throw new CallException(masker.mask(e.outcome()));
+      throw new CallException(user.addTo(masker).mask(e.outcome()));
     }
   }
 
@@ -97,11 +101,14 @@ public final class HttpToolExecutor implements ToolExecutor {
     var headers = HttpRequestEncoder.headers(template.fill(tool.config().path("headers")));
     var masker = maskerFor(call);
     uri = addCredential(tool, uri, headers, masker);
+    var user = users.authorize(call);
     try {
-      return masker.mask(
-          HttpToolProbe.execute(transport.scope(call), OutboundRequest.get(uri, headers)));
+      var http = transport.scope(call);
+      var outcome =
+          HttpToolProbe.execute(http, user.apply(http, OutboundRequest.get(uri, headers)));
+      return user.addTo(masker).mask(outcome);
     } catch (CallException e) {
-      throw new CallException(masker.mask(e.outcome()));
+      throw new CallException(user.addTo(masker).mask(e.outcome()));
     }
   }
 

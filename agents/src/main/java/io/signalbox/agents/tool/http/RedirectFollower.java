@@ -106,6 +106,9 @@ public final class RedirectFollower {
       request = retry.get();
       response = http.send(request);
     }
+    if (isSameOrigin && (response.status() == 401 || response.status() == 403)) {
+      authorization.checkRefusal(request, response);
+    }
     return new LastExchange(request, response);
   }
 

@@ -1,6 +1,8 @@
 package io.signalbox.agents.tool.http;
 
+import io.signalbox.agents.tool.secrets.SecretMasker;
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.run.Perform;
 import java.util.Optional;
 
 /** Adds credentials to an outbound request. */
@@ -14,6 +16,21 @@ public interface RequestAuthorization {
 
   /** Returns the part of the header that follows the scheme, if it is known before sending. */
   Optional<String> parameter(HttpCallScope http) throws CallException;
+
+  /** Examines a final 401 or 403 response, and fails if a new consent would help. */
+  default void checkRefusal(OutboundRequest rejected, OutboundResponse response)
+      throws CallException {}
+
+  /** Adds the credentials that have been sent so far to the masker, and returns it. */
+  default SecretMasker addTo(SecretMasker masker) {
+    return masker;
+  }
+
+  /** Provides the authorization of a tool call. */
+  @FunctionalInterface
+  interface Source {
+    RequestAuthorization authorize(Perform call) throws CallException;
+  }
 
   /** Adds no credentials. */
   RequestAuthorization NONE =

@@ -19,21 +19,23 @@ import io.signalbox.protocol.tool.ToolRisk;
 import java.util.List;
 
 /** Executes the tools of imported OpenAPI services. It never follows a redirect. */
-public record OpenApiToolExecutor(OutboundHttpTransport transport, SecretStore secretStore)
+public record OpenApiToolExecutor(
+    OutboundHttpTransport transport, SecretStore secretStore, RequestAuthorization.Source users)
     implements ToolExecutor {
 
   @Override
   public Outcome send(Perform call) throws CallException {
     var masker = SecretMasker.forCall(secretStore, call);
+    var user = users.authorize(call);
     try {
       return masker.mask(
           HttpCallRunner.execute(
               transport.scope(call),
               prepare(call, masker),
-              RequestAuthorization.NONE,
-              masker::mask));
+              user,
+              body -> user.addTo(masker).mask(body)));
     } catch (CallException e) {
-      throw new CallException(masker.mask(e.outcome()));
+      throw new CallException(user.addTo(masker).mask(e.outcome()));
     }
   }
 

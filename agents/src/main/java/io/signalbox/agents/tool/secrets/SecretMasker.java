@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -28,6 +29,10 @@ public final class SecretMasker {
    * much ordinary text.
    */
   private static final int MIN_UNREFERENCED_LENGTH = 8;
+
+  private static final Pattern GRANT_TYPE =
+      Pattern.compile(
+          "authorization_code|client_credentials|implicit|password|refresh_token|urn:ietf:.*");
 
   private final SecretStore secretStore;
   private final String tag;
@@ -112,7 +117,10 @@ public final class SecretMasker {
 
   /** Adds a value that only this call knows and that must also be masked, such as a token. */
   public void addSensitiveValue(String value, String label) {
-    replacer.add(value, "__secret." + label + "__");
+    // The name of a standard OAuth grant is public, and errors must be able to show it.
+    if (!label.endsWith(".grant") || !GRANT_TYPE.matcher(value).matches()) {
+      replacer.add(value, "__secret." + label + "__");
+    }
   }
 
   /** Returns all values of a secret that a policy references as a whole. */

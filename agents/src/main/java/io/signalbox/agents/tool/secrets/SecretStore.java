@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.account.UserConnectionStore;
 import io.signalbox.protocol.connection.SecretOrigins;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.connection.TenantConnectionSource;
@@ -16,6 +17,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -47,6 +49,10 @@ public final class SecretStore {
     this.node = node;
     this.stored = stored;
     this.isPermitted = isPermitted;
+  }
+
+  public Optional<UserConnectionStore> users() {
+    return settings.users();
   }
 
   public TenantConnectionSource source() {

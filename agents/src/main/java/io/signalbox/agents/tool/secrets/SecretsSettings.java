@@ -2,6 +2,7 @@ package io.signalbox.agents.tool.secrets;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
+import io.signalbox.protocol.account.UserConnectionStore;
 import io.signalbox.protocol.connection.TenantConnectionSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
  * @param refresh the maximum age of values read from the directory
  * @param maxSecrets the maximum number of secrets
  * @param stored the secrets that tenants stored, which come last
+ * @param users the principals' own credentials; absent in a connector
  */
 public record SecretsSettings(
     Map<String, String> values,
@@ -29,7 +31,8 @@ public record SecretsSettings(
     Optional<Path> folder,
     Duration refresh,
     int maxSecrets,
-    TenantConnectionSource stored) {
+    TenantConnectionSource stored,
+    Optional<UserConnectionStore> users) {
   public SecretsSettings {
     values = Map.copyOf(values);
     environment = Map.copyOf(environment);
@@ -63,12 +66,15 @@ public record SecretsSettings(
         folder(config.getString("folder")),
         config.getDuration("refresh"),
         config.getInt("max-secrets"),
-        TenantConnectionSource.NONE);
+        TenantConnectionSource.NONE,
+        Optional.empty());
   }
 
   /** Returns a copy with another source of stored secrets. */
-  public SecretsSettings withStored(TenantConnectionSource source) {
-    return new SecretsSettings(values, prefix, environment, folder, refresh, maxSecrets, source);
+  public SecretsSettings withStored(
+      TenantConnectionSource source, Optional<UserConnectionStore> store) {
+    return new SecretsSettings(
+        values, prefix, environment, folder, refresh, maxSecrets, source, store);
   }
 
   private static Optional<Path> folder(String text) {

@@ -17,7 +17,15 @@ public final class TestSecrets {
   /** Returns a store with these secrets in its settings. */
   public static SecretStore of(Map<String, String> configured, TenantConnectionSource stored) {
     return new SecretStore(
-        new SecretsSettings(configured, "", Map.of(), Optional.empty(), Duration.ZERO, 10, stored),
+        new SecretsSettings(
+            configured,
+            "",
+            Map.of(),
+            Optional.empty(),
+            Duration.ZERO,
+            10,
+            stored,
+            Optional.empty()),
         InstantSource.system());
   }
 }

@@ -2,6 +2,7 @@ package io.signalbox.http.rest.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.account.UserAuthentication;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.Locale;
@@ -32,7 +33,9 @@ final class McpCredentialValidator {
     }
     JsonNode policy = http.authentication().orElseGet(Json::object);
     for (var scheme : policy.properties()) {
-      if (!SCHEMES.contains(scheme.getKey())) {
+      if (scheme.getKey().equals("user")) {
+        var _ = UserAuthentication.parse(fields.nestedObject("authentication"));
+      } else if (!SCHEMES.contains(scheme.getKey())) {
         fields.addError("authentication", "has the unknown scheme '" + scheme.getKey() + "'");
       } else if (!scheme.getValue().path("use").isTextual() || scheme.getValue().size() != 1) {
         fields

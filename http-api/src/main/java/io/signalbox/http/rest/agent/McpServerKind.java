@@ -14,6 +14,7 @@ import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.http.rest.support.DefinitionCredentials;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
@@ -80,6 +81,8 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
   public CatalogReply.Saved store(
       ResourceContext context, String name, McpServerDefinition server) {
     secrets.require(context.call(), server.reach().secretReferences());
+    ConnectionTarget.of(name, server.reach())
+        .ifPresent(it -> UserAuthenticationCheck.require(context, secrets, it));
     var stored = ask(context, to -> new CatalogCommand.PutMcpServer(context.tenant(), server, to));
     return new CatalogReply.Saved(stored.getFirst(), false);
   }

@@ -8,6 +8,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.account.UserAuthentication;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.openapi.ImportedDocument;
 import io.signalbox.protocol.openapi.ImportedOperation;
@@ -126,7 +127,14 @@ record OpenApiImport(
   }
 
   private ImportedDocument read(JsonNode document) {
-    return importer.read(text(document), service.url().map(URI::create), service.placement());
+    return importer.read(
+        text(document),
+        service.url().map(URI::create),
+        service
+            .authentication()
+            .flatMap(UserAuthentication::of)
+            .map(UserAuthentication::placement)
+            .or(service::placement));
   }
 
   /** A stored base URL stays, so that a changed document cannot send the secret elsewhere. */

@@ -16,6 +16,7 @@ import io.signalbox.http.rest.support.DefinitionCredentials;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogReply.PinnedService;
@@ -86,6 +87,8 @@ public record OpenApiServiceKind(OpenApiImporter importer, SecretUseCheck secret
     OpenApiImport.Prepared it =
         new OpenApiImport(importer, spec.service(), spec.source(), findPinned(context, name))
             .prepare();
+    ConnectionTarget.of(it.tools().getFirst())
+        .ifPresent(target -> UserAuthenticationCheck.require(context, secrets, target));
     var catalog = context.modules().catalogFor(context.call());
     return join(
         catalog.ask(

@@ -83,7 +83,8 @@ public final class OpenApiServiceParser {
         CredentialPlacement.parse(fields),
         fields.matching("prefix", PREFIX, "must be empty or like 'shop.'").orElse(name + "."),
         timeout(fields).orElse(DEFAULT_TIMEOUT),
-        rules(fields));
+        rules(fields),
+        UserAuthenticationCheck.parse(fields, "secret"));
   }
 
   static boolean isBaseUrl(String text) {

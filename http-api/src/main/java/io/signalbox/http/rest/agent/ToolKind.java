@@ -12,6 +12,7 @@ import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -93,7 +94,8 @@ public record ToolKind(ToolSources sources, ToolHealth.Source health, SecretUseC
   @Override
   public ObjectNode describe(ResourceContext context, String name) {
     ObjectNode json = ResourceKind.super.describe(context, name);
-    if (json.path("config").has("authentication")) {
+    if (json.path("config").has("authentication")
+        && !json.at("/config/authentication").has("user")) {
       json.put("notice", "Calls do not use config.authentication; " + CREDENTIAL_REMEDY + ".");
     }
     health.of(context.tenant(), name).ifPresent(it -> json.set("health", Json.tree(it)));
@@ -114,6 +116,8 @@ public record ToolKind(ToolSources sources, ToolHealth.Source health, SecretUseC
   public CatalogReply.Saved store(ResourceContext context, String name, ToolDefinition tool) {
     String secret = tool.config().at("/credential/secret").textValue();
     secrets.require(context.call(), Stream.ofNullable(secret).toList());
+    ConnectionTarget.of(tool)
+        .ifPresent(it -> UserAuthenticationCheck.require(context, secrets, it));
     Permissions rights = context.call().caller().rights();
     return context.save(
         to -> new CatalogCommand.PutTool(context.tenant(), tool, Json.tree(tool), rights, to));
@@ -139,7 +143,11 @@ public record ToolKind(ToolSources sources, ToolHealth.Source health, SecretUseC
     Optional<ApprovalPolicy> approval = ApprovalPolicyParser.parse(fields, approvers);
     Optional<JsonNode> config = fields.object("config");
     JsonFieldReader configFields = fields.openObject("config");
-    for (String field : IGNORED_CONFIG) {
+    boolean isPersonal = config.filter(it -> it.path("authentication").has("user")).isPresent();
+    if (isPersonal) {
+      UserAuthenticationCheck.validateTool(fields, kind, config.orElseThrow());
+    }
+    for (String field : isPersonal ? List.of("secrets") : IGNORED_CONFIG) {
       if (configFields.any(field).isPresent()) {
         configFields.addError(field, "is not supported by tools; " + CREDENTIAL_REMEDY);
       }

@@ -15,7 +15,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * Renders the HTML pages behind approval links. The pages have no scripts and no external
  * resources, and all text is escaped.
  */
-final class ApprovalLinkPage {
+public final class ApprovalLinkPage {
   private static final List<HttpHeader> SECURITY_HEADERS =
       List.of(
           RawHeader.create(
@@ -89,7 +89,7 @@ final class ApprovalLinkPage {
   }
 
   /** Renders the reason why no decision can be made. */
-  static ApiResponse errorPage(int status, String title, String text) {
+  public static ApiResponse errorPage(int status, String title, String text) {
     return page(status, title, "<h1>" + escapeHtml(title) + "</h1><p>" + escapeHtml(text) + "</p>");
   }
 

@@ -47,9 +47,18 @@ public final class LiveExchanges implements Extension {
   /** The cluster role of every node that reads the call log and understands leased budgets. */
   public static final String CALL_LOG_ROLE = "call-log";
 
+  /** The cluster role of every node that calls tools under their owners' own accounts. */
+  public static final String CONNECTIONS_ROLE = "user-connections";
+
   /** The roles that only tell the nodes of this version from earlier ones. */
   public static final List<String> VERSION_ROLES =
-      List.of(CLUSTER_ROLE, LOCAL_CALLS_ROLE, REPLAY_ROLE, QUESTIONS_ROLE, CALL_LOG_ROLE);
+      List.of(
+          CLUSTER_ROLE,
+          LOCAL_CALLS_ROLE,
+          REPLAY_ROLE,
+          QUESTIONS_ROLE,
+          CALL_LOG_ROLE,
+          CONNECTIONS_ROLE);
 
   private static final Logger LOG = LoggerFactory.getLogger(LiveExchanges.class);
   private static final String RELAY_NAME = "signalbox-model-exchanges";
@@ -121,6 +130,11 @@ public final class LiveExchanges implements Extension {
   /** Returns whether every node can answer for a call that has no run. */
   public boolean allNodesReadCallLog() {
     return members().allMatch(it -> it.hasRole(CALL_LOG_ROLE) || isSelf(it));
+  }
+
+  /** Returns whether every node understands {@code authentication.user}. */
+  public boolean allNodesUseConnections() {
+    return members().allMatch(it -> it.hasRole(CONNECTIONS_ROLE) || isSelf(it));
   }
 
   /** Returns whether every node reports, decides and rewrites local tool calls. */

@@ -1,0 +1,114 @@
+package io.signalbox.agents.tool.auth;
+
+import io.signalbox.agents.tool.http.HttpCallScope;
+import io.signalbox.agents.tool.secrets.SecretMasker;
+import io.signalbox.agents.tool.secrets.SecretStore;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.account.ConnectionTarget;
+import io.signalbox.protocol.account.IssuerSettings;
+import io.signalbox.protocol.account.UserAuthentication;
+import io.signalbox.protocol.account.UserConnectionStore;
+import io.signalbox.protocol.account.UserConnectionStore.Stored;
+import io.signalbox.protocol.connection.SecretValue;
+import io.signalbox.protocol.run.Outcome;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Refreshes and exchanges the tokens of one connection, while this node holds its lease. It has its
+ * own deadline, because a call that gave up early would lose a rotated refresh token.
+ */
+record ConnectionRenewer(
+    UserConnectionStore store, SecretStore secrets, HttpCallScope http, ConnectionTarget target) {
+  static final Duration TIMEOUT = Duration.ofSeconds(15);
+  static final Duration LEASE = TIMEOUT.multipliedBy(2);
+
+  private static final String TOKEN_TYPE = "urn:ietf:params:oauth:token-type:";
+
+  /** Stores new tokens, or marks the connection as expired if only a new consent can help. */
+  void renew(Stored stored) throws CallException {
+    ConnectionTokens tokens = ConnectionTokens.of(stored);
+    boolean exchanges = target.authentication().provider().isPresent();
+    try {
+      Optional<String> refresh = tokens.granted().refreshToken();
+      if (refresh.isPresent()) {
+        OAuthToken fresh =
+            request(
+                    tokens.client().orElseThrow(),
+                    Map.of("grant_type", "refresh_token", "refresh_token", refresh.get()))
+                .succeeding(tokens.granted());
+        tokens = tokens.with(fresh, Optional.of(fresh).filter(_ -> !exchanges), http.now());
+      } else if (!exchanges || tokens.granted().expires().filter(http.now()::isAfter).isPresent()) {
+        store.expire(stored);
+        return;
+      }
+      if (exchanges) {
+        OAuthToken access = exchange(stored.connection().key().tenant(), tokens.granted());
+        tokens = tokens.with(tokens.granted(), Optional.of(access), http.now());
+      }
+    } catch (CallException e) {
+      if (!(e.outcome() instanceof Outcome.Failed it
+          && it.errorCode() == ErrorCode.CONNECTION_REQUIRED)) {
+        throw e;
+      }
+      store.expire(stored);
+    } finally {
+      // A rotated refresh token is kept even if the exchange after it has failed.
+      store.finishRenewal(stored, SecretValue.ofJson(tokens));
+    }
+  }
+
+  /** Exchanges the provider's token for the target's (RFC 8693), through an ID-JAG if required. */
+  OAuthToken exchange(String tenant, OAuthToken subject) throws CallException {
+    UserAuthentication settings = target.authentication();
+    IssuerDiscovery discovery = new IssuerDiscovery(http);
+    UpstreamClientRegistry clients = new UpstreamClientRegistry(store, tenant, target);
+    IssuerSettings providerSettings = settings.provider().orElseThrow();
+    UpstreamOAuthClient provider =
+        clients.configured(providerSettings, discovery.find(providerSettings));
+    if (settings.method() == UserAuthentication.Method.EXCHANGE) {
+      return request(
+          provider,
+          Map.of(
+              "grant_type",
+              OAuthTokenRequest.EXCHANGE,
+              "subject_token",
+              subject.token(),
+              "subject_token_type",
+              TOKEN_TYPE + "access_token",
+              settings.audience().isPresent() ? "audience" : "resource",
+              settings.audience().orElse(target.url()),
+              "scope",
+              String.join(" ", settings.server().scopes())));
+    }
+    IssuerMetadata issuer = discovery.find(target);
+    UpstreamOAuthClient client = clients.configured(settings.server(), issuer);
+    OAuthToken grant =
+        request(
+            provider,
+            Map.of(
+                "grant_type",
+                OAuthTokenRequest.EXCHANGE,
+                "requested_token_type",
+                TOKEN_TYPE + "id-jag",
+                "subject_token",
+                subject.idToken().orElse(subject.token()),
+                "subject_token_type",
+                TOKEN_TYPE + "id_token",
+                "audience",
+                issuer.issuer(),
+                "resource",
+                issuer.resource().orElse(target.url()),
+                "scope",
+                String.join(" ", issuer.scopes())));
+    return request(
+        client, Map.of("grant_type", OAuthTokenRequest.JWT_BEARER, "assertion", grant.token()));
+  }
+
+  private OAuthToken request(UpstreamOAuthClient client, Map<String, String> grant)
+      throws CallException {
+    return client.requestToken(http, SecretMasker.empty(secrets), grant);
+  }
+}

@@ -1,0 +1,325 @@
+package io.signalbox.agents.tool.auth;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.tool.http.HttpCallScope;
+import io.signalbox.agents.tool.http.HttpRequestEncoder;
+import io.signalbox.agents.tool.http.OutboundHttpTransport;
+import io.signalbox.agents.tool.secrets.SecretMasker;
+import io.signalbox.agents.tool.secrets.SecretStore;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.agents.tool.support.ErrorExcerpt;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.Sha256;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.account.ConnectionKey;
+import io.signalbox.protocol.account.ConnectionService;
+import io.signalbox.protocol.account.ConnectionTarget;
+import io.signalbox.protocol.account.IssuerSettings;
+import io.signalbox.protocol.account.UserConnection;
+import io.signalbox.protocol.account.UserConnectionStore;
+import io.signalbox.protocol.connection.SecretValue;
+import io.signalbox.protocol.run.Outcome;
+import java.net.URI;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes connections from personal tokens and from OAuth consents (authorization code with PKCE). An
+ * unfinished consent is stored under its principal, so no other principal can complete it.
+ */
+public record ConsentService(
+    UserConnectionStore store, SecretStore secrets, Supplier<OutboundHttpTransport> transports)
+    implements ConnectionService {
+  private static final Logger LOG = LoggerFactory.getLogger(ConsentService.class);
+  private static final SecureRandom RANDOM = new SecureRandom();
+  private static final Duration CONSENT_TIME = Duration.ofMinutes(15);
+  private static final String PENDING = "consent|";
+
+  /** A consent for which the browser is at the issuer. */
+  record Pending(
+      String stateHash,
+      SecretValue verifier,
+      String redirectUri,
+      UpstreamOAuthClient client,
+      ConnectionTarget target,
+      List<String> scopes,
+      Instant expires) {
+    Pending {
+      scopes = List.copyOf(scopes);
+    }
+  }
+
+  @Override
+  public UserConnection connect(Principal caller, ConnectionTarget target, SecretValue token) {
+    return execute(
+        http -> save(http, caller, target, OAuthToken.of(token.text()), Optional.empty()));
+  }
+
+  @Override
+  public URI beginConsent(Principal caller, ConnectionTarget target, String publicUrl) {
+    return execute(
+        http -> {
+          UpstreamOAuthClient client = chooseClient(http, caller, target, publicUrl);
+          String state = target.name() + "~" + randomText();
+          Pending pending =
+              new Pending(
+                  Sha256.hex(state),
+                  new SecretValue(randomText()),
+                  publicUrl + RETURN_PATH,
+                  client,
+                  target,
+                  chooseScopes(caller, target, client.issuer()),
+                  http.now().plus(CONSENT_TIME));
+          ObjectNode query =
+              Json.object()
+                  .put("response_type", "code")
+                  .put("client_id", client.id(masker(caller.tenant())))
+                  .put("redirect_uri", pending.redirectUri())
+                  .put("state", state)
+                  .put("code_challenge", encode(Sha256.of(pending.verifier().text())))
+                  .put("code_challenge_method", "S256");
+          client.issuer().resource().ifPresent(it -> query.put("resource", it));
+          if (!pending.scopes().isEmpty()) {
+            query.put("scope", String.join(" ", pending.scopes()));
+          }
+          updatePending(caller, target.name(), _ -> Optional.of(SecretValue.ofJson(pending)));
+          return HttpRequestEncoder.uri(client.issuer().endpoint("authorization"), query);
+        });
+  }
+
+  private UpstreamOAuthClient chooseClient(
+      HttpCallScope http, Principal caller, ConnectionTarget target, String publicUrl)
+      throws CallException {
+    Optional<IssuerSettings> provider = target.authentication().provider();
+    IssuerSettings settings = provider.orElse(target.authentication().server());
+    IssuerDiscovery discovery = new IssuerDiscovery(http);
+    IssuerMetadata issuer =
+        provider.isPresent() ? discovery.find(settings) : discovery.find(target);
+    if (settings.issuer().isEmpty() && !issuer.supports("code_challenge_methods", "S256")) {
+      throw OAuthTokenRequest.invalid(
+          "The issuer %s does not state that it supports PKCE. If it does, name it in authentication.user.issuer."
+              .formatted(issuer.issuer()));
+    }
+    Optional<String> failedId =
+        updatePending(caller, target.name(), UnaryOperator.identity())
+            .map(it -> it.client().registered().get("id"));
+    return new UpstreamClientRegistry(store, caller.tenant(), target)
+        .choose(http, settings, issuer, publicUrl, failedId);
+  }
+
+  /** A further consent keeps the earlier scopes, so that the tools which worked continue to. */
+  private List<String> chooseScopes(
+      Principal caller, ConnectionTarget target, IssuerMetadata issuer) {
+    Set<String> scopes = new LinkedHashSet<>(issuer.scopes());
+    store
+        .find(keyOf(caller, target))
+        .filter(it -> it.connection().binding().equals(target.binding()))
+        .ifPresent(
+            it -> {
+              scopes.addAll(ConnectionTokens.of(it).requested());
+              scopes.addAll(it.connection().scopes().missing());
+            });
+    if (target.authentication().provider().isPresent()) {
+      scopes.add("openid");
+    }
+    // On its own, this scope would replace the issuer's default ones.
+    if (!scopes.isEmpty() && issuer.supports("scopes", "offline_access")) {
+      scopes.add("offline_access");
+    }
+    return List.copyOf(scopes);
+  }
+
+  @Override
+  public UserConnection completeConsent(Principal caller, Map<String, String> response) {
+    Pending pending = takePending(caller, response.getOrDefault("state", ""));
+    IssuerMetadata issuer = pending.client().issuer();
+    // RFC 9207: a code of another issuer must not be sent to this one.
+    if ((response.containsKey("iss") || issuer.supports("authorization_response_iss_parameter"))
+        && !issuer.issuer().equals(response.get("iss"))) {
+      throw refuse("The response does not come from the issuer " + issuer.issuer() + ".");
+    }
+    String code = response.get("code");
+    if (code == null) {
+      throw refuse(
+          "The issuer did not grant access (%s)."
+              .formatted(
+                  ErrorExcerpt.of(
+                      response.getOrDefault(
+                          "error_description", response.getOrDefault("error", "no code")))));
+    }
+    var grant =
+        Map.of(
+            "grant_type",
+            "authorization_code",
+            "code",
+            code,
+            "redirect_uri",
+            pending.redirectUri(),
+            "code_verifier",
+            pending.verifier().text());
+    return execute(
+        http ->
+            save(
+                http,
+                caller,
+                pending.target(),
+                pending.client().requestToken(http, masker(caller.tenant()), grant),
+                Optional.of(pending)));
+  }
+
+  private Pending takePending(Principal caller, String state) {
+    Predicate<Pending> matches = it -> it.stateHash().equals(Sha256.hex(state));
+    return updatePending(
+            caller,
+            state.split("~", 2)[0],
+            stored -> stored.filter(it -> !matches.test(it.parse(Pending.class))))
+        .filter(matches)
+        .filter(it -> Instant.now().isBefore(it.expires()))
+        .orElseThrow(
+            () ->
+                refuse(
+                    "This consent was not begun by %s, or it has been used or has expired."
+                        .formatted(caller.id())));
+  }
+
+  private Optional<Pending> updatePending(
+      Principal caller, String server, UnaryOperator<Optional<SecretValue>> change) {
+    return store
+        .getAndUpdate(caller.tenant(), caller.id(), PENDING + server, change)
+        .map(it -> it.parse(Pending.class));
+  }
+
+  /** The first exchange happens here, where the person can see why it fails. */
+  private UserConnection save(
+      HttpCallScope http,
+      Principal caller,
+      ConnectionTarget target,
+      OAuthToken granted,
+      Optional<Pending> consent)
+      throws CallException {
+    OAuthToken access =
+        target.authentication().provider().isEmpty()
+            ? granted
+            : new ConnectionRenewer(store, secrets.forTenant(caller.tenant()), http, target)
+                .exchange(caller.tenant(), granted);
+    List<String> requested = consent.map(Pending::scopes).orElse(List.of());
+    // The claims of a personal token are the caller's own words, so they name no account.
+    JsonNode claims =
+        consent
+            .map(_ -> OAuthIssuerClient.claimsOf(granted.idToken().orElse(granted.token())))
+            .orElseGet(Json::object);
+    String id =
+        Sha256.hexOfLines(
+                caller.tenant(),
+                caller.id(),
+                target.name(),
+                target.binding(),
+                consent.map(it -> it.client().issuer().issuer()).orElse(""),
+                claims.path("sub").asText(randomText()))
+            .substring(0, 32);
+    String account =
+        Stream.of("email", "preferred_username", "sub")
+            .map(it -> claims.path(it).asText(""))
+            .filter(it -> it.matches("\\P{C}{1,200}"))
+            .findFirst()
+            .orElse((consent.isPresent() ? "account " : "personal token ") + id.substring(0, 8));
+    var connection =
+        new UserConnection(
+            keyOf(caller, target),
+            id,
+            account,
+            target.binding(),
+            false,
+            new UserConnection.Scopes(
+                access.scope().map(AuthChallenge::splitScopes).orElse(requested), List.of()),
+            http.now().truncatedTo(ChronoUnit.MICROS),
+            Optional.empty());
+    var tokens =
+        new ConnectionTokens(
+            granted, consent.map(Pending::client), Optional.of(access), http.now(), requested);
+    store.save(
+        connection,
+        SecretValue.ofJson(tokens),
+        caller.rights().allowsInAllNamespaces("admin:mcp-server:write"));
+    return connection;
+  }
+
+  @Override
+  public void revoke(UserConnectionStore.Stored deleted) {
+    ConnectionKey key = deleted.connection().key();
+    ConnectionTokens tokens = ConnectionTokens.of(deleted);
+    if (tokens.client().isEmpty()) {
+      return;
+    }
+    try (OutboundHttpTransport transport = transports.get()) {
+      tokens
+          .client()
+          .get()
+          .revoke(transport.scope(Duration.ofSeconds(5)), masker(key.tenant()), tokens.granted());
+    } catch (CallException e) {
+      LOG.warn(
+          "The tokens of {} for '{}' were destroyed, but not revoked at their issuer: {}",
+          key.principal(),
+          key.server(),
+          e.getMessage());
+    }
+  }
+
+  private interface IssuerRequests<T> {
+    T send(HttpCallScope http) throws CallException;
+  }
+
+  private <T> T execute(IssuerRequests<T> requests) {
+    try (OutboundHttpTransport transport = transports.get()) {
+      return requests.send(transport.scope(ConnectionRenewer.TIMEOUT).withMaxBytes(1 << 20));
+    } catch (CallException e) {
+      String reason =
+          e.outcome() instanceof Outcome.Failed it
+              ? it.detail()
+              : "The issuer did not answer in time.";
+      throw RefusalException.conflict("The account cannot be connected. " + reason);
+    }
+  }
+
+  private SecretMasker masker(String tenant) throws CallException {
+    return SecretMasker.empty(secrets.forTenant(tenant));
+  }
+
+  private static ConnectionKey keyOf(Principal caller, ConnectionTarget target) {
+    return new ConnectionKey(caller.tenant(), caller.id(), target.name());
+  }
+
+  private static RefusalException refuse(String reason) {
+    return new RefusalException(
+        new Refusal.NotAllowed(reason + " Connect the account again.", "consent")
+            .withCode(ErrorCode.PERMISSION_DENIED));
+  }
+
+  private static String randomText() {
+    byte[] bytes = new byte[32];
+    RANDOM.nextBytes(bytes);
+    return encode(bytes);
+  }
+
+  private static String encode(byte[] bytes) {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+  }
+}

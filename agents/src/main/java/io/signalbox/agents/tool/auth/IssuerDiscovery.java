@@ -1,0 +1,184 @@
+package io.signalbox.agents.tool.auth;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.tool.http.HttpCallScope;
+import io.signalbox.agents.tool.http.HttpRequestEncoder;
+import io.signalbox.agents.tool.http.OutboundRequest;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.account.ConnectionTarget;
+import io.signalbox.protocol.account.IssuerSettings;
+import io.signalbox.protocol.connection.SecretOrigins;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds the authorization server of a resource, in the order that the MCP specification prescribes
+ * (RFC 9728, RFC 8414). It refuses metadata that describes another resource or issuer.
+ */
+record IssuerDiscovery(HttpCallScope http) {
+  private static final String RESOURCE = "/.well-known/oauth-protected-resource";
+  private static final String OAUTH = "/.well-known/oauth-authorization-server";
+  private static final String OPENID = "/.well-known/openid-configuration";
+
+  /** Finds an issuer that the settings name. */
+  IssuerMetadata find(IssuerSettings settings) throws CallException {
+    String issuer = settings.issuer().orElseThrow();
+    ObjectNode configured = Json.object().put("issuer", issuer);
+    settings.endpoints().forEach(configured::put);
+    return new IssuerMetadata(
+        settings.endpoints().isEmpty()
+            ? readIssuer(issuer).orElseThrow(() -> noMetadata(issuer))
+            : configured,
+        Optional.empty(),
+        settings.scopes());
+  }
+
+  /** Finds the issuer of a target's own tokens. */
+  IssuerMetadata find(ConnectionTarget target) throws CallException {
+    IssuerSettings settings = target.authentication().server();
+    if (!settings.endpoints().isEmpty()) {
+      return new IssuerMetadata(
+          find(settings).document(), defaultResource(target), settings.scopes());
+    }
+    URI url = parse(target.url());
+    AuthChallenge challenge = target.isMcpServer() ? requestChallenge(url) : AuthChallenge.NONE;
+    JsonNode resource = readResource(url, challenge);
+    Optional<String> named =
+        settings
+            .issuer()
+            .or(() -> Optional.ofNullable(resource.at("/authorization_servers/0").textValue()));
+    String issuer = named.orElse(SecretOrigins.of(url));
+    requireNoDowngrade(url, issuer);
+    JsonNode document =
+        readIssuer(issuer)
+            .or(
+                () ->
+                    Optional.of(defaultEndpoints(issuer))
+                        .filter(_ -> named.isEmpty() && target.isMcpServer()))
+            .orElseThrow(() -> noMetadata(issuer));
+    return new IssuerMetadata(
+        document,
+        Optional.ofNullable(resource.path("resource").textValue())
+            .or(() -> defaultResource(target)),
+        Stream.of(settings.scopes(), challenge.scopes())
+            .filter(it -> !it.isEmpty())
+            .findFirst()
+            .orElseGet(
+                () ->
+                    resource
+                        .path("scopes_supported")
+                        .valueStream()
+                        .map(JsonNode::asText)
+                        .toList()));
+  }
+
+  private static Optional<String> defaultResource(ConnectionTarget target) {
+    return Optional.of(target.url()).filter(_ -> target.isMcpServer());
+  }
+
+  /** The request lists tools, because some servers let anybody initialize. */
+  private AuthChallenge requestChallenge(URI url) throws CallException {
+    var headers =
+        Map.of(
+            "Accept",
+            List.of("application/json, text/event-stream"),
+            "Content-Type",
+            List.of("application/json"));
+    var body = Json.object().put("jsonrpc", "2.0").put("id", 1).put("method", "tools/list");
+    return AuthChallenge.bearerOf(
+        http.send(
+            new OutboundRequest(
+                "POST", url, headers, Optional.of(HttpRequestEncoder.json(body)), false)));
+  }
+
+  private JsonNode readResource(URI url, AuthChallenge challenge) throws CallException {
+    String root = SecretOrigins.of(url) + RESOURCE;
+    String first = challenge.parameter("resource_metadata").orElse(root + pathOf(url));
+    requireNoDowngrade(url, first);
+    Optional<JsonNode> found = readFirst("resource", first, root + pathOf(url), root);
+    if (found.isPresent()) {
+      URI named = parse(found.get().path("resource").asText());
+      if (!SecretOrigins.of(named).equals(SecretOrigins.of(url))
+          || !(pathOf(url) + "/").startsWith(pathOf(named) + "/")) {
+        throw OAuthTokenRequest.invalid(
+            "The server's metadata describes another resource, %s. Correct the server's address."
+                .formatted(named));
+      }
+    }
+    return found.orElseGet(Json::object);
+  }
+
+  private Optional<JsonNode> readIssuer(String issuer) throws CallException {
+    URI uri = parse(issuer);
+    String origin = SecretOrigins.of(uri);
+    String path = pathOf(uri);
+    Optional<JsonNode> found =
+        readFirst("issuer", origin + OAUTH + path, origin + OPENID + path, origin + path + OPENID);
+    if (found.isPresent()) {
+      String stated = found.get().path("issuer").asText();
+      if (!OAuthIssuerClient.isSameIssuer(stated, issuer)) {
+        throw OAuthTokenRequest.invalid(
+            "The metadata of %s belongs to another issuer, %s.".formatted(issuer, stated));
+      }
+      for (String name : List.of("authorization", "token", "registration", "revocation")) {
+        requireNoDowngrade(uri, found.get().path(name + "_endpoint").asText(issuer));
+      }
+    }
+    return found;
+  }
+
+  /** Returns the first document that has the field. An outage must not look like its absence. */
+  private Optional<JsonNode> readFirst(String field, String... addresses) throws CallException {
+    for (String address : Stream.of(addresses).distinct().toList()) {
+      var response =
+          http.send(
+              OutboundRequest.get(parse(address), Map.of("Accept", List.of("application/json"))));
+      if (Set.of(429, 500, 502, 503, 504).contains(response.status())) {
+        throw OAuthIssuerClient.errorResponse(http, address, response);
+      }
+      JsonNode document = OAuthIssuerClient.bodyOf(response);
+      if (response.isSuccess() && document.path(field).isTextual()) {
+        return Optional.of(document);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the endpoints that revision 2025-03-26 defines for a server without metadata. */
+  private static JsonNode defaultEndpoints(String origin) {
+    ObjectNode document =
+        Json.object()
+            .put("issuer", origin)
+            .put("authorization_endpoint", origin + "/authorize")
+            .put("token_endpoint", origin + "/token")
+            .put("registration_endpoint", origin + "/register");
+    document.putArray("code_challenge_methods_supported").add("S256");
+    return document;
+  }
+
+  private static void requireNoDowngrade(URI source, String address) throws CallException {
+    if (parse(address).getScheme().equals("http") && source.getScheme().equals("https")) {
+      throw OAuthTokenRequest.invalid("The OAuth address " + address + " must use https.");
+    }
+  }
+
+  private static CallException noMetadata(String issuer) {
+    return OAuthTokenRequest.invalid(
+        issuer
+            + " publishes no OAuth metadata. Set issuer, authorizationUrl and tokenUrl in authentication.user.");
+  }
+
+  private static String pathOf(URI uri) {
+    return uri.getRawPath().replaceAll("/+$", "");
+  }
+
+  private static URI parse(String address) throws CallException {
+    return HttpRequestEncoder.uri(address, Json.object());
+  }
+}

@@ -1,0 +1,127 @@
+package io.signalbox.agents.tool.auth;
+
+import io.signalbox.agents.tool.auth.OAuthTokenRequest.FormField;
+import io.signalbox.agents.tool.http.HttpCallScope;
+import io.signalbox.agents.tool.http.OutboundResponse;
+import io.signalbox.agents.tool.secrets.SecretMasker;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The gateway as a client of one issuer. It is stored with the tokens that it obtained, so they
+ * return only to that issuer.
+ *
+ * @param secret the secret that holds a configured client; it is read at each use
+ * @param registered otherwise the client's {@code id}, {@code secret} and {@code authentication}
+ */
+record UpstreamOAuthClient(
+    IssuerMetadata issuer, Optional<String> secret, Map<String, String> registered) {
+  private static final Set<String> DEAD_GRANT =
+      Set.of(
+          "invalid_grant",
+          "invalid_token",
+          "invalid_refresh_token",
+          "bad_refresh_token",
+          "access_denied");
+  private static final Set<String> DEAD_CLIENT = Set.of("invalid_client", "unauthorized_client");
+  private static final Set<String> CONFIDENTIAL =
+      Set.of("code", "refresh_token", "subject_token", "assertion", "token");
+
+  UpstreamOAuthClient {
+    registered = Map.copyOf(registered);
+  }
+
+  String id(SecretMasker masker) throws CallException {
+    return authenticate(masker).client("id");
+  }
+
+  /**
+   * Requests a token. The failure has the code {@code connection-required} if the grant is dead.
+   */
+  OAuthToken requestToken(HttpCallScope http, SecretMasker masker, Map<String, String> grant)
+      throws CallException {
+    Map<String, String> form = new TreeMap<>(grant);
+    issuer.resource().ifPresent(it -> form.putIfAbsent("resource", it));
+    OutboundResponse response = post(http, masker, "token", form);
+    try {
+      return OAuthIssuerClient.readToken(
+          http, authenticate(masker), issuer.endpoint("token"), response);
+    } catch (CallException e) {
+      String error = OAuthIssuerClient.bodyOf(response).path("error").asText();
+      // A wrong secret of a configured client is corrected once, and must not end every connection.
+      boolean isDead =
+          DEAD_GRANT.contains(error) || (secret.isEmpty() && DEAD_CLIENT.contains(error));
+      var masked = new CallException(masker.mask(e.outcome()));
+      throw isDead ? masked.withCode(ErrorCode.CONNECTION_REQUIRED) : masked;
+    }
+  }
+
+  /** Revokes a grant (RFC 7009), if the issuer offers that. */
+  void revoke(HttpCallScope http, SecretMasker masker, OAuthToken grant) throws CallException {
+    if (issuer.findEndpoint("revocation").isEmpty()) {
+      return;
+    }
+    var response =
+        post(
+            http,
+            masker,
+            "revocation",
+            Map.of(
+                "token",
+                grant.refreshToken().orElse(grant.token()),
+                "token_type_hint",
+                grant.refreshToken().isPresent() ? "refresh_token" : "access_token"));
+    if (!response.isSuccess()) {
+      throw OAuthIssuerClient.authenticationFailure(
+          "The issuer answered " + response.status() + ".");
+    }
+  }
+
+  private OutboundResponse post(
+      HttpCallScope http, SecretMasker masker, String endpoint, Map<String, String> form)
+      throws CallException {
+    List<FormField> fields =
+        form.entrySet().stream()
+            .filter(it -> !it.getValue().isEmpty())
+            .map(it -> new FormField(it.getKey(), it.getValue()))
+            .toList();
+    fields.stream()
+        .filter(it -> CONFIDENTIAL.contains(it.name()))
+        .forEach(it -> masker.addUnreferencedValue(it.value(), it.name()));
+    return OAuthIssuerClient.post(
+        http.boundBy(masker), authenticate(masker), issuer.endpoint(endpoint), fields);
+  }
+
+  private OAuthTokenRequest authenticate(SecretMasker masker) throws CallException {
+    Map<String, String> client =
+        new HashMap<>(secret.isPresent() ? masker.fields(secret.get()) : registered);
+    if (!client.containsKey("id")) {
+      throw OAuthTokenRequest.invalid(
+              "The secret '%s' must be a JSON object with the OAuth client's id and secret."
+                  .formatted(secret.orElse("")))
+          .withCode(ErrorCode.SECRET_INVALID);
+    }
+    masker.addUnreferencedValue(client.getOrDefault("secret", ""), "client");
+    client.putIfAbsent(
+        "authentication",
+        client.containsKey("secret")
+            ? issuer
+                .chooseAuthentication("client_secret_basic", "client_secret_post")
+                .orElse("client_secret_basic")
+            : "none");
+    return new OAuthTokenRequest(
+        Json.object().put("authority", issuer.issuer()).set("client", Json.tree(client)), false);
+  }
+
+  @Override
+  public String toString() {
+    return "UpstreamOAuthClient[" + issuer.issuer() + "]";
+  }
+}

@@ -1,0 +1,169 @@
+package io.signalbox.agents.tool.auth;
+
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
+import io.signalbox.agents.tool.http.HttpCallScope;
+import io.signalbox.agents.tool.http.OutboundHttpTransport;
+import io.signalbox.agents.tool.http.RequestAuthorization;
+import io.signalbox.agents.tool.secrets.SecretStore;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.account.ConnectionKey;
+import io.signalbox.protocol.account.ConnectionTarget;
+import io.signalbox.protocol.account.UserConnectionStore;
+import io.signalbox.protocol.account.UserConnectionStore.Stored;
+import io.signalbox.protocol.run.Perform;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Finds the credential with which a call acts under its owner's account. Each call reads the
+ * database, so a connection that has ended serves no further call on any node. Methods block.
+ */
+public final class UserCredentials {
+  private static final Duration USE_PRECISION = Duration.ofMinutes(1);
+
+  private final Interner<UserCredential> inUse = Interners.newWeakInterner();
+  private final SecretStore secrets;
+  private final OutboundHttpTransport transport;
+  private final OAuthTokenSettings settings;
+
+  public UserCredentials(
+      SecretStore secrets, OutboundHttpTransport transport, OAuthTokenSettings settings) {
+    this.secrets = secrets;
+    this.transport = transport;
+    this.settings = settings;
+  }
+
+  /** Returns the credential of a call, unless all callers of its tool share one. */
+  public Optional<UserCredential> find(Perform call) throws CallException {
+    Optional<ConnectionTarget> target = call.tool().flatMap(ConnectionTarget::of);
+    return target.isEmpty()
+        ? Optional.empty()
+        : Optional.of(find(call.run().tenant(), call.owner(), target.get()));
+  }
+
+  /** Returns an owner's credential, or fails with the code {@code connection-required}. */
+  public UserCredential find(String tenant, Optional<Owner> caller, ConnectionTarget target)
+      throws CallException {
+    Owner owner =
+        caller.orElseThrow(
+            () ->
+                CallException.failed(
+                    "authorization",
+                    403,
+                    "'%s' acts under its caller's account, but this call has no owner."
+                        .formatted(target.name())));
+    var key = new ConnectionKey(tenant, owner.principal(), target.name());
+    if (!target.needsConnection()) {
+      return open(new UserCredential.Account(key, owner, "", target), Optional.empty());
+    }
+    Stored stored = load(key, target);
+    if (stored
+        .connection()
+        .lastUsedAt()
+        .filter(Instant.now().minus(USE_PRECISION)::isBefore)
+        .isEmpty()) {
+      update(it -> it.recordUse(key));
+    }
+    return open(stored, target);
+  }
+
+  /** Returns the credential with which the gateway lists a server's tools, if it has one. */
+  public Optional<UserCredential> findForListing(String tenant, ConnectionTarget target)
+      throws CallException {
+    if (!target.needsConnection()) {
+      return Optional.of(find(tenant, Optional.of(Owner.of("gateway")), target));
+    }
+    Optional<Stored> stored = query(it -> it.findForListing(tenant, target));
+    return stored.isEmpty() ? Optional.empty() : Optional.of(open(stored.get(), target));
+  }
+
+  /** Returns a call's authorization, which adds nothing if its tool has a shared credential. */
+  public RequestAuthorization authorize(Perform call) throws CallException {
+    return find(call).map(RequestAuthorization.class::cast).orElse(RequestAuthorization.NONE);
+  }
+
+  private UserCredential open(Stored stored, ConnectionTarget target) throws CallException {
+    ConnectionKey key = stored.connection().key();
+    return open(
+        new UserCredential.Account(
+            key, Owner.of(key.principal()), stored.connection().id(), target),
+        Optional.of(stored));
+  }
+
+  private UserCredential open(UserCredential.Account account, Optional<Stored> stored)
+      throws CallException {
+    UserCredential credential =
+        inUse.intern(new UserCredential(this, account, settings.refreshMargin()));
+    credential.prepare(transport.scope(ConnectionRenewer.LEASE), stored);
+    return credential;
+  }
+
+  Stored load(ConnectionKey key, ConnectionTarget target) throws CallException {
+    Stored stored =
+        query(it -> it.find(key)).orElseThrow(() -> consentRequired(key, "is not connected"));
+    if (!stored.connection().serves(target)) {
+      throw consentRequired(key, "must be connected again");
+    }
+    return stored;
+  }
+
+  /** Renews this version of the tokens, and returns false if another node does so. */
+  boolean tryRenew(Stored stored, ConnectionTarget target) throws CallException {
+    SecretStore ofTenant = secrets.forTenant(stored.connection().key().tenant());
+    return query(
+        store -> {
+          HttpCallScope http = transport.scope(ConnectionRenewer.TIMEOUT);
+          boolean isClaimed = store.claimRenewal(stored, ConnectionRenewer.LEASE);
+          if (isClaimed) {
+            new ConnectionRenewer(store, ofTenant, http, target).renew(stored);
+          }
+          return isClaimed;
+        });
+  }
+
+  static CallException consentRequired(ConnectionKey key, String reason) {
+    return CallException.failed(
+            "authentication",
+            401,
+            "The account of %s at '%s' %s. Open %s on the gateway, or store a token with PUT /v1/me/connections/%s."
+                .formatted(key.principal(), key.server(), reason, key.consentPath(), key.server()))
+        .withCode(ErrorCode.CONNECTION_REQUIRED);
+  }
+
+  interface StoreQuery<T> {
+    T apply(UserConnectionStore store) throws CallException;
+  }
+
+  /** Reports the store's refusals as failures, because the call has had no effect yet. */
+  <T> T query(StoreQuery<T> query) throws CallException {
+    try {
+      return query.apply(
+          secrets
+              .users()
+              .orElseThrow(
+                  () ->
+                      CallException.invalid(
+                          "Personal connections are not available in this process.")));
+    } catch (RefusalException e) {
+      throw e.refusal() instanceof Refusal.TooBusy busy
+          ? CallException.failed("communication", 503, busy.detail())
+              .withCode(ErrorCode.UNAVAILABLE)
+          : CallException.failed("authorization", 403, e.refusal().detail());
+    }
+  }
+
+  void update(Consumer<UserConnectionStore> change) throws CallException {
+    query(
+        store -> {
+          change.accept(store);
+          return true;
+        });
+  }
+}

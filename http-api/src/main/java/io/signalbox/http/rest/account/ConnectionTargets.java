@@ -1,0 +1,62 @@
+package io.signalbox.http.rest.account;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.runs.CatalogLister;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.account.ConnectionTarget;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the servers, services and tools to which a caller can connect. Methods block. */
+public final class ConnectionTargets {
+  private ConnectionTargets() {}
+
+  /** Lists the targets by name. A server is included even before it has listed any tools. */
+  public static List<ConnectionTarget> list(ModuleClients modules, ApiCall call) {
+    var servers =
+        Blocking.await(
+            modules
+                .catalog()
+                .ask(
+                    CatalogReply.McpStatuses.class,
+                    to ->
+                        new CatalogCommand.GetMcpStatus(
+                            Optional.of(call.tenant()), Optional.empty(), to)));
+    var tools = Blocking.await(new CatalogLister(modules, call).listAll(ResourceId.TOOL));
+    return Stream.concat(
+            servers.standings().stream()
+                .flatMap(
+                    it -> ConnectionTarget.of(it.server().name(), it.server().reach()).stream()),
+            tools.stream()
+                .flatMap(
+                    it ->
+                        ConnectionTarget.of(
+                            it.name(), it.body().path("kind").asText(), it.body().path("config"))
+                            .stream())
+                .filter(it -> !it.isMcpServer()))
+        .filter(ConnectionTarget::needsConnection)
+        .distinct()
+        .sorted(Comparator.comparing(ConnectionTarget::name))
+        .toList();
+  }
+
+  /** Returns the target that the path parameter {@code server} names, or fails with 404. */
+  static ConnectionTarget find(ModuleClients modules, ApiCall call) {
+    String name = call.path("server");
+    return list(modules, call).stream()
+        .filter(it -> it.name().equals(name))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                ProblemException.notFound(
+                    "No server, service or tool named '%s' takes personal connections. GET /v1/me/connections lists those that do."
+                        .formatted(name)));
+  }
+}

@@ -1,0 +1,205 @@
+package io.signalbox.http.rest.account;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.rest.approval.ApprovalLinkPage;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.account.ConnectionKey;
+import io.signalbox.protocol.account.ConnectionService;
+import io.signalbox.protocol.account.ConnectionTarget;
+import io.signalbox.protocol.account.UserAuthentication;
+import io.signalbox.protocol.account.UserConnection;
+import io.signalbox.protocol.connection.SecretValue;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/** The routes that list, make and end connections. No response contains a token. */
+public record UserConnectionRoutes(
+    ModuleClients modules, ConnectionService connections, Function<HttpRequest, String> publicUrl) {
+  private static final Pattern TOKEN = Pattern.compile("[ -~]{4,16384}");
+  private static final int MAX_OWN = 5000;
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        own("read", HttpEndpoint.get("/v1/me/connections", HttpEndpoint.blocking(this::listOwn))),
+        own(
+            "write",
+            HttpEndpoint.put("/v1/me/connections/{server}", HttpEndpoint.blocking(this::putToken))),
+        own(
+            "write",
+            HttpEndpoint.delete(
+                "/v1/me/connections/{server}", HttpEndpoint.blocking(this::disconnect))),
+        own(
+            "write",
+            HttpEndpoint.get("/connect/{server}", HttpEndpoint.blocking(this::beginConsent))),
+        own(
+            "write",
+            HttpEndpoint.get(
+                ConnectionService.RETURN_PATH, HttpEndpoint.blocking(this::completeConsent))),
+        HttpEndpoint.get("/v1/connections", HttpEndpoint.blocking(this::listAll)).admin(),
+        HttpEndpoint.get(ConnectionService.CLIENT_PATH, HttpEndpoint.blocking(this::describeClient))
+            .unauthenticated(),
+        HttpEndpoint.get("/v1/connections/keys", HttpEndpoint.blocking(this::assertionKeys))
+            .unauthenticated());
+  }
+
+  /** No role is needed, but a credential with scopes must include the permission. */
+  private static HttpEndpoint own(String action, HttpEndpoint endpoint) {
+    return endpoint.requiresPermission("connection:" + action).ownWithoutPermission();
+  }
+
+  /**
+   * Turns a browser's error on a consent route into a page. A browser that comes from another site
+   * sends no session cookie, so it goes to the console, which signs in and repeats the request.
+   */
+  public static ApiResponse adaptForBrowser(HttpRequest request, ApiResponse response) {
+    if (!(response instanceof ApiResponse.JsonResponse problem) || problem.status() < 400) {
+      return response;
+    }
+    String path = request.getUri().getPathString();
+    if (!(path.startsWith("/connect/") || path.equals(ConnectionService.RETURN_PATH))
+        || request.getHeader("Accept").filter(it -> it.value().contains("text/html")).isEmpty()) {
+      return response;
+    }
+    return problem.status() == 401
+        ? toConsole("continue", request.getUri().toRelative().toString())
+        : ApprovalLinkPage.errorPage(
+            problem.status(),
+            "The account was not connected",
+            problem.body().orElseGet(Json::object).path("detail").asText());
+  }
+
+  private ApiResponse listOwn(ApiCall call) {
+    QueryParameters.requireOnly(call);
+    List<ConnectionTarget> targets = ConnectionTargets.list(modules, call);
+    Map<String, ObjectNode> items = new TreeMap<>();
+    targets.forEach(
+        it ->
+            items.put(
+                it.name(),
+                Json.object()
+                    .put("server", it.name())
+                    .put("method", it.authentication().method().text())
+                    .put("state", "missing")));
+    connections
+        .store()
+        .list(call.tenant(), Optional.of(call.caller().id()), Optional.empty(), MAX_OWN)
+        .forEach(it -> items.put(it.key().server(), toJson(it, targets)));
+    return ApiResponse.ok(Json.object().set("items", Json.tree(items.values())));
+  }
+
+  private ApiResponse listAll(ApiCall call) {
+    QueryParameters.requireOnly(call, "principal", "limit", "cursor");
+    int limit = QueryParameters.limit(call);
+    List<ConnectionTarget> targets = ConnectionTargets.list(modules, call);
+    List<UserConnection> found =
+        connections
+            .store()
+            .list(call.tenant(), call.query("principal"), QueryParameters.cursor(call), limit + 1);
+    return QueryParameters.page(found, limit, UserConnection::id, it -> toJson(it, targets));
+  }
+
+  private ApiResponse putToken(ApiCall call) {
+    ConnectionTarget target = ConnectionTargets.find(modules, call);
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    String token = fields.requiredText("token").strip().replaceFirst("(?i)^Bearer +", "");
+    if (!token.isEmpty() && !TOKEN.matcher(token).matches()) {
+      fields.addError("token", "must have from 4 to 16,384 printable ASCII characters");
+    } else if (call.header("Authorization").filter(it -> it.endsWith(" " + token)).isPresent()) {
+      fields.addError("token", "is your credential for this gateway; give one of the service");
+    }
+    fields.validate();
+    return ApiResponse.ok(
+        toJson(
+            connections.connect(call.caller(), target, new SecretValue(token)), List.of(target)));
+  }
+
+  private ApiResponse disconnect(ApiCall call) {
+    connections.store().delete(keyOf(call)).ifPresent(connections::revoke);
+    return ApiResponse.noContent();
+  }
+
+  private ApiResponse beginConsent(ApiCall call) {
+    if (call.query("for").filter(it -> !it.equals(keyOf(call).digest())).isPresent()) {
+      throw ProblemException.notOwner(
+          "This link is for another person, and you are signed in as %s. Only that person can use it."
+              .formatted(call.caller().id()));
+    }
+    ConnectionTarget target = ConnectionTargets.find(modules, call);
+    return target.authentication().method() == UserAuthentication.Method.TOKEN
+        ? toConsole("connect", target.name())
+        : redirect(
+            connections
+                .beginConsent(call.caller(), target, publicUrl.apply(call.request()))
+                .toASCIIString());
+  }
+
+  private ApiResponse completeConsent(ApiCall call) {
+    Map<String, String> response = new HashMap<>();
+    Stream.of("state", "code", "iss", "error", "error_description")
+        .forEach(name -> call.query(name).ifPresent(it -> response.put(name, it)));
+    return toConsole(
+        "connected", connections.completeConsent(call.caller(), response).key().server());
+  }
+
+  private ApiResponse describeClient(ApiCall call) {
+    String base = publicUrl.apply(call.request());
+    return ApiResponse.ok(
+        ConnectionService.describeClient(base)
+            .put("client_id", base + ConnectionService.CLIENT_PATH));
+  }
+
+  private ApiResponse assertionKeys(ApiCall call) {
+    QueryParameters.requireOnly(call, "tenant");
+    return ApiResponse.ok(
+        connections.store().assertionKeys(call.query("tenant").orElse("default")));
+  }
+
+  private static ConnectionKey keyOf(ApiCall call) {
+    return new ConnectionKey(call.tenant(), call.caller().id(), call.path("server"));
+  }
+
+  private static ObjectNode toJson(UserConnection it, List<ConnectionTarget> targets) {
+    Optional<ConnectionTarget> target =
+        targets.stream().filter(other -> other.name().equals(it.key().server())).findFirst();
+    ObjectNode json =
+        Json.object()
+            .put("server", it.key().server())
+            .put("principal", it.key().principal())
+            .put("state", target.filter(it::serves).isPresent() ? "connected" : "expired")
+            .put("id", it.id())
+            .put("account", it.account())
+            .put("connectedAt", it.connectedAt().toString());
+    target.ifPresent(found -> json.put("method", found.authentication().method().text()));
+    it.lastUsedAt().ifPresent(at -> json.put("lastUsedAt", at.toString()));
+    json.set("scopes", Json.tree(it.scopes().granted()));
+    return json.set("missingScopes", Json.tree(it.scopes().missing()));
+  }
+
+  private static ApiResponse toConsole(String parameter, String value) {
+    return redirect(
+        "/connections?" + parameter + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8));
+  }
+
+  private static ApiResponse redirect(String location) {
+    return new ApiResponse.RawResponse(
+        HttpResponse.create().withStatus(303).addHeader(RawHeader.create("Location", location)));
+  }
+}

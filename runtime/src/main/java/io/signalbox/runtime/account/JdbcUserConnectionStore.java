@@ -1,0 +1,229 @@
+package io.signalbox.runtime.account;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.Stored;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.account.ConnectionKey;
+import io.signalbox.protocol.account.ConnectionTarget;
+import io.signalbox.protocol.account.UserConnection;
+import io.signalbox.protocol.account.UserConnectionStore;
+import io.signalbox.protocol.audit.AuditNote;
+import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.protocol.connection.SecretValue;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * Keeps connections in PostgreSQL. A renewal holds a lease and not a row lock, so that a slow
+ * issuer neither occupies the connection pool nor delays an offboarding.
+ */
+public record JdbcUserConnectionStore(
+    Database database, ContentKeyStore keys, AuditTrail audit, String publicUrl)
+    implements UserConnectionStore {
+  private static final String KEY = "tenant = ? and principal = ? and server = ?";
+
+  @Override
+  public Optional<Stored> find(ConnectionKey key) {
+    return findActive(KEY, key.tenant(), key.principal(), key.server());
+  }
+
+  @Override
+  public Optional<Stored> findForListing(String tenant, ConnectionTarget target) {
+    return findActive(
+        "tenant = ? and server = ? and binding = ? and of_administrator and not expired order by connected_at desc limit 1",
+        tenant,
+        target.name(),
+        target.binding());
+  }
+
+  private Optional<Stored> findActive(String condition, Object... parameters) {
+    return database
+        .callOrRefuse(
+            it ->
+                UserConnectionTable.load(
+                    it, keys, "p.disabled_at is null and " + condition, parameters))
+        .stream()
+        .findFirst();
+  }
+
+  @Override
+  public List<UserConnection> list(
+      String tenant, Optional<String> principal, Optional<String> afterId, int limit) {
+    String sql =
+        "select * from user_connection where tenant = ? and ? in ('', principal) and id > ? order by id limit ?";
+    return database.callOrRefuse(
+        it ->
+            Sql.query(
+                it,
+                sql,
+                UserConnectionTable::read,
+                tenant,
+                principal.orElse(""),
+                afterId.orElse(""),
+                limit));
+  }
+
+  @Override
+  public void save(UserConnection it, SecretValue tokens, boolean isOfAdministrator) {
+    ConnectionKey key = it.key();
+    String sql =
+        """
+        insert into user_connection
+          (tenant, principal, server, id, account, binding, scopes, of_administrator, connected_at)
+        values (?, ?, ?, ?, ?, ?, ?, ?, ?)
+        on conflict (tenant, principal, server) do update set id = excluded.id,
+          account = excluded.account, binding = excluded.binding, scopes = excluded.scopes,
+          of_administrator = excluded.of_administrator, connected_at = excluded.connected_at,
+          expired = false, missing_scopes = default, version = default, renewing_until = null
+        """;
+    database.callOrRefuse(
+        connection -> {
+          lockSecrets(connection, key).put(UserConnectionTable.TOKENS + key.server(), tokens);
+          requireActive(connection, key.tenant(), key.principal());
+          return Sql.update(
+              connection,
+              sql,
+              key.tenant(),
+              key.principal(),
+              key.server(),
+              it.id(),
+              it.account(),
+              it.binding(),
+              it.scopes().granted(),
+              isOfAdministrator,
+              it.connectedAt());
+        });
+    record("connection.connect", it);
+  }
+
+  @Override
+  public Optional<Stored> delete(ConnectionKey key) {
+    List<Stored> deleted =
+        database.callOrRefuse(
+            it ->
+                UserConnectionTable.delete(
+                    it, keys, key.tenant(), key.principal(), Optional.of(key.server())));
+    deleted.forEach(it -> record("connection.disconnect", it.connection()));
+    return deleted.stream().findFirst();
+  }
+
+  @Override
+  public boolean claimRenewal(Stored stored, Duration lease) {
+    String sql =
+        """
+        update user_connection set renewing_until = now() + ? * interval '1 millisecond'
+        where id = ? and version = ? and not expired and coalesce(renewing_until < now(), true)
+        """;
+    return update(sql, lease.toMillis(), stored.connection().id(), stored.version());
+  }
+
+  @Override
+  public void finishRenewal(Stored stored, SecretValue tokens) {
+    ConnectionKey key = stored.connection().key();
+    String sql =
+        "update user_connection set version = default, renewing_until = null where id = ? and version = ?";
+    database.callOrRefuse(
+        connection -> {
+          ConnectionSecretTable secrets = lockSecrets(connection, key);
+          if (Sql.update(connection, sql, stored.connection().id(), stored.version()) == 1) {
+            secrets.put(UserConnectionTable.TOKENS + key.server(), tokens);
+          }
+          return true;
+        });
+  }
+
+  @Override
+  public void expire(Stored stored) {
+    String sql =
+        "update user_connection set expired = true where id = ? and version = ? and not expired";
+    if (update(sql, stored.connection().id(), stored.version())) {
+      record("connection.expire", stored.connection());
+    }
+  }
+
+  @Override
+  public void addMissingScopes(ConnectionKey key, List<String> scopes) {
+    String sql =
+        "update user_connection set missing_scopes = array(select distinct unnest(missing_scopes || ?::text[]) order by 1 limit 100) where ";
+    update(sql + KEY, scopes, key.tenant(), key.principal(), key.server());
+  }
+
+  @Override
+  public void recordUse(ConnectionKey key) {
+    update(
+        "update user_connection set last_used_at = now() where " + KEY,
+        key.tenant(),
+        key.principal(),
+        key.server());
+  }
+
+  @Override
+  public Optional<SecretValue> getAndUpdate(
+      String tenant, String principal, String name, UnaryOperator<Optional<SecretValue>> change) {
+    return database.callOrRefuse(
+        connection -> {
+          var secrets = new ConnectionSecretTable(connection, keys, tenant, principal).lock();
+          Optional<SecretValue> before = secrets.find(name);
+          Optional<SecretValue> after = change.apply(before);
+          if (after.isEmpty()) {
+            secrets.destroy(Optional.of(name));
+          } else if (!after.equals(before)) {
+            secrets.put(name, after.get());
+          }
+          return before;
+        });
+  }
+
+  @Override
+  public SecretValue signAssertion(String tenant, Owner owner, ConnectionTarget target) {
+    return database.callOrRefuse(
+        connection -> {
+          requireActive(connection, tenant, owner.principal());
+          return signer(connection, tenant).sign(publicUrl, owner, target);
+        });
+  }
+
+  @Override
+  public JsonNode assertionKeys(String tenant) {
+    return database.callOrRefuse(it -> signer(it, tenant).publicKeys());
+  }
+
+  private AssertionSigner signer(Connection connection, String tenant) {
+    return new AssertionSigner(
+        new ConnectionSecretTable(connection, keys, tenant, ""), Instant.now());
+  }
+
+  private static void requireActive(Connection connection, String tenant, String principal)
+      throws SQLException {
+    String sql =
+        "select 1 from person where tenant = ? and principal = ? and disabled_at is not null";
+    if (Sql.exists(connection, sql, tenant, principal)) {
+      throw RefusalException.conflict(
+          principal + " has been offboarded, so no tool can act under that identity.");
+    }
+  }
+
+  private ConnectionSecretTable lockSecrets(Connection connection, ConnectionKey key)
+      throws SQLException {
+    return new ConnectionSecretTable(connection, keys, key.tenant(), key.principal()).lock();
+  }
+
+  private boolean update(String sql, Object... parameters) {
+    return database.callOrRefuse(it -> Sql.update(it, sql, parameters)) == 1;
+  }
+
+  private void record(String action, UserConnection it) {
+    audit.record(
+        AuditNote.done(it.key().tenant(), it.key().principal(), action, it.key().server())
+            .with("account", it.account()));
+  }
+}
