@@ -51,7 +51,7 @@ function toObject(pairs: Pair[], needsValue: boolean): Record<string, string> {
 export function definitionFrom(draft: McpDraft, stored?: Definition): Definition {
   const { transport, description, risk, trustAnnotations, scheme, secret } = draft
   const common = {
-    prefix: stored?.prefix, timeout: stored?.timeout, tools: stored?.tools,
+    prefix: stored?.prefix, timeout: stored?.timeout, tools: stored?.tools, session: stored?.session,
     transport, description, risk, trustAnnotations, secrets: toObject(draft.secrets, true),
   }
   const values = toObject(draft.values, false)

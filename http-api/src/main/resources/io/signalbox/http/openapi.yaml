@@ -5084,6 +5084,7 @@ components:
         timeout: {type: string, description: The timeout of one call. The default is PT60S.}
         risk: {enum: [read, write, destructive]}
         trustAnnotations: {type: boolean, description: Whether to trust the server's own risk annotations.}
+        session: {type: string, enum: [caller, run, shared], description: Which calls share a session at the server. The default is `caller`.}
         tools:
           type: object
           description: Overrides for individual tools, keyed by the server's tool names.

@@ -28,6 +28,7 @@ public final class JobToolResults {
    */
   public static JsonNode format(Outcome outcome, Optional<JobToolCallView> call, boolean raw) {
     JsonNode result = format(outcome, raw);
+    outcome.errorResponse().ifPresent(it -> addParts((ObjectNode) result, it.path("result")));
     JsonNode edited =
         call.flatMap(JobToolCallView::editedArguments)
             .map(it -> withNote(result, EDITED + it, "io.signalbox/editedArguments", it))
@@ -48,6 +49,17 @@ public final class JobToolResults {
               "It may have taken effect: " + it.detail(), it.errorCode().id());
       case Outcome.Absent _ -> McpResults.failure("Error: nothing was sent");
     };
+  }
+
+  /** Adds what a server's error result has beside its text. */
+  private static void addParts(ObjectNode failure, JsonNode original) {
+    original
+        .path("content")
+        .valueStream()
+        .filter(it -> !it.has("text"))
+        .forEach(failure.withArrayProperty("content")::add);
+    original.path("_meta").forEachEntry(failure.withObjectProperty("_meta")::putIfAbsent);
+    original.forEachEntry(failure::putIfAbsent);
   }
 
   /** Returns the result with the notice that it belongs to an earlier request. */

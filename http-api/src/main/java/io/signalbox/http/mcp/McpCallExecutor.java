@@ -35,6 +35,7 @@ record McpCallExecutor(
     McpCatalog catalog,
     McpApprovalElicitor approvals,
     McpTasks tasks,
+    McpServerResponses serverResponses,
     McpPendingResults pendingResults) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
@@ -65,7 +66,7 @@ record McpCallExecutor(
     }
     RunView run = join(runs.awaitSettled(id, settings.taskAfter()));
     return run.status().ended()
-        ? loadResult(id, run).toResponse(request, plan.result())
+        ? respond(request, loadResult(id, run), plan.result())
         : McpJsonRpc.result(request.id(), McpStatelessTasks.created(run));
   }
 
@@ -116,7 +117,8 @@ record McpCallExecutor(
   /** Builds the response, and records whether the call's result still has to be delivered. */
   private JsonNode respond(
       McpCall request, McpRunProgress progress, Function<RunView, JsonNode> result) {
-    JsonNode response = progress.toResponse(request, result);
+    JsonNode response =
+        serverResponses.complete(request, progress.run(), progress.toResponse(request, result));
     String run = progress.run().id();
     boolean ended = progress.run().status().ended();
     if (!ended && request.isToolCall()) {

@@ -42,7 +42,13 @@ record McpCallHandler(McpServerSessions sessions, McpCallExecutor executor) {
             session,
             to ->
                 new McpSessionCommand.Begin(
-                    call.caller(), id, progress, identity, stream.sink(), to))
+                    call.caller(),
+                    id,
+                    progress,
+                    identity,
+                    Optional.ofNullable(params.get("_meta")),
+                    stream.sink(),
+                    to))
         .thenCompose(
             reply ->
                 switch (reply) {

@@ -45,6 +45,7 @@ public record McpEndpoints(
     McpApprovalElicitor approvals = new McpApprovalElicitor(modules, decisions);
     McpTasks tasks = new McpTasks(modules, approvals);
     McpMethodHandler methods = new McpMethodHandler(system, federated, sessions, catalog);
+    McpServerResponses serverResponses = new McpServerResponses(modules, catalog);
     McpCallHandler calls =
         new McpCallHandler(
             sessions,
@@ -57,10 +58,15 @@ public record McpEndpoints(
                 catalog,
                 approvals,
                 tasks,
+                serverResponses,
                 new McpPendingResults(modules)));
     McpStatelessHandler stateless =
         new McpStatelessHandler(
-            sessions, methods, calls, catalog, new McpStatelessTasks(modules, tasks, approvals));
+            sessions,
+            methods,
+            calls,
+            catalog,
+            new McpStatelessTasks(modules, tasks, approvals, serverResponses));
     return Stream.concat(
             new McpRoutes(
                     host,

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.mcp.McpResourceUris;
 import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.mcp.McpServerStatus.Change;
 import io.signalbox.protocol.mcp.McpToolNames;
@@ -114,10 +115,15 @@ public record McpFederatedOffers(List<McpServerStatus> serverStatuses, Predicate
   public Optional<Found> resource(String uri) {
     List<McpServerStatus> readable = serversAllowing("read-resource");
     for (McpServerStatus it : readable) {
-      String scheme = it.server().name() + "+";
-      if (!it.server().prefix().isEmpty() && uri.startsWith(scheme)) {
-        return Optional.of(new Found(it, uri.substring(scheme.length())));
+      Optional<String> own = new McpResourceUris(it.server()).toServer(uri);
+      if (own.isPresent()) {
+        return Optional.of(new Found(it, own.get()));
       }
+    }
+    // Texts and apps name a resource by the server's own URI, which works if it is unambiguous.
+    List<McpServerStatus> listing = readable.stream().filter(it -> lists(it, uri)).toList();
+    if (listing.size() == 1) {
+      return Optional.of(new Found(listing.getFirst(), uri));
     }
     List<McpServerStatus> unprefixed =
         readable.stream().filter(it -> it.server().prefix().isEmpty()).toList();
@@ -130,9 +136,20 @@ public record McpFederatedOffers(List<McpServerStatus> serverStatuses, Predicate
 
   /** Returns the URI under which the gateway exposes a server's resource. */
   public static String gatewayUri(McpServerStatus serverStatus, String uri) {
-    return serverStatus.server().prefix().isEmpty()
-        ? uri
-        : serverStatus.server().name() + "+" + uri;
+    return new McpResourceUris(serverStatus.server()).toGateway(uri);
+  }
+
+  /**
+   * Returns the URI for a link in a server's result. A client fetches a web address itself, unless
+   * the server lists it as a resource.
+   */
+  String linkUri(String server, String uri) {
+    return serverStatuses.stream()
+        .filter(it -> it.server().name().equals(server) && hasResources(it))
+        .filter(it -> !uri.matches("(?is)(https?|data):.*") || lists(it, uri))
+        .findFirst()
+        .map(it -> gatewayUri(it, uri))
+        .orElse(uri);
   }
 
   private static boolean hasResources(McpServerStatus it) {

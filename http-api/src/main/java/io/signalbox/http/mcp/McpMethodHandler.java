@@ -171,6 +171,7 @@ final class McpMethodHandler {
                 new McpDirectRequest(
                     call.tenant(),
                     found.serverStatus().server(),
+                    call.caller().owner(),
                     Optional.of(session).filter(it -> !it.isEmpty()),
                     method,
                     params,

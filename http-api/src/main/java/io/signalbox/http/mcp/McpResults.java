@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.formats.file.A2aFiles;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.Attachment;
-import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.tool.InternalTools;
 import java.net.URLEncoder;
@@ -132,12 +131,20 @@ final class McpResults {
     return result;
   }
 
-  /** Rewrites the URIs of the contents to those that the gateway exposes. */
-  static JsonNode withGatewayUris(McpServerStatus serverStatus, JsonNode result) {
+  /**
+   * Rewrites the URIs of the contents to those that the gateway exposes, or to the requested one.
+   */
+  static JsonNode withGatewayUris(
+      McpFederatedOffers.Found resource, String requested, JsonNode result) {
     JsonNode copy = result.deepCopy();
     for (JsonNode content : copy.path("contents")) {
       if (content instanceof ObjectNode it && it.path("uri").isTextual()) {
-        it.put("uri", McpFederatedOffers.gatewayUri(serverStatus, it.path("uri").asText()));
+        String uri = it.path("uri").asText();
+        it.put(
+            "uri",
+            uri.equals(resource.serverSideName())
+                ? requested
+                : McpFederatedOffers.gatewayUri(resource.serverStatus(), uri));
       }
     }
     return copy;

@@ -112,7 +112,7 @@ final class McpRoutes {
         call,
         call.header(SESSION_HEADER).orElse(""),
         reply ->
-            reply instanceof Reply.There(String version, _)
+            reply instanceof Reply.There(String version, _, _)
                     && version.equals(McpBatchHandler.VERSION)
                     && McpBatchHandler.isValidBatch(batch)
                 ? McpBatchHandler.handle(batch, message -> handleMessage(call, message))
@@ -227,7 +227,7 @@ final class McpRoutes {
         call,
         session,
         reply ->
-            (tasks.handles(method) && reply instanceof Reply.There(_, JsonNode capabilities)
+            (tasks.handles(method) && reply instanceof Reply.There(_, JsonNode capabilities, _)
                     ? tasks.handle(call, capabilities, method, params)
                     : methods
                         .handle(call, session, method, params)
@@ -238,7 +238,7 @@ final class McpRoutes {
   }
 
   private static String version(Reply reply) {
-    return reply instanceof Reply.There(String version, _)
+    return reply instanceof Reply.There(String version, _, _)
         ? version
         : McpJsonRpc.VERSIONS.getFirst();
   }

@@ -51,7 +51,7 @@ record McpRunPlanner(McpCatalog catalog, ApiCall call, String run) {
     String tool = resource.serverStatus().server().name() + ".read-resource";
     return new RunPlan(
         callTool(tool, Json.object().put("uri", resource.serverSideName()), Map.of()),
-        view -> McpResults.withGatewayUris(resource.serverStatus(), McpResults.raw(view)));
+        view -> McpResults.withGatewayUris(resource, uri, McpResults.raw(view)));
   }
 
   /**

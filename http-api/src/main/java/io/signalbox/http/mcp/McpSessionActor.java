@@ -12,6 +12,7 @@ import io.signalbox.protocol.mcp.McpSessionCommand.ClientReply;
 import io.signalbox.protocol.mcp.McpSessionCommand.Frame;
 import io.signalbox.protocol.mcp.McpSessionCommand.Reply;
 import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.support.cluster.LocalShards;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -61,7 +62,8 @@ public final class McpSessionActor {
       String createChannel,
       JsonNode request,
       Optional<JsonNode> progress,
-      Optional<JsonNode> identifyingParams) {}
+      Optional<JsonNode> identifyingParams,
+      Optional<JsonNode> meta) {}
 
   /** The timer and lifecycle messages of this actor, which never leave the node. */
   private sealed interface InternalCommand extends McpSessionCommand {
@@ -119,7 +121,7 @@ public final class McpSessionActor {
     return switch (command) {
       case McpSessionCommand.Open it -> open(it);
       case McpSessionCommand.Look it -> ifOwned(it.by(), it.replyTo(), this::statusReply);
-      case McpSessionCommand.Abilities it -> replyAndContinue(it.replyTo(), statusReply());
+      case McpSessionCommand.Abilities it -> describe(it);
       case McpSessionCommand.Listen it -> ifOwned(it.by(), it.replyTo(), () -> listen(it));
       case McpSessionCommand.Begin it -> ifOwned(it.by(), it.replyTo(), () -> beginCall(it));
       case McpSessionCommand.Resume it -> ifOwned(it.by(), it.replyTo(), () -> resume(it));
@@ -158,9 +160,18 @@ public final class McpSessionActor {
     return replyAndContinue(it.replyTo(), statusReply());
   }
 
+  private Behavior<McpSessionCommand> describe(McpSessionCommand.Abilities it) {
+    it.replyTo().tell(statusReply(it.run().map(activeCalls::get).flatMap(ActiveCall::meta)));
+    return Behaviors.same();
+  }
+
   private Reply statusReply() {
+    return statusReply(Optional.empty());
+  }
+
+  private Reply statusReply(Optional<JsonNode> meta) {
     return client
-        .<Reply>map(it -> new Reply.There(it.version(), it.capabilities()))
+        .<Reply>map(it -> new Reply.There(it.version(), it.capabilities(), meta))
         .orElseGet(Reply.Gone::new);
   }
 
@@ -185,15 +196,30 @@ public final class McpSessionActor {
           "This session already has %d requests in flight, which is the limit."
               .formatted(activeCalls.size()));
     }
-    long call = nextId++;
+    long call = nextCallNumber();
     McpEventChannel channel = createChannel("c" + call);
     String run = entityId.substring(entityId.indexOf('|') + 1) + "." + call;
-    activeCalls.put(run, new ActiveCall(channel.id(), it.request(), it.progress(), it.essence()));
+    activeCalls.put(
+        run, new ActiveCall(channel.id(), it.request(), it.progress(), it.essence(), it.meta()));
     attach(channel, it.sink());
     prime(channel);
     scheduleQuietTimer(channel);
     Client owner = client.orElseThrow();
     return new Reply.Begun(run, owner.version(), owner.capabilities());
+  }
+
+  /**
+   * A session at a server lives on the node that executes the run. Numbers are therefore skipped so
+   * that all runs of this session, or of a stateless caller, fall into one shard.
+   */
+  private long nextCallNumber() {
+    LocalShards shards = LocalShards.of(context.getSystem().classicSystem());
+    String home =
+        isStateless() ? OwnedNames.key(client.orElseThrow().owner().owner()) : entityId + ".0";
+    while (!shards.shareShard(home, entityId + "." + nextId)) {
+      nextId++;
+    }
+    return nextId++;
   }
 
   /**
@@ -212,7 +238,11 @@ public final class McpSessionActor {
     activeCalls.put(
         it.run(),
         new ActiveCall(
-            channel.id(), it.request(), previous.progress(), previous.identifyingParams()));
+            channel.id(),
+            it.request(),
+            previous.progress(),
+            previous.identifyingParams(),
+            previous.meta()));
     attach(channel, it.sink());
     rounds.deliverResponses(it.responses());
     if (rounds.storedResponse().isPresent()) {

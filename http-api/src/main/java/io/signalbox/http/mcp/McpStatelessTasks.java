@@ -11,6 +11,7 @@ import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,11 +28,17 @@ final class McpStatelessTasks {
   private final ModuleClients modules;
   private final McpTasks tasks;
   private final McpApprovalElicitor approvals;
+  private final McpServerResponses serverResponses;
 
-  McpStatelessTasks(ModuleClients modules, McpTasks tasks, McpApprovalElicitor approvals) {
+  McpStatelessTasks(
+      ModuleClients modules,
+      McpTasks tasks,
+      McpApprovalElicitor approvals,
+      McpServerResponses serverResponses) {
     this.modules = modules;
     this.tasks = tasks;
     this.approvals = approvals;
+    this.serverResponses = serverResponses;
   }
 
   static boolean handles(String method) {
@@ -60,7 +67,10 @@ final class McpStatelessTasks {
       return modules
           .runs()
           .loadBlobs(new RunId(call.tenant(), run.id()), run)
-          .thenApply(McpStatelessTasks::endedTask);
+          .thenCompose(
+              it ->
+                  Blocking.runOnVirtualThread(
+                      () -> serverResponses.completeTask(call, it, endedTask(it))));
     }
     return approvals
         .findDecidableApproval(call, capabilities, run)

@@ -1,6 +1,7 @@
 package io.signalbox.protocol.mcp;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.access.Owner;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -14,6 +15,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 public record McpDirectRequest(
     String tenant,
     McpServerDefinition server,
+    Owner owner,
     Optional<String> session,
     String method,
     JsonNode params,

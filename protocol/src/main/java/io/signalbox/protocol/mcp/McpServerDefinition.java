@@ -3,6 +3,7 @@ package io.signalbox.protocol.mcp;
 import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A Model Context Protocol server whose tools, prompts and resources the gateway offers.
@@ -13,6 +14,7 @@ import java.util.Map;
  * @param trustAnnotations whether the server's hints ({@code readOnlyHint}, {@code
  *     destructiveHint}, {@code idempotentHint}) are trusted
  * @param tools overrides for individual tools, by the server's own tool names
+ * @param session which calls share a session at the server; by default, those of one caller
  */
 public record McpServerDefinition(
     String name,
@@ -22,7 +24,8 @@ public record McpServerDefinition(
     Duration timeout,
     ToolRisk risk,
     boolean trustAnnotations,
-    Map<String, McpToolRule> tools) {
+    Map<String, McpToolRule> tools,
+    Optional<McpSessionScope> session) {
   public McpServerDefinition {
     tools = Map.copyOf(tools);
   }

@@ -42,8 +42,11 @@ public interface McpSessionCommand extends Sent {
   /** Checks that the session exists and belongs to the caller. */
   record Look(Principal by, ActorRef<Reply> replyTo) implements McpSessionCommand {}
 
-  /** Requests the client's capabilities. */
-  record Abilities(ActorRef<Reply> replyTo) implements McpSessionCommand {}
+  /**
+   * Requests the client's capabilities and the metadata of the run's request. It does not keep the
+   * session alive.
+   */
+  record Abilities(Optional<String> run, ActorRef<Reply> replyTo) implements McpSessionCommand {}
 
   /**
    * Opens a stream for server messages. If an event id is given, resumes that event's stream after
@@ -57,12 +60,14 @@ public interface McpSessionCommand extends Sent {
    *
    * @param progress the client's progress token
    * @param essence the parts that a retry must repeat, if the request can be retried
+   * @param meta the request's {@code _meta}
    */
   record Begin(
       Principal by,
       JsonNode request,
       Optional<JsonNode> progress,
       Optional<JsonNode> essence,
+      Optional<JsonNode> meta,
       ActorRef<Frame> sink,
       ActorRef<Reply> replyTo)
       implements McpSessionCommand {}
@@ -126,8 +131,11 @@ public interface McpSessionCommand extends Sent {
     @JsonSubTypes.Type(name = "busy", value = Reply.Busy.class),
   })
   sealed interface Reply extends Sent {
-    /** The session exists, with this protocol version and these client capabilities. */
-    record There(String version, JsonNode capabilities) implements Reply {}
+    /**
+     * The session exists, with this protocol version and these client capabilities. Only {@link
+     * Abilities} gets the metadata.
+     */
+    record There(String version, JsonNode capabilities, Optional<JsonNode> meta) implements Reply {}
 
     /** The run with this id must execute the request. */
     record Begun(String run, String version, JsonNode capabilities) implements Reply {}

@@ -23,7 +23,10 @@ import java.util.function.UnaryOperator;
   @JsonSubTypes.Type(name = "absent", value = Outcome.Absent.class),
 })
 public sealed interface Outcome extends Sent {
-  /** Returns a copy whose notes and error details are transformed. The result is left unchanged. */
+  /**
+   * Returns a copy whose notes and error details are transformed. The result is left unchanged, and
+   * an error response is left out because it repeats the details.
+   */
   default Outcome mapMessages(UnaryOperator<String> mapper) {
     return switch (this) {
       case Succeeded it -> new Succeeded(it.result(), it.usage(), it.note().map(mapper));
@@ -36,6 +39,26 @@ public sealed interface Outcome extends Sent {
               it.code());
       case Absent it -> it;
     };
+  }
+
+  /** Returns the whole response in which an MCP server reported a failure. */
+  default Optional<JsonNode> errorResponse() {
+    return switch (this) {
+      case Failed it -> it.response();
+      case Unknown it -> it.answer().flatMap(Failed::response);
+      case Succeeded _, Absent _ -> Optional.empty();
+    };
+  }
+
+  /** Returns a copy with this error response, if the outcome can have one. */
+  default Outcome withErrorResponse(Optional<JsonNode> response) {
+    return this instanceof Unknown it
+        ? new Unknown(
+            it.detail(),
+            it.answer().map(a -> a.withErrorResponse(response)),
+            it.repeats(),
+            it.code())
+        : this;
   }
 
   /**
@@ -66,6 +89,7 @@ public sealed interface Outcome extends Sent {
    * @param continuable whether the failed child run holds the work of agents, so that every retry
    *     continues it
    * @param usage what an agent's model calls had consumed before its message failed
+   * @param response an MCP server's {@code result} or {@code error}, in a field of that name
    */
   record Failed(
       String kind,
@@ -76,7 +100,8 @@ public sealed interface Outcome extends Sent {
       Optional<LimitExceeded> limited,
       Optional<String> code,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean continuable,
-      Optional<Usage> usage)
+      Optional<Usage> usage,
+      Optional<JsonNode> response)
       implements Outcome {
     @JsonCreator
     public Failed {}
@@ -101,6 +126,7 @@ public sealed interface Outcome extends Sent {
           limited,
           impliedCode(kind, status, error, limited).asField(),
           false,
+          Optional.empty(),
           Optional.empty());
     }
 
@@ -122,12 +148,28 @@ public sealed interface Outcome extends Sent {
     @Override
     public Failed mapMessages(UnaryOperator<String> mapper) {
       return new Failed(
-          kind, status, mapper.apply(detail), retryAfter, error, limited, code, continuable, usage);
+          kind,
+          status,
+          mapper.apply(detail),
+          retryAfter,
+          error,
+          limited,
+          code,
+          continuable,
+          usage,
+          Optional.empty());
+    }
+
+    @Override
+    public Failed withErrorResponse(Optional<JsonNode> whole) {
+      return new Failed(
+          kind, status, detail, retryAfter, error, limited, code, continuable, usage, whole);
     }
 
     /** Returns a copy that every retry continues. */
     public Failed asContinuable() {
-      return new Failed(kind, status, detail, retryAfter, error, limited, code, true, usage);
+      return new Failed(
+          kind, status, detail, retryAfter, error, limited, code, true, usage, response);
     }
 
     /** Returns a copy that reports what was consumed before the failure. */
@@ -141,13 +183,23 @@ public sealed interface Outcome extends Sent {
           limited,
           code,
           continuable,
-          Optional.of(consumed));
+          Optional.of(consumed),
+          response);
     }
 
     /** Returns a copy with a more specific code. */
     public Failed withCode(ErrorCode specific) {
       return new Failed(
-          kind, status, detail, retryAfter, error, limited, specific.asField(), continuable, usage);
+          kind,
+          status,
+          detail,
+          retryAfter,
+          error,
+          limited,
+          specific.asField(),
+          continuable,
+          usage,
+          response);
     }
 
     /**

@@ -6,6 +6,7 @@ import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +21,8 @@ class McpToolNamesTest {
             Duration.ofSeconds(1),
             ToolRisk.WRITE,
             false,
-            Map.of()),
+            Map.of(),
+            Optional.empty()),
         tool);
   }
 

@@ -148,6 +148,7 @@ final class McpToolMapper {
   private static ObjectNode config(McpServerDefinition server) {
     ObjectNode config = Json.object().put("server", server.name());
     config.set("reach", Json.tree(server.reach()));
+    server.session().ifPresent(it -> config.put("session", it.text()));
     return config;
   }
 }

@@ -82,9 +82,15 @@ public final class GuardedCallExecutor {
       Optional<GuardrailReport> before) {
     Outcome inspected =
         outcome.mapMessages(text -> enforcer.inspectErrorText(request.run(), guardrails, text));
+    Optional<JsonNode> response =
+        outcome
+            .errorResponse()
+            .map(it -> enforcer.inspect(request.run(), GuardrailStage.RESULT, guardrails, it))
+            .filter(it -> it.passed())
+            .map(it -> it.content());
     return inspected instanceof Outcome.Succeeded succeeded
         ? inspectResult(request, guardrails, succeeded, before)
-        : toResult(request, inspected, before);
+        : toResult(request, inspected.withErrorResponse(response), before);
   }
 
   private Performed inspectResult(

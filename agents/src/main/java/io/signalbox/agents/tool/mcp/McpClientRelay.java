@@ -1,144 +1,164 @@
 package io.signalbox.agents.tool.mcp;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.modelcontextprotocol.json.TypeRef;
-import io.modelcontextprotocol.spec.McpClientSession.NotificationHandler;
-import io.modelcontextprotocol.spec.McpClientSession.RequestHandler;
-import io.modelcontextprotocol.spec.McpError;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.mcp.McpResourceUris;
 import io.signalbox.protocol.mcp.McpSessionCommand;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import reactor.core.publisher.Mono;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Relays an MCP server's requests and notifications to the client session behind a connection. A
- * shared connection has no client, so its requests fail.
+ * Relays a server's requests and notifications to the client whose call caused them. A message
+ * never reaches a client other than those of the connection's owner.
  */
 final class McpClientRelay {
-  private static final TypeRef<JsonNode> JSON_TYPE = new TypeRef<>() {};
-  private static final int METHOD_NOT_FOUND = -32601;
-  private static final int INTERNAL_ERROR = -32603;
+  private static final Set<String> REQUESTS =
+      Set.of("sampling/createMessage", "elicitation/create", "roots/list");
 
-  private final McpConnectionKey connectionKey;
+  private final McpConnectionKey key;
   private final McpSessionClient sessions;
-  private final Duration timeout;
-  private final List<String> activeRuns = new ArrayList<>();
+  private final Duration clientTimeout;
+  private final Runnable onListChanged;
+  private final Deque<RunId> activeRuns = new ConcurrentLinkedDeque<>();
+  private final AtomicLong listChanges = new AtomicLong();
+  private volatile Optional<McpResourceUris> subscribed = Optional.empty();
 
-  McpClientRelay(McpConnectionKey connectionKey, McpSessionClient sessions, Duration timeout) {
-    this.connectionKey = connectionKey;
+  McpClientRelay(
+      McpConnectionKey key,
+      McpSessionClient sessions,
+      Duration clientTimeout,
+      Runnable onListChanged) {
+    this.key = key;
     this.sessions = sessions;
-    this.timeout = timeout;
+    this.clientTimeout = clientTimeout;
+    this.onListChanged = onListChanged;
   }
 
-  synchronized void callStarted(String run) {
+  void callStarted(RunId run) {
     activeRuns.add(run);
   }
 
-  synchronized void callEnded(String run) {
+  void callEnded(RunId run) {
     activeRuns.remove(run);
   }
 
-  /**
-   * A server does not state which call a message belongs to, so the latest call in flight is
-   * assumed.
-   */
-  private synchronized Optional<String> latestRun() {
-    return activeRuns.isEmpty() ? Optional.empty() : Optional.of(activeRuns.getLast());
+  /** Returns how often the server has announced a change of its tools, prompts or resources. */
+  long listChanges() {
+    return listChanges.get();
+  }
+
+  /** Relays updates of resources from now on, under their URIs at the gateway. */
+  void relayUpdates(McpResourceUris uris) {
+    subscribed = Optional.of(uris);
   }
 
   /**
-   * A progress notification names its run. Resource updates belong to no run, and all other
-   * messages belong to the latest call.
+   * Forwards a notification without blocking.
+   *
+   * @param run the run on whose stream the message arrived, if the transport can tell
    */
-  private Optional<String> runFor(String method, JsonNode params) {
-    return method.equals("notifications/progress")
-        ? Optional.of(params.path("progressToken").asText())
-        : method.equals("notifications/resources/updated") ? Optional.empty() : latestRun();
+  void forwardNotification(JsonNode message, Optional<RunId> run) {
+    String method = message.path("method").asText();
+    ObjectNode params = paramsOf(message);
+    switch (method) {
+      case "notifications/tools/list_changed",
+          "notifications/prompts/list_changed",
+          "notifications/resources/list_changed" -> {
+        listChanges.incrementAndGet();
+        onListChanged.run();
+      }
+      case "notifications/progress" -> {
+        RunId named = new RunId(key.tenant(), params.path("progressToken").asText());
+        if (activeRuns.contains(named)) {
+          tell(Optional.of(named), method, params);
+        }
+      }
+      case "notifications/resources/updated" ->
+          subscribed.ifPresent(
+              it ->
+                  tell(
+                      Optional.empty(),
+                      method,
+                      params.put("uri", it.toGateway(params.path("uri").asText()))));
+      case "notifications/message", "notifications/elicitation/complete" ->
+          tell(run.or(this::latestRun), method, params);
+      default -> {} // The others concern only the server's exchange with the gateway.
+    }
   }
 
-  void forwardNotification(String method, JsonNode params) {
-    connectionKey
-        .sessionEntityId()
+  private void tell(Optional<RunId> run, String method, JsonNode params) {
+    findSession(run)
         .ifPresent(
             it ->
-                sessions.tell(
-                    it, new McpSessionCommand.Tell(runFor(method, params), method, params)));
+                sessions.tell(it, new McpSessionCommand.Tell(run.map(RunId::id), method, params)));
   }
 
-  CompletionStage<JsonNode> forwardRequest(String method, JsonNode params) {
-    if (connectionKey.sessionEntityId().isEmpty()) {
-      return CompletableFuture.failedStage(
-          error(
-              METHOD_NOT_FOUND,
-              "This call has no client session that could answer " + method + "."));
-    }
-    return sessions
-        .ask(connectionKey.sessionEntityId().get(), latestRun(), method, params, timeout)
-        .exceptionally(
-            failure -> {
-              throw error(INTERNAL_ERROR, "The client did not answer: " + failure.getMessage());
-            })
-        .thenApply(
-            reply -> {
-              if (reply.result().isPresent()) {
-                return reply.result().get();
-              }
-              JsonNode error = reply.error().orElseThrow();
-              throw error(error.path("code").asInt(INTERNAL_ERROR), error.path("message").asText());
-            });
+  /** Waits for the client's result, or throws {@link McpRpcException}. */
+  JsonNode forwardRequest(JsonNode request, Optional<RunId> run) {
+    return forwardRequest(request, run.or(this::latestRun), clientTimeout);
   }
 
-  /** Returns the handlers of the requests that a server may send. */
-  Map<String, RequestHandler<?>> requestHandlers() {
-    Map<String, RequestHandler<?>> handlers = new HashMap<>();
-    handlers.put("ping", _ -> Mono.just(Map.of()));
-    for (String method : List.of("sampling/createMessage", "elicitation/create", "roots/list")) {
-      handlers.put(
-          method,
-          params ->
-              Mono.fromCompletionStage(
-                  () ->
-                      forwardRequest(
-                          method, McpTransports.MAPPER.convertValue(params, JSON_TYPE))));
+  JsonNode forwardRequest(JsonNode request, Optional<RunId> run, Duration maxWait) {
+    String method = request.path("method").asText();
+    if (method.equals("ping")) {
+      return Json.object();
     }
-    return handlers;
+    if (method.equals("roots/list") && key.owner() instanceof McpSessionOwner.OfGateway) {
+      return Json.tree(Map.of("roots", List.of()));
+    }
+    String session =
+        findSession(run)
+            .filter(_ -> REQUESTS.contains(method))
+            .orElseThrow(
+                () ->
+                    new McpRpcException(
+                        McpRpcException.METHOD_NOT_FOUND,
+                        "This call has no client session that could answer " + method + "."));
+    Duration timeout = maxWait.compareTo(clientTimeout) < 0 ? maxWait : clientTimeout;
+    McpSessionCommand.ClientReply reply;
+    try {
+      reply =
+          Blocking.join(
+              sessions.ask(session, run.map(RunId::id), method, paramsOf(request), timeout));
+    } catch (RuntimeException _) {
+      throw new McpRpcException(McpRpcException.INTERNAL_ERROR, "The client did not answer.");
+    }
+    JsonNode error = reply.error().orElseGet(Json::object);
+    return reply
+        .result()
+        .orElseThrow(
+            () ->
+                new McpRpcException(
+                    error.path("code").asInt(McpRpcException.INTERNAL_ERROR),
+                    error.path("message").asText()));
   }
 
-  /**
-   * Returns the handlers of the notifications that a server may send.
-   *
-   * @param onListChanged runs when the server's tools, prompts or resources change
-   */
-  Map<String, NotificationHandler> notificationHandlers(Runnable onListChanged) {
-    Map<String, NotificationHandler> handlers = new HashMap<>();
-    for (String kind : List.of("tools", "prompts", "resources")) {
-      handlers.put(
-          "notifications/" + kind + "/list_changed", _ -> Mono.fromRunnable(onListChanged));
-    }
-    for (String method :
-        List.of(
-            "notifications/message",
-            "notifications/progress",
-            "notifications/resources/updated",
-            "notifications/elicitation/complete")) {
-      handlers.put(
-          method,
-          params ->
-              Mono.fromRunnable(
-                  () ->
-                      forwardNotification(
-                          method, McpTransports.MAPPER.convertValue(params, JSON_TYPE))));
-    }
-    return handlers;
+  /** Guesses the cause of a message, unless the calls in flight may be those of several callers. */
+  private Optional<RunId> latestRun() {
+    return key.owner() instanceof McpSessionOwner.OfEveryone
+        ? Optional.empty()
+        : Optional.ofNullable(activeRuns.peekLast());
   }
 
-  private static McpError error(int code, String message) {
-    return McpError.builder(code).message(message).build();
+  /** Returns the entity id of the client session for a message. */
+  private Optional<String> findSession(Optional<RunId> run) {
+    Optional<String> session =
+        key.owner() instanceof McpSessionOwner.OfClient it
+            ? Optional.of(it.session())
+            : run.flatMap(McpSessionClient::sessionOf);
+    return session.map(it -> key.tenant() + "|" + it);
+  }
+
+  private static ObjectNode paramsOf(JsonNode message) {
+    return message.path("params") instanceof ObjectNode params ? params : Json.object();
   }
 }

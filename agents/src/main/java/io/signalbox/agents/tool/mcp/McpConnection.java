@@ -3,27 +3,20 @@ package io.signalbox.agents.tool.mcp;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.modelcontextprotocol.client.McpAsyncClient;
-import io.modelcontextprotocol.json.TypeRef;
-import io.modelcontextprotocol.spec.McpClientSession;
-import io.modelcontextprotocol.spec.McpClientTransport;
-import io.modelcontextprotocol.spec.McpError;
-import io.signalbox.agents.tool.mcp.stdio.McpProcessExitedException;
+import io.signalbox.agents.tool.mcp.wire.McpRequestHeaders;
+import io.signalbox.agents.tool.mcp.wire.McpTransport;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.mcp.McpPins;
+import io.signalbox.protocol.mcp.McpTransportConfig;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import reactor.core.publisher.Mono;
-import reactor.util.context.Context;
 
 /**
  * One session with an MCP server. Blocking methods must be called on virtual threads. Messages stay
@@ -31,9 +24,6 @@ import reactor.util.context.Context;
  */
 final class McpConnection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(McpConnection.class);
-  private static final String VERSION = "2025-11-25";
-  private static final Duration MAX_REQUEST_TIMEOUT = Duration.ofHours(1);
-  private static final TypeRef<JsonNode> JSON_TYPE = new TypeRef<>() {};
   private static final Map<String, String> LIST_METHODS =
       Map.of(
           "tools", "tools/list",
@@ -42,123 +32,70 @@ final class McpConnection implements AutoCloseable {
           "resourceTemplates", "resources/templates/list");
 
   private final McpSettings settings;
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
-
-  private final McpClientTransport transport;
-  private final McpClientSession session;
+  private final McpConnectionKey key;
   private final McpClientRelay relay;
+  private final McpHandshake server;
+  private final Function<McpServerRequest, JsonNode> sender;
   private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicBoolean closed = new AtomicBoolean();
-  private final AtomicReference<Optional<McpProcessExitedException>> processExit =
-      new AtomicReference<>(Optional.empty());
-  private final AtomicBoolean stale = new AtomicBoolean(true);
-  private JsonNode initializeResult = Json.object();
-  private Map<String, String> pins = Map.of();
-  private Instant listedAt = Instant.MIN;
+  private volatile Listing listing = new Listing(Map.of(), Instant.MIN, 0);
   private volatile Instant usedAt = Instant.now();
   private volatile boolean broken;
-  private volatile CompletableFuture<?> cancelled = CompletableFuture.completedFuture(null);
 
-  private McpConnection(McpSettings settings, McpClientTransport transport, McpClientRelay relay) {
+  /** The digests of the server's items, and the number of changes that it had announced before. */
+  private record Listing(Map<String, String> pins, Instant at, long changes) {}
+
+  /** Connects and performs the handshake. */
+  McpConnection(
+      McpSettings settings, McpConnectionKey key, McpTransport transport, McpClientRelay relay) {
     this.settings = settings;
+    this.key = key;
     this.relay = relay;
-    this.transport = transport;
-    this.session =
-        new McpClientSession(
-            MAX_REQUEST_TIMEOUT,
-            new RequestIdCapturingTransport(transport),
-            relay.requestHandlers(),
-            relay.notificationHandlers(() -> stale.set(true)),
-            connecting -> connecting);
-    transport.setExceptionHandler(this::onTransportError);
+    this.server = McpHandshake.perform(key, transport, relay, settings.connectTimeout());
+    JsonNode capabilities = key.owner().capabilities();
+    this.sender =
+        server.isStateless()
+            ? new McpStatelessAdapter(server, relay, capabilities)::send
+            : it -> server.send(it, capabilities);
   }
 
-  /** Fails pending requests when the server process exits, because no response can arrive. */
-  private void onTransportError(Throwable error) {
-    if (error instanceof McpProcessExitedException ended) {
-      processExit.set(Optional.of(ended));
-      markBroken();
-      session.close();
-    }
-  }
-
-  /** Connects and performs the initialization handshake. */
-  static McpConnection open(
-      McpSettings settings,
-      McpClientTransport transport,
-      McpClientRelay relay,
-      JsonNode capabilities) {
-    McpConnection connection = new McpConnection(settings, transport, relay);
-    try {
-      connection.initialize(capabilities);
-      return connection;
-    } catch (RuntimeException e) {
-      connection.close();
-      throw e;
-    }
-  }
-
-  private void initialize(JsonNode capabilities) {
-    ObjectNode params = Json.object().put("protocolVersion", VERSION);
-    params.set("capabilities", capabilities);
-    params.putObject("clientInfo").put("name", "signalbox").put("version", "0.1.0");
-    initializeResult = request("initialize", params, settings.connectTimeout());
-    sendNotification("notifications/initialized", Map.of()).block(settings.connectTimeout());
-  }
-
-  private String version() {
-    return initializeResult.path("protocolVersion").asText(VERSION);
+  McpClientRelay relay() {
+    return relay;
   }
 
   /** Returns whether the server declared this capability. */
   boolean hasCapability(String capability) {
-    return initializeResult.path("capabilities").has(capability);
+    return server.description().path("capabilities").has(capability);
   }
 
-  /**
-   * Sends a request and waits for the result. Throws the SDK's exceptions, or {@link
-   * McpProcessExitedException} if the server process has exited.
-   */
+  /** Sends a request that belongs to no run. */
   JsonNode request(String method, JsonNode params, Duration timeout) {
+    return request(McpServerRequest.of(method, params, timeout));
+  }
+
+  /** Sends a request and waits for the result. {@link McpErrorMapper} interprets the exceptions. */
+  JsonNode request(McpServerRequest request) {
     usedAt = Instant.now();
     inFlight.incrementAndGet();
-    RequestIdCapturingTransport.RequestIdHolder id =
-        new RequestIdCapturingTransport.RequestIdHolder();
+    request.run().ifPresent(relay::callStarted);
     try {
-      if (closed.get()) {
-        throw new McpProcessExitedException(
-            processExit
-                .get()
-                .map(it -> String.valueOf(it.getMessage()))
-                .orElse("the connection was closed"),
-            false);
+      return sender.apply(request);
+    } catch (McpHttpException e) {
+      if (e.isSessionExpired()
+          || (e.maySessionBeExpired() && (request.method().equals("ping") || isSessionLost()))) {
+        broken = true;
+        throw e.asSessionExpired();
       }
-      JsonNode result =
-          session
-              .sendRequest(method, params, JSON_TYPE)
-              .contextWrite(
-                  it ->
-                      it.put(RequestIdCapturingTransport.RequestIdHolder.class, id)
-                          .putAll(protocolContext().readOnly()))
-              .block(timeout);
-      return result == null ? Json.object() : result;
+      throw e;
     } catch (RuntimeException e) {
-      Optional<McpHttpException> doubtful =
-          McpErrorMapper.findCause(e, McpHttpException.class)
-              .filter(McpHttpException::maySessionBeExpired);
-      if (doubtful.isPresent() && (method.equals("ping") || isSessionLost())) {
-        throw doubtful.get().asSessionExpired();
+      // A session over HTTP outlasts a lost request, but a process that does not answer is
+      // replaced.
+      if (key.reach() instanceof McpTransportConfig.Stdio && !McpErrorMapper.isServerResponse(e)) {
+        broken = true;
       }
-      if (McpErrorMapper.isServerResponse(e) || McpErrorMapper.isSessionExpired(e)) {
-        throw e;
-      }
-      Optional<McpProcessExitedException> ended =
-          McpErrorMapper.findCause(e, McpProcessExitedException.class).or(processExit::get);
-      if (ended.isEmpty() && !method.equals("initialize")) {
-        cancel(id.get());
-      }
-      throw ended.<RuntimeException>map(it -> it).orElse(e);
+      throw e;
     } finally {
+      request.run().ifPresent(relay::callEnded);
       usedAt = Instant.now();
       if (inFlight.decrementAndGet() == 0 && broken) {
         closeInBackground();
@@ -176,51 +113,16 @@ final class McpConnection implements AutoCloseable {
     }
   }
 
-  /**
-   * Tells the server that the response is no longer needed, so that it can stop working on the
-   * request.
-   */
-  private void cancel(Object id) {
-    cancelled =
-        sendNotification(
-                "notifications/cancelled",
-                Map.of("requestId", id, "reason", "The caller stopped waiting."))
-            .timeout(CLOSE_TIMEOUT)
-            .onErrorComplete()
-            .toFuture();
-  }
-
-  private Mono<Void> sendNotification(String method, Map<String, Object> params) {
-    return session.sendNotification(method, params).contextWrite(protocolContext());
-  }
-
-  private Context protocolContext() {
-    return Context.of(McpAsyncClient.NEGOTIATED_PROTOCOL_VERSION, version());
-  }
-
-  /**
-   * Sends a request for a run. Messages that the server sends in the meantime are attributed to
-   * that run.
-   */
-  JsonNode request(String run, String method, JsonNode params, Duration timeout) {
-    relay.callStarted(run);
-    try {
-      return request(method, params, timeout);
-    } finally {
-      relay.callEnded(run);
-    }
-  }
-
   /** Lists the tools, prompts and resources that the server currently offers. */
   JsonNode listCatalog() {
-    stale.set(false);
+    long changes = relay.listChanges();
     ObjectNode catalog = Json.object();
-    catalog.set("serverInfo", initializeResult.path("serverInfo"));
-    catalog.put("protocolVersion", version());
-    if (initializeResult.path("instructions").isTextual()) {
-      catalog.set("instructions", initializeResult.path("instructions"));
+    catalog.set("serverInfo", server.serverInfo());
+    catalog.put("protocolVersion", server.version());
+    if (server.description().path("instructions").isTextual()) {
+      catalog.set("instructions", server.description().path("instructions"));
     }
-    catalog.set("capabilities", initializeResult.path("capabilities"));
+    catalog.set("capabilities", server.description().path("capabilities"));
     LIST_METHODS.forEach(
         (kind, method) -> {
           if (hasCapability(kind.equals("resourceTemplates") ? "resources" : kind)) {
@@ -229,10 +131,7 @@ final class McpConnection implements AutoCloseable {
         });
     Map<String, String> digests = new HashMap<>();
     McpPins.items(catalog).forEach((name, item) -> digests.put(name, McpPins.digest(item)));
-    synchronized (this) {
-      pins = Map.copyOf(digests);
-      listedAt = Instant.now();
-    }
+    listing = new Listing(Map.copyOf(digests), Instant.now(), changes);
     return catalog;
   }
 
@@ -247,7 +146,7 @@ final class McpConnection implements AutoCloseable {
             "its list of %s has more than %d pages".formatted(kind, settings.maxItems()));
       }
       JsonNode page = fetchPage(method, params);
-      page.path(kind).forEach(items::add);
+      page.path(kind).valueStream().filter(this::isUsable).forEach(items::add);
       if (items.size() > settings.maxItems()) {
         throw new IllegalStateException(
             "it offers more than %d %s".formatted(settings.maxItems(), kind));
@@ -257,12 +156,25 @@ final class McpConnection implements AutoCloseable {
     return items;
   }
 
+  /** The stateless revision requires a client to leave out a tool whose headers it cannot send. */
+  private boolean isUsable(JsonNode item) {
+    boolean usable = !server.isStateless() || McpRequestHeaders.isValid(item.path("inputSchema"));
+    if (!usable && listing.at().equals(Instant.MIN)) {
+      LOG.warn(
+          "Tool {} of MCP server '{}' is left out, because it has an invalid x-mcp-header.",
+          item.path("name"),
+          key.server());
+    }
+    return usable;
+  }
+
   /** A server that has resources may not support the method for listing templates. */
   private JsonNode fetchPage(String method, ObjectNode params) {
     try {
       return request(method, params, settings.connectTimeout());
-    } catch (McpError e) {
-      if (method.equals("resources/templates/list") && e.getJsonRpcError().code() == -32601) {
+    } catch (McpRpcException | McpHttpException e) {
+      if (method.equals("resources/templates/list")
+          && McpErrorMapper.code(e) == McpRpcException.METHOD_NOT_FOUND) {
         return Json.object();
       }
       throw e;
@@ -274,20 +186,17 @@ final class McpConnection implements AutoCloseable {
    * listing is refreshed first.
    */
   boolean matchesPin(String item, String pin) {
-    Map<String, String> currentPins;
-    synchronized (this) {
-      currentPins = pins;
-      if (listedAt.plus(settings.recheckInterval()).isBefore(Instant.now())) {
-        stale.set(true);
-      }
-    }
-    if (stale.get()) {
+    Listing last = listing;
+    if (last.changes() != relay.listChanges()
+        || last.at().plus(settings.recheckInterval()).isBefore(Instant.now())) {
       listCatalog();
-      synchronized (this) {
-        currentPins = pins;
-      }
     }
-    return pin.equals(currentPins.get(item));
+    return pin.equals(listing.pins().get(item));
+  }
+
+  /** Returns whether the item was in the latest listing. */
+  boolean offers(String item) {
+    return listing.pins().containsKey(item);
   }
 
   Instant usedAt() {
@@ -311,33 +220,20 @@ final class McpConnection implements AutoCloseable {
 
   private void closeInBackground() {
     if (closed.compareAndSet(false, true)) {
-      Thread.startVirtualThread(this::closeTransport);
+      Thread.startVirtualThread(server.channel()::close);
     }
   }
 
   boolean isBroken() {
-    return broken;
+    return broken || server.channel().hasEnded();
   }
 
   /** Closes the connection immediately, even if requests are in flight. */
   @Override
   public void close() {
     broken = true;
-    session.close();
     if (closed.compareAndSet(false, true)) {
-      closeTransport();
-    }
-  }
-
-  private void closeTransport() {
-    try {
-      cancelled.join(); // A cancellation has no effect if the connection closes first.
-      transport
-          .closeGracefully()
-          .contextWrite(protocolContext())
-          .block(CLOSE_TIMEOUT.multipliedBy(3));
-    } catch (RuntimeException e) {
-      LOG.debug("Could not close the connection to an MCP server gracefully: {}", e.toString());
+      server.channel().close();
     }
   }
 }

@@ -1,33 +1,30 @@
 package io.signalbox.agents.tool.mcp;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.modelcontextprotocol.spec.McpClientTransport;
 import io.signalbox.agents.tool.auth.OAuthTokenSettings;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.http.OutboundHttpSettings;
-import io.signalbox.agents.tool.mcp.stdio.McpProcessExitedException;
 import io.signalbox.agents.tool.mcp.stdio.McpStdioTransport;
+import io.signalbox.agents.tool.mcp.wire.McpConnectionLostException;
+import io.signalbox.agents.tool.mcp.wire.McpTransport;
 import io.signalbox.agents.tool.secrets.SecretMasker;
 import io.signalbox.agents.tool.secrets.SecretsSettings;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.run.Outcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
@@ -36,14 +33,11 @@ import java.util.function.Predicate;
  * replaced when they break, and closed when idle.
  */
 public final class McpConnectionPool implements AutoCloseable {
-  private static final List<String> CLIENT_CAPABILITIES =
-      List.of("sampling", "elicitation", "roots");
-  private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(5);
-
   private final Optional<McpSettings> settings;
   private final Optional<McpTransports> transports;
   private final McpSessionClient sessions;
   private final Map<McpConnectionKey, Slot> slots = new HashMap<>();
+  private final Set<List<String>> changedServers = ConcurrentHashMap.newKeySet();
   private boolean closed;
 
   /** Holds the connection for one key. Only the thread that holds the lock may open it. */
@@ -194,14 +188,19 @@ public final class McpConnectionPool implements AutoCloseable {
 
   private McpConnection connect(McpConnectionKey connectionKey) throws CallException {
     McpSettings limits = settings();
-    McpClientTransport transport =
+    McpTransport transport =
         transports.orElseThrow(McpConnectionPool::unsupported).create(connectionKey);
-    McpClientRelay relay = new McpClientRelay(connectionKey, sessions, limits.clientTimeout());
+    McpClientRelay relay =
+        new McpClientRelay(
+            connectionKey,
+            sessions,
+            limits.clientTimeout(),
+            () -> changedServers.add(List.of(connectionKey.tenant(), connectionKey.server())));
     try {
-      return McpConnection.open(limits, transport, relay, clientCapabilities(connectionKey));
+      return new McpConnection(limits, connectionKey, transport, relay);
     } catch (RuntimeException e) {
       boolean outputIncluded =
-          McpErrorMapper.findCause(e, McpProcessExitedException.class).isPresent();
+          McpErrorMapper.findCause(e, McpConnectionLostException.class).isPresent();
       throw McpErrorMapper.connectFailure(
           connectionKey,
           e,
@@ -209,27 +208,34 @@ public final class McpConnectionPool implements AutoCloseable {
     }
   }
 
-  /** Returns the capabilities of the client session, which the server may use. */
-  private JsonNode clientCapabilities(McpConnectionKey connectionKey) {
-    ObjectNode capabilities = Json.object();
-    if (connectionKey.sessionEntityId().isEmpty()) {
-      return capabilities;
+  /** Returns whether the server has announced a changed list since this method last said so. */
+  boolean takeListChange(String tenant, String server) {
+    return changedServers.remove(List.of(tenant, server));
+  }
+
+  McpOwnerResolver owners() {
+    return new McpOwnerResolver(this, sessions);
+  }
+
+  /** Returns the keys of all connections, beginning with the one that was used last. */
+  List<McpConnectionKey> keysByLastUse() {
+    synchronized (slots) {
+      return slots.entrySet().stream()
+          .map(it -> Map.entry(it.getKey(), usedAt(it.getValue())))
+          .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+          .map(Map.Entry::getKey)
+          .toList();
     }
-    try {
-      JsonNode client =
-          sessions
-              .capabilities(connectionKey.sessionEntityId().get(), SESSION_TIMEOUT)
-              .toCompletableFuture()
-              .get(SESSION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-      CLIENT_CAPABILITIES.stream()
-          .filter(client::has)
-          .forEach(it -> capabilities.set(it, client.path(it)));
-      return capabilities;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return capabilities;
-    } catch (ExecutionException | TimeoutException e) {
-      return capabilities; // The session is unavailable, so no capabilities are offered.
+  }
+
+  /** Closes a connection unless it is in use. */
+  void evict(McpConnectionKey key) {
+    synchronized (slots) {
+      Slot slot = slots.get(key);
+      if (slot != null && slot.isFree()) {
+        slots.remove(key);
+        slot.connection.ifPresent(McpConnection::markBroken);
+      }
     }
   }
 

@@ -43,6 +43,7 @@ final class McpConnectionReaper {
                       .onMessage(
                           Message.Tick.class,
                           _ -> {
+                            servers.owners().closeAbandoned();
                             if (!servers.isEmpty()) {
                               context.ask(
                                   CatalogReply.class,

@@ -2,8 +2,7 @@ package io.signalbox.agents.tool.mcp;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
-import io.modelcontextprotocol.spec.McpError;
-import io.signalbox.agents.tool.mcp.stdio.McpProcessExitedException;
+import io.signalbox.agents.tool.mcp.wire.McpConnectionLostException;
 import io.signalbox.agents.tool.outcome.CallEnding;
 import io.signalbox.agents.tool.outcome.HttpStatusClassifier;
 import io.signalbox.agents.tool.outcome.OutcomeClassifier;
@@ -13,7 +12,9 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.run.Outcome.Failed;
+import java.io.IOException;
 import java.net.ConnectException;
+import java.net.ProtocolException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.channels.ClosedChannelException;
@@ -22,11 +23,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
-/** Maps the MCP SDK's exceptions to call outcomes. */
+/** Maps the exceptions of a connection to call outcomes. */
 final class McpErrorMapper {
-  static final int INTERNAL_ERROR = -32603;
   private static final int INVALID_PARAMS = -32602;
-  private static final int METHOD_NOT_FOUND = -32601;
+  private static final int URL_ELICITATION_REQUIRED = -32042;
   private static final int RESOURCE_NOT_FOUND = -32002;
 
   private McpErrorMapper() {}
@@ -73,8 +73,13 @@ final class McpErrorMapper {
         case INVALID_PARAMS -> {
           return new CallEnding.Declined(failed("validation", 422, detail));
         }
-        case METHOD_NOT_FOUND, RESOURCE_NOT_FOUND -> {
+        case McpRpcException.METHOD_NOT_FOUND, RESOURCE_NOT_FOUND -> {
           return new CallEnding.Declined(failed("validation", 404, detail));
+        }
+        case URL_ELICITATION_REQUIRED -> {
+          JsonNode response = Json.object().set("error", error.get());
+          return new CallEnding.TemporarilyDeclined(
+              failed("authorization", 403, detail).withErrorResponse(Optional.of(response)));
         }
         default -> {
           if (refusal.isEmpty()) {
@@ -176,8 +181,16 @@ final class McpErrorMapper {
 
   /** Returns whether the request never reached the server. */
   static boolean isUnsent(RuntimeException e) {
-    return findCause(e, McpProcessExitedException.class).filter(it -> !it.sent()).isPresent()
+    return findCause(e, McpConnectionLostException.class).filter(it -> !it.sent()).isPresent()
         || findCause(e, ConnectException.class).isPresent();
+  }
+
+  /** Returns whether the connection broke before the response was complete. */
+  static boolean isConnectionLost(RuntimeException e) {
+    return findCause(e, McpConnectionLostException.class).isPresent()
+        || findCause(e, IOException.class)
+            .filter(it -> !(it instanceof ProtocolException))
+            .isPresent();
   }
 
   /**
@@ -191,13 +204,14 @@ final class McpErrorMapper {
 
   /** Returns the server's error code, or the code of an internal error. */
   static int code(RuntimeException e) {
-    return jsonRpcError(e).map(it -> it.path("code").asInt()).orElse(INTERNAL_ERROR);
+    return jsonRpcError(e)
+        .map(it -> it.path("code").asInt())
+        .orElse(McpRpcException.INTERNAL_ERROR);
   }
 
   private static Optional<JsonNode> jsonRpcError(RuntimeException e) {
-    return findCause(e, McpError.class)
-        .flatMap(it -> Optional.ofNullable(it.getJsonRpcError()))
-        .map(Json::tree)
+    return findCause(e, McpRpcException.class)
+        .map(McpRpcException::error)
         .or(() -> findCause(e, McpHttpException.class).flatMap(McpHttpException::error));
   }
 

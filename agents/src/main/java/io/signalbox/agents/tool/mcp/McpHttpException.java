@@ -3,9 +3,12 @@ package io.signalbox.agents.tool.mcp;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.signalbox.agents.tool.http.RetryAfterHeader;
 import io.signalbox.agents.tool.support.ErrorExcerpt;
 import io.signalbox.protocol.support.json.UntrustedJson;
+import java.net.http.HttpHeaders;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -18,7 +21,7 @@ final class McpHttpException extends RuntimeException {
   private final int status;
   private final String serverMessage;
   private final transient SentMessage sent;
-  private final transient Optional<Duration> retryAfter;
+  private final transient HttpHeaders headers;
   private final transient JsonNode body;
 
   /**
@@ -30,7 +33,7 @@ final class McpHttpException extends RuntimeException {
   record SentMessage(boolean inSession, boolean authorized) {}
 
   /** Parses the server's response. */
-  McpHttpException(int status, SentMessage sent, Optional<Duration> retryAfter, String body) {
+  McpHttpException(int status, SentMessage sent, HttpHeaders headers, String body) {
     super(
         "HTTP " + status + (serverMessage(body).isEmpty() ? "" : ": " + serverMessage(body)),
         null,
@@ -39,7 +42,7 @@ final class McpHttpException extends RuntimeException {
     this.serverMessage = serverMessage(body);
     this.status = status;
     this.sent = sent;
-    this.retryAfter = retryAfter;
+    this.headers = headers;
     this.body = parseJson(body);
   }
 
@@ -52,8 +55,14 @@ final class McpHttpException extends RuntimeException {
     return serverMessage;
   }
 
+  HttpHeaders headers() {
+    return headers;
+  }
+
   Optional<Duration> retryAfter() {
-    return retryAfter;
+    return headers
+        .firstValue("Retry-After")
+        .flatMap(it -> RetryAfterHeader.parse(it, Instant.now()));
   }
 
   /** Returns the JSON-RPC error, if the body contains one. */
@@ -76,12 +85,15 @@ final class McpHttpException extends RuntimeException {
 
   /** Returns whether the response may concern either the session or the request. */
   boolean maySessionBeExpired() {
-    return sent.inSession() && status == 400 && !isSessionExpired();
+    return sent.inSession()
+        && status == 400
+        && !isSessionExpired()
+        && body.at("/error/code").asInt() != McpRpcException.METHOD_NOT_FOUND;
   }
 
   /** Returns the exception for a response that has turned out to concern the session. */
   McpHttpException asSessionExpired() {
-    return new McpHttpException(status, sent, retryAfter, serverMessage);
+    return new McpHttpException(status, sent, headers, serverMessage);
   }
 
   private static String serverMessage(String body) {

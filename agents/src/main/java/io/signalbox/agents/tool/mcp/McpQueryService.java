@@ -5,6 +5,8 @@ import io.signalbox.agents.tool.outcome.OutcomeClassifier;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.mcp.McpDirectRequest;
 import io.signalbox.protocol.mcp.McpDirectRequest.Answer;
+import io.signalbox.protocol.mcp.McpResourceUris;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -72,17 +74,20 @@ public final class McpQueryService {
   private Answer execute(McpDirectRequest request, boolean mayReconnect) {
     McpConnectionKey connectionKey =
         new McpConnectionKey(
-            request.tenant(), request.server().name(), request.server().reach(), request.session());
+            request.tenant(),
+            request.server().name(),
+            request.server().reach(),
+            servers.owners().resolve(request));
     try {
-      McpConnection connection = servers.get(connectionKey);
+      McpConnection connection =
+          servers.get(connectionKey, Optional.of(request.owner().principal()));
+      connection.relay().relayUpdates(new McpResourceUris(request.server()));
+      JsonNode params =
+          McpServerRequest.withClientMeta(request.params(), request.params().path("_meta"));
       try {
-        JsonNode result =
-            connection.request(request.method(), request.params(), request.patience());
+        JsonNode result = connection.request(request.method(), params, request.patience());
         return new Answer.Result(servers.masker(request.tenant()).mask(result));
       } catch (RuntimeException e) {
-        if (!McpErrorMapper.isServerResponse(e)) {
-          connection.markBroken();
-        }
         if (mayReconnect && McpErrorMapper.isSessionExpired(e)) {
           return execute(request, false);
         }

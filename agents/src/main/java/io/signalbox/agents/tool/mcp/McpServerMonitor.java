@@ -3,7 +3,6 @@ package io.signalbox.agents.tool.mcp;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.tool.outcome.OutcomeClassifier;
 import io.signalbox.agents.tool.support.CallException;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -202,8 +201,7 @@ public final class McpServerMonitor {
    */
   private Message.CheckCompleted check(McpServerStatus it, boolean mayReconnect) {
     McpConnectionKey connectionKey =
-        new McpConnectionKey(
-            it.tenant(), it.server().name(), it.server().reach(), Optional.empty());
+        McpConnectionKey.ofGateway(it.tenant(), it.server().name(), it.server().reach());
     try {
       McpConnection connection = servers.get(connectionKey);
       if (!connection.isIdle() && it.offered().isPresent()) {
@@ -211,7 +209,6 @@ public final class McpServerMonitor {
         return new Message.CheckCompleted(it, it.offered(), Optional.empty());
       }
       try {
-        connection.request("ping", Json.object(), settings.connectTimeout());
         return new Message.CheckCompleted(
             it, Optional.of(connection.listCatalog()), Optional.empty());
       } catch (RuntimeException e) {

@@ -1,10 +1,11 @@
 package io.signalbox.agents.tool.mcp;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.mcp.McpSessionCommand;
 import io.signalbox.protocol.mcp.McpSessionCommand.ClientReply;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunReply;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,11 +27,12 @@ public interface McpSessionClient {
   CompletionStage<ClientReply> ask(
       String entityId, Optional<String> run, String method, JsonNode params, Duration timeout);
 
-  /**
-   * Returns the capabilities of the session's client, or an empty object if the session does not
-   * exist.
-   */
-  CompletionStage<JsonNode> capabilities(String entityId, Duration timeout);
+  /** Describes the session's client and its request for the run, unless the session has ended. */
+  CompletionStage<Optional<McpSessionCommand.Reply.There>> find(
+      String entityId, Optional<String> run);
+
+  /** Returns whether a run has ended. */
+  CompletionStage<Boolean> hasEnded(RunId run);
 
   /** Returns the session that started the run, if any. */
   static Optional<String> sessionOf(RunId run) {
@@ -41,6 +43,7 @@ public interface McpSessionClient {
   /** Returns a client that uses cluster sharding. */
   static McpSessionClient sharded(ActorSystem<?> system) {
     ClusterSharding sharding = ClusterSharding.get(system);
+    Duration lookupTimeout = Duration.ofSeconds(5);
     return new McpSessionClient() {
       @Override
       public void tell(String entityId, McpSessionCommand command) {
@@ -58,15 +61,25 @@ public interface McpSessionClient {
       }
 
       @Override
-      public CompletionStage<JsonNode> capabilities(String entityId, Duration timeout) {
+      public CompletionStage<Optional<McpSessionCommand.Reply.There>> find(
+          String entityId, Optional<String> run) {
         return sharding
             .entityRefFor(McpSessionCommand.KEY, entityId)
-            .<McpSessionCommand.Reply>ask(McpSessionCommand.Abilities::new, timeout)
+            .<McpSessionCommand.Reply>ask(
+                to -> new McpSessionCommand.Abilities(run, to), lookupTimeout)
             .thenApply(
                 reply ->
-                    reply instanceof McpSessionCommand.Reply.There found
-                        ? found.capabilities()
-                        : Json.object());
+                    reply instanceof McpSessionCommand.Reply.There it
+                        ? Optional.of(it)
+                        : Optional.empty());
+      }
+
+      @Override
+      public CompletionStage<Boolean> hasEnded(RunId run) {
+        return sharding
+            .entityRefFor(RunCommand.KEY, run.text())
+            .<RunReply>ask(RunCommand.Get::new, lookupTimeout)
+            .thenApply(reply -> reply instanceof RunReply.Is it && it.run().status().ended());
       }
     };
   }
@@ -87,8 +100,14 @@ public interface McpSessionClient {
       }
 
       @Override
-      public CompletionStage<JsonNode> capabilities(String entityId, Duration timeout) {
-        return CompletableFuture.completedStage(Json.object());
+      public CompletionStage<Optional<McpSessionCommand.Reply.There>> find(
+          String entityId, Optional<String> run) {
+        return CompletableFuture.completedStage(Optional.empty());
+      }
+
+      @Override
+      public CompletionStage<Boolean> hasEnded(RunId run) {
+        return CompletableFuture.completedStage(false);
       }
     };
   }

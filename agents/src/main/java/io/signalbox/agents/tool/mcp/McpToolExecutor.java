@@ -10,6 +10,7 @@ import io.signalbox.agents.tool.support.ToolExecutor;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.mcp.McpSessionScope;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Outcome.Failed;
@@ -42,17 +43,21 @@ public final class McpToolExecutor implements ToolExecutor {
     if (config.path("quarantined").asBoolean(false)) {
       throw pinMismatch(config.path("tool").asText(), config);
     }
+    String server = config.path("server").asText();
+    McpOwnerResolver.Origin origin =
+        servers
+            .owners()
+            .resolve(
+                request, server, McpSessionScope.parse(config.path("session").asText("caller")));
     McpConnectionKey connectionKey =
         new McpConnectionKey(
-                request.run().tenant(),
-                config.path("server").asText(),
-                parseTransport(config),
-                McpSessionClient.sessionOf(request.run()))
-            .forOwner(request.owner());
+            request.run().tenant(), server, parseTransport(config), origin.owner());
     OutcomeClassifier classifier = OutcomeClassifier.of(tool.risk() != ToolRisk.READ, request);
-    JsonNode result = callWithReconnect(connectionKey, request, config, classifier);
+    JsonNode result = callWithReconnect(connectionKey, request, origin.meta(), classifier);
     if (result.path("isError").asBoolean(false)) {
-      Failed failed = new Failed("runtime", 500, McpErrorText.ofResult(result), Optional.empty());
+      Failed failed =
+          new Failed("runtime", 500, McpErrorText.ofResult(result), Optional.empty())
+              .withErrorResponse(Optional.of(Json.object().set("result", result)));
       // The server is trusted to report the failure, so its read-only annotation is trusted too.
       boolean readOnly = config.path("reads").asBoolean(false);
       throw new CallException(
@@ -63,30 +68,51 @@ public final class McpToolExecutor implements ToolExecutor {
   }
 
   private JsonNode callWithReconnect(
-      McpConnectionKey connectionKey,
-      Perform request,
-      JsonNode config,
-      OutcomeClassifier classifier)
+      McpConnectionKey connectionKey, Perform request, JsonNode meta, OutcomeClassifier classifier)
       throws CallException {
+    ToolDefinition tool = request.tool().orElseThrow();
     for (int attempt = 1; ; attempt++) {
       McpConnection connection = servers.get(connectionKey, request.owner().map(Owner::principal));
       boolean sent = false;
       try {
-        verifyPin(connection, config, request.arguments());
+        verifyPin(connection, tool.config(), request.arguments());
         sent = true;
-        return call(connection, request, config);
+        return connection.request(toServerRequest(request, meta));
       } catch (RuntimeException e) {
-        if (!McpErrorMapper.isServerResponse(e)) {
-          connection.markBroken();
-        }
-        // A server that has lost the session or never received the request has not acted, so a
-        // retry is safe.
-        if (attempt > 1 || !(McpErrorMapper.isSessionExpired(e) || McpErrorMapper.isUnsent(e))) {
-          throw McpErrorMapper.callFailure(
-              connectionKey, e, sent ? classifier : OutcomeClassifier.READ);
+        OutcomeClassifier effective = sent ? classifier : OutcomeClassifier.READ;
+        if (attempt > 1 || !maySendAgain(connectionKey, e, effective)) {
+          throw leaveToCaller(tool, McpErrorMapper.callFailure(connectionKey, e, effective));
         }
       }
     }
+  }
+
+  /**
+   * A server that has lost the session or never received the request has not acted, and a read
+   * changes nothing. A process that a read has crashed would only crash again.
+   */
+  private static boolean maySendAgain(
+      McpConnectionKey key, RuntimeException e, OutcomeClassifier classifier) {
+    return McpErrorMapper.isSessionExpired(e)
+        || McpErrorMapper.isUnsent(e)
+        || (!classifier.writes()
+            && key.reach() instanceof McpTransportConfig.Http
+            && McpErrorMapper.isConnectionLost(e));
+  }
+
+  /**
+   * If only the server says that a tool reads, its lost call stays unknown and is not sent again.
+   * The caller gets the error at once, like one of the server's own, and may repeat the call.
+   */
+  private static CallException leaveToCaller(ToolDefinition tool, CallException failure) {
+    if (failure.outcome() instanceof Outcome.Unknown lost
+        && lost.answer().isEmpty()
+        && tool.risk() == ToolRisk.WRITE
+        && tool.config().path("reads").asBoolean(false)) {
+      Failed error = new Failed("communication", 502, lost.detail(), Optional.empty());
+      return new CallException(OutcomeClassifier.WRITE.classify(new CallEnding.ServerError(error)));
+    }
+    return failure;
   }
 
   /** Returns the remaining lease, limited to the tool's timeout. */
@@ -99,21 +125,29 @@ public final class McpToolExecutor implements ToolExecutor {
     return remaining.compareTo(toolTimeout) < 0 ? remaining : toolTimeout;
   }
 
-  private static JsonNode call(McpConnection connection, Perform request, JsonNode config)
+  private static McpServerRequest toServerRequest(Perform request, JsonNode meta)
       throws CallException {
-    Duration timeout = timeout(request);
-    return switch (config.path("does").asText("call")) {
-      case "read-resource" ->
-          connection.request(request.run().id(), "resources/read", request.arguments(), timeout);
-      case "get-prompt" ->
-          connection.request(request.run().id(), "prompts/get", request.arguments(), timeout);
-      default -> {
-        ObjectNode params = Json.object().put("name", config.path("tool").asText());
-        params.set("arguments", request.arguments());
-        params.putObject("_meta").put("progressToken", request.run().id());
-        yield connection.request(request.run().id(), "tools/call", params, timeout);
-      }
-    };
+    ToolDefinition tool = request.tool().orElseThrow();
+    String method =
+        switch (tool.config().path("does").asText()) {
+          case "read-resource" -> "resources/read";
+          case "get-prompt" -> "prompts/get";
+          default -> "tools/call";
+        };
+    JsonNode plain =
+        method.equals("tools/call")
+            ? Json.object()
+                .put("name", tool.config().path("tool").asText())
+                .set("arguments", request.arguments())
+            : request.arguments();
+    ObjectNode params = McpServerRequest.withClientMeta(plain, meta);
+    params.withObjectProperty("_meta").put("progressToken", request.run().id());
+    return new McpServerRequest(
+        method,
+        params,
+        tool.parameters(),
+        Optional.of(request.run()),
+        Instant.now().plus(timeout(request)));
   }
 
   /** Verifies that the server's current definition matches the accepted one. */
@@ -137,10 +171,22 @@ public final class McpToolExecutor implements ToolExecutor {
       default -> {
         String name = config.path("tool").asText();
         if (!connection.matchesPin("tools/" + name, config.path("pin").asText())) {
-          throw pinMismatch(name, config);
+          throw connection.offers("tools/" + name)
+              ? pinMismatch(name, config)
+              : notOffered(name, config);
         }
       }
     }
+  }
+
+  private static CallException notOffered(String tool, JsonNode config) {
+    return CallException.failed(
+            "authorization",
+            403,
+            ("mcp-pin: the server '%s' does not offer '%s' to this caller. The tool was withdrawn,"
+                    + " or it needs another account or a client capability such as elicitation.")
+                .formatted(config.path("server").asText(), tool))
+        .withCode(ErrorCode.TOOL_CHANGED);
   }
 
   private static CallException pinMismatch(String item, JsonNode config) {

@@ -1,13 +1,6 @@
 package io.signalbox.agents.tool.mcp;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.modelcontextprotocol.client.transport.HttpClientStreamableHttpTransport;
-import io.modelcontextprotocol.json.McpJsonMapper;
-import io.modelcontextprotocol.json.jackson2.JacksonMcpJsonMapper;
-import io.modelcontextprotocol.spec.McpClientTransport;
 import io.signalbox.agents.tool.auth.AuthorizationResolver;
 import io.signalbox.agents.tool.auth.OAuthTokenCache;
 import io.signalbox.agents.tool.auth.OAuthTokenSettings;
@@ -20,6 +13,7 @@ import io.signalbox.agents.tool.http.OutboundResponse;
 import io.signalbox.agents.tool.http.RequestAuthorization;
 import io.signalbox.agents.tool.mcp.stdio.McpStdioTransport;
 import io.signalbox.agents.tool.mcp.stdio.OrphanProcessReaper;
+import io.signalbox.agents.tool.mcp.wire.McpTransport;
 import io.signalbox.agents.tool.secrets.SecretMasker;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.secrets.SecretsSettings;
@@ -27,7 +21,6 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.mcp.McpTransportConfig;
-import io.signalbox.protocol.support.json.UntrustedJson;
 import io.signalbox.protocol.support.platform.Platform;
 import java.io.IOException;
 import java.net.URI;
@@ -43,15 +36,8 @@ import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates the SDK transport for a server, with secrets resolved and limits applied. */
+/** Creates the transport for a server, with secrets resolved and limits applied. */
 final class McpTransports implements AutoCloseable {
-  static final McpJsonMapper MAPPER =
-      new JacksonMcpJsonMapper(
-          JsonMapper.builder(
-                  JsonFactory.builder().streamReadConstraints(UntrustedJson.LIMITS).build())
-              .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-              .build());
-
   /**
    * The gateway's environment variables that a server process inherits. They locate programs and
    * identify the user.
@@ -101,14 +87,14 @@ final class McpTransports implements AutoCloseable {
     return key.withSecrets(secretStore.source().current(key.tenant()));
   }
 
-  McpClientTransport create(McpConnectionKey connectionKey) throws CallException {
+  McpTransport create(McpConnectionKey connectionKey) throws CallException {
     return switch (connectionKey.reach()) {
       case McpTransportConfig.Http http -> http(connectionKey, http);
       case McpTransportConfig.Stdio stdio -> stdio(connectionKey.tenant(), stdio);
     };
   }
 
-  private McpClientTransport http(McpConnectionKey connectionKey, McpTransportConfig.Http http)
+  private McpTransport http(McpConnectionKey connectionKey, McpTransportConfig.Http http)
       throws CallException {
     URI uri = URI.create(http.url());
     SecretStore secrets = secretStore.forTenant(connectionKey.tenant());
@@ -121,27 +107,20 @@ final class McpTransports implements AutoCloseable {
     }
     SecretMasker masker = masker(connectionKey.tenant());
     RequestAuthorization authorization = authorization(connectionKey.tenant(), http, masker);
-    String base = uri.getScheme() + "://" + uri.getRawAuthority();
-    String path = uri.getRawPath().isEmpty() ? "/" : uri.getRawPath();
-    return HttpClientStreamableHttpTransport.builder(base)
-        .endpoint(uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery())
-        .jsonMapper(MAPPER)
-        .clientBuilder(
-            new SharedHttpClientBuilder(
-                new McpHttpClient(
-                    client,
-                    (rejected, challenge) ->
-                        answerChallenge(connectionKey.tenant(), http, rejected, challenge))))
-        .openConnectionOnStartup(false)
-        .resumableStreams(true)
-        .maxResponseSize(settings.maxMessageBytes())
-        .addHttpRequestCustomizer(
-            (request, method, target, _, _) -> {
+    McpHttpClient signing =
+        new McpHttpClient(
+            client,
+            (request, method, target) -> {
               checkEgress(target);
               headers.forEach(request::setHeader);
               sign(request, authorization, masker, method, target);
-            })
-        .build();
+            },
+            (rejected, challenge) ->
+                answerChallenge(connectionKey.tenant(), http, rejected, challenge));
+    return new McpStreamableTransport(
+        signing,
+        uri.getRawPath().isEmpty() && uri.getRawQuery() == null ? uri.resolve("/") : uri,
+        settings);
   }
 
   private RequestAuthorization authorization(
@@ -205,8 +184,7 @@ final class McpTransports implements AutoCloseable {
     }
   }
 
-  private McpClientTransport stdio(String tenant, McpTransportConfig.Stdio stdio)
-      throws CallException {
+  private McpTransport stdio(String tenant, McpTransportConfig.Stdio stdio) throws CallException {
     McpSettings.Stdio limits = settings.stdio();
     if (!limits.enabled()) {
       throw CallException.failed(
@@ -234,7 +212,7 @@ final class McpTransports implements AutoCloseable {
           secret.getKey(), resolveSecret(secretStore.forTenant(tenant), secret.getValue(), false));
     }
     try {
-      return McpStdioTransport.start(line, environment, reaper, MAPPER, settings.maxMessageBytes());
+      return McpStdioTransport.start(line, environment, reaper, settings.maxMessageBytes());
     } catch (IOException e) {
       throw CallException.failed(
           "runtime", 500, "Processes cannot be started on this node: " + e.getMessage());

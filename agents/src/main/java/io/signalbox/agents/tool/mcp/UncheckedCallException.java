@@ -2,7 +2,7 @@ package io.signalbox.agents.tool.mcp;
 
 import io.signalbox.agents.tool.support.CallException;
 
-/** Carries a {@link CallException} through SDK code that allows only unchecked exceptions. */
+/** Carries a {@link CallException} through code that allows only unchecked exceptions. */
 final class UncheckedCallException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -209,6 +209,6 @@ public final class SecretMasker {
     Outcome masked = outcome.mapMessages(replacer::replaceIn);
     return masked instanceof Outcome.Succeeded ok
         ? new Outcome.Succeeded(mask(ok.result()), ok.usage(), ok.note())
-        : masked;
+        : masked.withErrorResponse(outcome.errorResponse().map(this::mask));
   }
 }

@@ -19,7 +19,7 @@ class McpErrorMapperTest {
             Map.of(),
             Map.of(),
             Optional.empty());
-    var key = new McpConnectionKey("default", "files", transport, Optional.empty());
+    var key = McpConnectionKey.ofGateway("default", "files", transport);
     var refused =
         new RuntimeException(new ConnectException().initCause(new ClosedChannelException()));
     assertThat(

@@ -20,6 +20,7 @@ import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.mcp.McpServerDefinition;
 import io.signalbox.protocol.mcp.McpServerStatus;
+import io.signalbox.protocol.mcp.McpSessionScope;
 import io.signalbox.protocol.mcp.McpToolRule;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.reference.ResourceId;
@@ -41,6 +42,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpServerDefinition> {
   private static final List<String> TRANSPORTS = List.of("http", "stdio");
+  private static final List<String> SESSIONS = List.of("caller", "run", "shared");
   private static final List<String> RISKS = List.of("read", "write", "destructive");
   private static final List<String> POLICIES = List.of("ask", "idempotent", "fail");
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
@@ -156,7 +158,12 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
         fields.duration("timeout").orElse(DEFAULT_TIMEOUT),
         risk,
         trust.map(JsonNode::asBoolean).orElse(false),
-        parseToolRules(fields));
+        parseToolRules(fields),
+        fields
+            .text("session")
+            .map(_ -> fields.choice("session", SESSIONS))
+            .filter(SESSIONS::contains)
+            .map(McpSessionScope::parse));
   }
 
   private static Map<String, McpToolRule> parseToolRules(JsonFieldReader fields) {

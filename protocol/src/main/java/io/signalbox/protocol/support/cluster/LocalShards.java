@@ -70,6 +70,11 @@ public final class LocalShards implements Extension {
     return Optional.ofNullable(localShards.get(extractor.shardId(run.text())));
   }
 
+  /** Returns whether two entity ids belong to the same shard, and so to the same node. */
+  public boolean shareShard(String first, String second) {
+    return extractor.shardId(first).equals(extractor.shardId(second));
+  }
+
   /**
    * Draws run ids until one belongs to a local shard, or the draws run out. While this node has
    * less than half its share of the shards, the first id is used, because shards are only allocated

@@ -49,6 +49,7 @@ class WorkflowErrorCodesTest {
             Optional.empty(),
             Optional.empty(),
             false,
+            Optional.empty(),
             Optional.empty()));
     assertThat(errorCode(play)).contains("egress_denied");
   }

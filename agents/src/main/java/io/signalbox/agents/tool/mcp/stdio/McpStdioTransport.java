@@ -1,9 +1,10 @@
 package io.signalbox.agents.tool.mcp.stdio;
 
-import io.modelcontextprotocol.json.McpJsonMapper;
-import io.modelcontextprotocol.json.TypeRef;
-import io.modelcontextprotocol.spec.McpClientTransport;
-import io.modelcontextprotocol.spec.McpSchema.JSONRPCMessage;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.tool.mcp.wire.BoundedLineReader;
+import io.signalbox.agents.tool.mcp.wire.McpConnectionLostException;
+import io.signalbox.agents.tool.mcp.wire.McpMessageParser;
+import io.signalbox.agents.tool.mcp.wire.McpTransport;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,22 +14,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import reactor.core.publisher.Mono;
 
 /**
  * The transport to a server process, with one message per line. Other output is skipped and
  * included in error messages. An exit of the process is detected immediately, and closing the
  * transport kills every process that the server started.
  */
-public final class McpStdioTransport implements McpClientTransport {
+public final class McpStdioTransport implements McpTransport {
   private static final Logger LOG = LoggerFactory.getLogger(McpStdioTransport.class);
   private static final Duration EXIT_WAIT = Duration.ofMillis(500);
 
@@ -38,7 +39,6 @@ public final class McpStdioTransport implements McpClientTransport {
    */
   private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
-  private final McpJsonMapper mapper;
   private final int maxLength;
   private final ProcessOutputTail outputTail = new ProcessOutputTail();
   private final CompletableFuture<String> exit = new CompletableFuture<>();
@@ -47,11 +47,9 @@ public final class McpStdioTransport implements McpClientTransport {
   private final Process process;
   private final Runnable killMarked;
 
-  private McpStdioTransport(
-      Process process, Runnable killMarked, McpJsonMapper mapper, int maxLength) {
+  private McpStdioTransport(Process process, Runnable killMarked, int maxLength) {
     this.process = process;
     this.killMarked = killMarked;
-    this.mapper = mapper;
     this.maxLength = maxLength;
   }
 
@@ -62,56 +60,43 @@ public final class McpStdioTransport implements McpClientTransport {
    * @param maxLength the maximum number of characters in a message
    */
   public static McpStdioTransport start(
-      List<String> line,
-      Map<String, String> environment,
-      OrphanProcessReaper reaper,
-      McpJsonMapper mapper,
-      int maxLength)
+      List<String> line, Map<String, String> environment, OrphanProcessReaper reaper, int maxLength)
       throws IOException {
     Map<String, String> marked = new HashMap<>(environment);
     String marker = reaper.mark(marked);
     ProcessBuilder builder = new ProcessBuilder(line);
     builder.environment().clear();
     builder.environment().putAll(marked);
-    return new McpStdioTransport(
-        builder.start(), () -> reaper.killMarked(marker), mapper, maxLength);
+    return new McpStdioTransport(builder.start(), () -> reaper.killMarked(marker), maxLength);
   }
 
   @Override
-  public Mono<Void> connect(Function<Mono<JSONRPCMessage>, Mono<JSONRPCMessage>> handler) {
-    return Mono.fromRunnable(
-        () -> {
-          Thread errorReader = startDaemon("mcp-errors", this::readErrors);
-          startDaemon("mcp-reader", () -> readOutput(handler, errorReader));
-        });
+  public void connect(Consumer<JsonNode> receiver, Consumer<String> onEnd) {
+    var _ = exit.thenAccept(onEnd);
+    Thread errorReader = startDaemon("mcp-errors", this::readErrors);
+    startDaemon("mcp-reader", () -> readOutput(receiver, errorReader));
   }
 
   private static Thread startDaemon(String name, Runnable work) {
     return Thread.ofPlatform().daemon().name(name).start(work);
   }
 
-  private void readOutput(
-      Function<Mono<JSONRPCMessage>, Mono<JSONRPCMessage>> handler, Thread errorReader) {
-    StdioMessageParser parser = new StdioMessageParser(mapper);
+  private void readOutput(Consumer<JsonNode> receiver, Thread errorReader) {
     String reason = "its process closed its output";
     try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
       BoundedLineReader lines = new BoundedLineReader(out, maxLength);
       for (var line = lines.next(); line.isPresent(); line = lines.next()) {
-        List<JSONRPCMessage> messages = parser.parse(line.get());
+        List<JsonNode> messages = McpMessageParser.parse(line.get());
         if (messages.isEmpty()) {
           outputTail.add(line.get());
         }
-        messages.forEach(it -> handler.apply(Mono.just(it)).subscribe(_ -> {}, this::logDropped));
+        messages.forEach(receiver);
       }
     } catch (IOException e) {
       reason = String.valueOf(e.getMessage());
     } finally {
       exit.complete(describeExit(reason, errorReader));
     }
-  }
-
-  private void logDropped(Throwable error) {
-    LOG.debug("Dropped a message from process {}: {}", process.pid(), error.toString());
   }
 
   private void readErrors() {
@@ -148,25 +133,16 @@ public final class McpStdioTransport implements McpClientTransport {
     return outputTail.text();
   }
 
-  /** The handler is called once when the process exits, even if it has already exited. */
+  /** A write to a pipe cannot be interrupted, so another thread makes it. */
   @Override
-  public void setExceptionHandler(Consumer<Throwable> handler) {
-    var _ = exit.thenAccept(reason -> handler.accept(new McpProcessExitedException(reason, true)));
-  }
-
-  @Override
-  public Mono<Void> sendMessage(JSONRPCMessage message) {
-    return Mono.defer(
-        () -> {
-          try {
-            String line = mapper.writeValueAsString(message) + "\n";
-            return Mono.fromFuture(CompletableFuture.runAsync(() -> write(line), writer), true);
-          } catch (IOException e) {
-            return Mono.error(e);
-          } catch (RejectedExecutionException e) {
-            return Mono.error(new McpProcessExitedException("its process was ended", false));
-          }
-        });
+  public void send(Outgoing outgoing) throws InterruptedException {
+    try {
+      writer.submit(() -> write(outgoing.message() + "\n")).get();
+    } catch (ExecutionException e) {
+      throw new CompletionException(e.getCause());
+    } catch (RejectedExecutionException _) {
+      throw new McpConnectionLostException("its process was ended", false);
+    }
   }
 
   private void write(String line) {
@@ -179,17 +155,13 @@ public final class McpStdioTransport implements McpClientTransport {
           exit.copy()
               .completeOnTimeout(e.toString(), EXIT_WAIT.toMillis() * 3, TimeUnit.MILLISECONDS)
               .join();
-      throw new McpProcessExitedException(reason, false);
+      throw new McpConnectionLostException(reason, false);
     }
   }
 
-  @Override
-  public Mono<Void> closeGracefully() {
-    return Mono.fromRunnable(this::stop);
-  }
-
   /** Stops the process and blocks until it and its descendants are killed. */
-  private void stop() {
+  @Override
+  public void close() {
     List<ProcessHandle> descendants = process.descendants().toList();
     try {
       writer.execute(this::closeInput);
@@ -215,10 +187,5 @@ public final class McpStdioTransport implements McpClientTransport {
     } catch (IOException e) {
       LOG.debug("The input of process {} was already closed: {}", process.pid(), e.toString());
     }
-  }
-
-  @Override
-  public <T> T unmarshalFrom(Object data, TypeRef<T> type) {
-    return mapper.convertValue(data, type);
   }
 }

@@ -287,6 +287,10 @@ public final class TaintSources {
     }
   }
 
+  private static JsonNode errorContent(Outcome outcome, String detail) {
+    return Json.tree(outcome.errorResponse().<Object>map(it -> List.of(detail, it)).orElse(detail));
+  }
+
   /** Returns whether the gateway itself refused the call, because of a rule or a limit. */
   static boolean isGatewayRefusal(Outcome outcome) {
     return outcome instanceof Outcome.Failed failure
@@ -336,8 +340,8 @@ public final class TaintSources {
     JsonNode value =
         switch (outcome) {
           case Outcome.Succeeded ok -> ok.result();
-          case Outcome.Failed failure -> Json.tree(failure.detail());
-          case Outcome.Unknown unknown -> Json.tree(unknown.detail());
+          case Outcome.Failed failure -> errorContent(failure, failure.detail());
+          case Outcome.Unknown unknown -> errorContent(unknown, unknown.detail());
           case Outcome.Absent _ -> NullNode.getInstance();
         };
     return new ObservedContent(

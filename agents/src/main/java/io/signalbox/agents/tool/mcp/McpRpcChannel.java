@@ -1,0 +1,192 @@
+package io.signalbox.agents.tool.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.tool.mcp.wire.McpConnectionLostException;
+import io.signalbox.agents.tool.mcp.wire.McpTransport;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Speaks JSON-RPC over a transport: it matches responses to requests, enforces timeouts, and passes
+ * the server's own messages to the relay. Methods block and are thread-safe.
+ */
+final class McpRpcChannel {
+  private static final Logger LOG = LoggerFactory.getLogger(McpRpcChannel.class);
+  private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(6);
+  private static final Duration CANCEL_TIMEOUT = Duration.ofMillis(500);
+  private static final int MAX_SERVER_REQUESTS = 100;
+
+  /** A stream that is read to its end leaves its HTTP connection reusable. */
+  private static final Executor AFTER_DRAINING =
+      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+
+  private final McpTransport transport;
+  private final McpClientRelay relay;
+  private final AtomicLong lastId = new AtomicLong();
+  private final Map<String, CompletableFuture<JsonNode>> pending = new ConcurrentHashMap<>();
+  private final Semaphore serverRequests = new Semaphore(MAX_SERVER_REQUESTS);
+  private final CompletableFuture<String> endReason = new CompletableFuture<>();
+
+  private interface TransportStep {
+    void run() throws IOException, InterruptedException;
+  }
+
+  McpRpcChannel(McpTransport transport, McpClientRelay relay) {
+    this.transport = transport;
+    this.relay = relay;
+    transport.connect(it -> receive(it, Optional.empty()), this::end);
+  }
+
+  /**
+   * Returns the result of a request. The messages on the request's own stream belong to the run.
+   */
+  JsonNode request(
+      String method,
+      JsonNode params,
+      Map<String, String> headers,
+      Optional<RunId> run,
+      Duration timeout) {
+    long id = lastId.incrementAndGet();
+    JsonNode message = message().put("id", id).put("method", method).set("params", params);
+    CompletableFuture<JsonNode> response = new CompletableFuture<>();
+    pending.put(Long.toString(id), response);
+    try {
+      if (hasEnded()) {
+        throw new McpConnectionLostException(endReason.join(), false);
+      }
+      var outgoing =
+          new McpTransport.Outgoing(
+              message, headers, it -> receive(it, run), () -> !response.isDone());
+      return await(() -> transport.send(outgoing), response, timeout);
+    } finally {
+      pending.remove(Long.toString(id));
+      if (response.isCancelled() && !method.equals("initialize")) {
+        JsonNode reason =
+            Json.object().put("requestId", id).put("reason", "The caller stopped waiting.");
+        tryTo(() -> notify("notifications/cancelled", reason, Map.of(), CANCEL_TIMEOUT));
+      }
+    }
+  }
+
+  void notify(String method, JsonNode params, Map<String, String> headers, Duration timeout) {
+    send(message().put("method", method).set("params", params), headers, timeout);
+  }
+
+  private void send(JsonNode message, Map<String, String> headers, Duration timeout) {
+    run(
+        () -> transport.send(new McpTransport.Outgoing(message, headers, _ -> {}, () -> false)),
+        timeout);
+  }
+
+  private void receive(JsonNode message, Optional<RunId> run) {
+    if (!message.has("method")) {
+      Optional.ofNullable(pending.get(message.path("id").asText()))
+          .ifPresent(it -> complete(it, message));
+    } else if (!message.hasNonNull("id")) {
+      relay.forwardNotification(message, run);
+    } else if (serverRequests.tryAcquire()) {
+      Thread.startVirtualThread(() -> answer(message, run));
+    } else {
+      end("it made more than " + MAX_SERVER_REQUESTS + " requests at once");
+    }
+  }
+
+  private static void complete(CompletableFuture<JsonNode> response, JsonNode message) {
+    if (message.hasNonNull("error")) {
+      response.completeExceptionally(new McpRpcException(message.path("error")));
+    } else if (message.has("result")) {
+      response.complete(message.hasNonNull("result") ? message.path("result") : Json.object());
+    }
+  }
+
+  private void answer(JsonNode request, Optional<RunId> run) {
+    ObjectNode response = message().set("id", request.path("id"));
+    try {
+      response.set("result", relay.forwardRequest(request, run));
+    } catch (McpRpcException e) {
+      response.set("error", e.error());
+    }
+    tryTo(() -> send(response, Map.of(), NOTIFY_TIMEOUT));
+    serverRequests.release();
+  }
+
+  private void end(String reason) {
+    endReason.complete(reason);
+    pending
+        .values()
+        .forEach(it -> it.completeExceptionally(new McpConnectionLostException(reason, true)));
+  }
+
+  boolean hasEnded() {
+    return endReason.isDone();
+  }
+
+  /** Fails the requests in flight and ends the session. */
+  void close() {
+    end("the connection was closed");
+    tryTo(() -> run(transport::close, NOTIFY_TIMEOUT));
+  }
+
+  private static void run(TransportStep step, Duration timeout) {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    await(
+        () -> {
+          step.run();
+          done.complete(true);
+        },
+        done,
+        timeout);
+  }
+
+  /** Runs the step on its own thread, and cancels the result if the wait ends without it. */
+  private static <T> T await(TransportStep step, CompletableFuture<T> result, Duration timeout) {
+    Thread worker =
+        Thread.startVirtualThread(
+            () -> {
+              try {
+                step.run();
+              } catch (IOException | InterruptedException | RuntimeException e) {
+                result.completeExceptionally(e);
+              }
+            });
+    try {
+      if (!Blocking.awaitDone(result, timeout) && result.cancel(false)) {
+        // A request that has not left yet must not be sent after its lease.
+        worker.interrupt();
+        throw new CompletionException(new TimeoutException());
+      }
+      return Blocking.join(result);
+    } finally {
+      result.cancel(false);
+      AFTER_DRAINING.execute(worker::interrupt);
+    }
+  }
+
+  private static void tryTo(Runnable send) {
+    try {
+      send.run();
+    } catch (RuntimeException e) {
+      LOG.debug("An MCP server did not accept a message: {}", e.toString());
+    }
+  }
+
+  private static ObjectNode message() {
+    return Json.object().put("jsonrpc", "2.0");
+  }
+}

@@ -1,0 +1,53 @@
+package io.signalbox.agents.tool.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * A request to a server, independent of the server's revision.
+ *
+ * @param schema the input schema of the called tool, or an empty one
+ * @param run the run that makes the request, if any
+ */
+record McpServerRequest(
+    String method, JsonNode params, JsonNode schema, Optional<RunId> run, Instant deadline) {
+  /** Returns a request that belongs to no run. */
+  static McpServerRequest of(String method, JsonNode params, Duration timeout) {
+    return new McpServerRequest(
+        method, params, Json.object(), Optional.empty(), Instant.now().plus(timeout));
+  }
+
+  /**
+   * Returns the parameters with a client's metadata. The entries that describe the client's own
+   * exchange with the gateway are left out.
+   */
+  static ObjectNode withClientMeta(JsonNode params, JsonNode clientMeta) {
+    ObjectNode copy = params.deepCopy();
+    ObjectNode meta = copy.putObject("_meta");
+    clientMeta.properties().stream()
+        .filter(
+            it -> !it.getKey().matches("progressToken|io\\.(modelcontextprotocol|signalbox)/.*"))
+        .forEach(it -> meta.set(it.getKey(), it.getValue()));
+    return copy;
+  }
+
+  McpServerRequest withParams(JsonNode other) {
+    return new McpServerRequest(method, other, schema, run, deadline);
+  }
+
+  /** Returns the time until the deadline, or fails so that nothing is sent after it. */
+  Duration remaining() {
+    Duration remaining = Duration.between(Instant.now(), deadline);
+    if (!remaining.isPositive()) {
+      throw new CompletionException(new TimeoutException());
+    }
+    return remaining;
+  }
+}

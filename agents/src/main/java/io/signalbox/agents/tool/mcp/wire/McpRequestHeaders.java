@@ -1,0 +1,81 @@
+package io.signalbox.agents.tool.mcp.wire;
+
+import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Computes the HTTP headers in which revision 2026-07-28 repeats parts of a request. */
+public final class McpRequestHeaders {
+  /** The header that names the revision. */
+  public static final String VERSION = "MCP-Protocol-Version";
+
+  private static final String ANNOTATION = "x-mcp-header";
+  private static final String BASE64_PREFIX = "=?base64?";
+  private static final Pattern TOKEN = Pattern.compile("[!#$%&'*+.^_`|~0-9A-Za-z-]+");
+  private static final Pattern PLAIN = Pattern.compile("([!-~]([ -~]*[!-~])?)?");
+  private static final Set<String> TYPES = Set.of("string", "integer", "boolean");
+
+  private McpRequestHeaders() {}
+
+  /**
+   * Returns the headers of a request.
+   *
+   * @param schema the valid input schema of the called tool, or an empty one
+   */
+  public static Map<String, String> of(String method, JsonNode params, JsonNode schema) {
+    Map<String, String> headers = new HashMap<>(Map.of("Mcp-Method", method));
+    JsonNode name = params.path(method.equals("resources/read") ? "uri" : "name");
+    if (name.isTextual()) {
+      headers.put("Mcp-Name", encode(name.asText()));
+    }
+    findAnnotated(schema, JsonPointer.empty())
+        .forEach(
+            (path, property) -> {
+              JsonNode value = params.path("arguments").at(path);
+              if (value.isValueNode() && !value.isNull()) {
+                headers.put(
+                    "Mcp-Param-" + property.path(ANNOTATION).asText(), encode(value.asText()));
+              }
+            });
+    return headers;
+  }
+
+  /** Returns whether each annotation gives a plain property a valid header name of its own. */
+  public static boolean isValid(JsonNode schema) {
+    long valid =
+        findAnnotated(schema, JsonPointer.empty()).values().stream()
+            .filter(it -> TYPES.contains(it.path("type").asText()))
+            .map(it -> it.path(ANNOTATION).asText())
+            .filter(TOKEN.asMatchPredicate())
+            .map(it -> it.toLowerCase(Locale.ROOT))
+            .distinct()
+            .count();
+    return valid == schema.findValues(ANNOTATION).size();
+  }
+
+  private static Map<JsonPointer, JsonNode> findAnnotated(JsonNode schema, JsonPointer parent) {
+    Map<JsonPointer, JsonNode> found = new HashMap<>();
+    for (var property : schema.path("properties").properties()) {
+      JsonPointer path = parent.appendProperty(property.getKey());
+      if (property.getValue().path(ANNOTATION).isTextual()) {
+        found.put(path, property.getValue());
+      }
+      found.putAll(findAnnotated(property.getValue(), path));
+    }
+    return found;
+  }
+
+  private static String encode(String value) {
+    return PLAIN.matcher(value).matches() && !value.startsWith(BASE64_PREFIX)
+        ? value
+        : BASE64_PREFIX
+            + Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8))
+            + "?=";
+  }
+}

@@ -1,0 +1,137 @@
+package io.signalbox.http.mcp;
+
+import static io.signalbox.protocol.support.concurrent.Blocking.join;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.view.ViewQuery;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Gives a client what a federated server answered: an error result with all its parts, a request to
+ * open a URL, and links that can be read through the gateway. Methods block.
+ */
+record McpServerResponses(ModuleClients modules, McpCatalog catalog) {
+  private static final int HISTORY_PAGE = 200;
+
+  /** Completes the response that was built from a run's output or error. */
+  JsonNode complete(McpCall request, RunView run, JsonNode response) {
+    JsonNode original = loadErrorResponse(request.call(), run);
+    return original.has("error") && mayOpenUrl(request)
+        ? askToOpenUrl(request, original.path("error"))
+        : withResult(request.call(), run, response, original);
+  }
+
+  /** Completes the description of an ended task. */
+  JsonNode completeTask(ApiCall call, RunView run, JsonNode task) {
+    return withResult(call, run, task, loadErrorResponse(call, run));
+  }
+
+  private JsonNode withResult(ApiCall call, RunView run, JsonNode envelope, JsonNode original) {
+    if (!envelope.has("result") || !callsServer(run)) {
+      return envelope;
+    }
+    ObjectNode copy = envelope.deepCopy();
+    if (original.path("result").deepCopy() instanceof ObjectNode whole) {
+      ObjectNode meta =
+          whole.get("_meta") instanceof ObjectNode own ? own : whole.putObject("_meta");
+      envelope.at("/result/_meta").forEachEntry(meta::set);
+      if (whole.path("content").isEmpty()) {
+        whole.set("content", envelope.at("/result/content"));
+      }
+      copy.set("result", whole);
+    }
+    rewriteLinks(call, run, copy.path("result"));
+    return copy;
+  }
+
+  /** The runs for prompts and resources have no tool's name among their labels. */
+  private static boolean callsServer(RunView run) {
+    return McpTasks.isRaw(run.labels()) || McpTasks.toolName(run).isEmpty();
+  }
+
+  private void rewriteLinks(ApiCall call, RunView run, JsonNode result) {
+    List<JsonNode> links =
+        Stream.concat(
+                result.path("content").valueStream(),
+                result.path("messages").valueStream().map(it -> it.path("content")))
+            .map(it -> it.has("resource") ? it.path("resource") : it)
+            .filter(it -> it.path("uri").isTextual())
+            .toList();
+    if (links.isEmpty()) {
+      return;
+    }
+    McpFederatedOffers offers = join(catalog.offers(call));
+    String server =
+        join(ProblemException.emptyIfNotFound(
+                catalog.tool(call, run.input().path("tool").asText())))
+            .map(it -> it.body().at("/config/server").asText())
+            .orElse("");
+    links.forEach(
+        it -> ((ObjectNode) it).put("uri", offers.linkUri(server, it.path("uri").asText())));
+  }
+
+  /** A run's error has only the text, so the response is read from the outcome of its last call. */
+  private JsonNode loadErrorResponse(ApiCall call, RunView run) {
+    JsonNode response = Json.object();
+    RunId id = new RunId(call.tenant(), run.id());
+    long after = 0;
+    boolean more = run.status() == RunStatus.FAULTED && callsServer(run);
+    while (more) {
+      ViewQuery.Reply.Events page = readHistory(id, after);
+      for (ViewQuery.HistoryEvent event : page.items()) {
+        after = event.seq();
+        JsonNode outcome = event.data().path("outcome");
+        if (outcome.isObject()) {
+          response = (outcome.has("answer") ? outcome.path("answer") : outcome).path("response");
+        }
+      }
+      more = page.more() && !page.items().isEmpty();
+    }
+    return join(modules.blobInliner().blobs().resolve(call.tenant(), response));
+  }
+
+  private ViewQuery.Reply.Events readHistory(RunId run, long after) {
+    return join(
+        modules
+            .views()
+            .ask(
+                ViewQuery.Reply.Events.class,
+                to -> new ViewQuery.History(run, after, HISTORY_PAGE, to)));
+  }
+
+  /** A user who has just declined is not asked again. */
+  private static boolean mayOpenUrl(McpCall request) {
+    return request.begun().capabilities().path("elicitation").has("url")
+        && request
+            .params()
+            .path("inputResponses")
+            .valueStream()
+            .allMatch(it -> it.path("action").asText().equals("accept"));
+  }
+
+  /** The stateless revision has no such error. Its client repeats the call after the input. */
+  private static JsonNode askToOpenUrl(McpCall request, JsonNode error) {
+    JsonNode elicitations = error.at("/data/elicitations");
+    if (!request.isStateless() || elicitations.isEmpty()) {
+      return McpJsonRpc.error(request.id(), error.path("code").asInt(), "").set("error", error);
+    }
+    ObjectNode result = Json.object().put("resultType", "input_required");
+    ObjectNode inputs = result.putObject("inputRequests");
+    for (JsonNode params : elicitations) {
+      inputs
+          .putObject("url-" + inputs.size())
+          .put("method", "elicitation/create")
+          .set("params", params);
+    }
+    return McpJsonRpc.result(request.id(), result);
+  }
+}
