@@ -93,6 +93,7 @@ class AuthorizationMatrixJourney {
           "GET /v1/budgets",
           "GET /v1/me/readings",
           "GET /v1/me/keys",
+          "GET /v1/me/connections",
           "GET /v1/teams",
           "GET /v1/resources/kinds",
           "POST /v1/resources/check",
@@ -116,13 +117,18 @@ class AuthorizationMatrixJourney {
     boolean isPersonal() {
       return pattern.startsWith("/v1/me/keys")
           || pattern.startsWith("/v1/me/logins")
+          || pattern.matches("/v1/me/connections.*|/connect/.*")
           || pattern.startsWith("/jobs")
           || pattern.startsWith("/a2a");
     }
 
     /** Returns the status of a permitted GET. On the Responses API it refuses the WebSocket. */
     int readStatus() {
-      return pattern.endsWith("/v1/responses") ? 426 : 200;
+      return switch (pattern) {
+        case "/connect/{server}" -> 303;
+        case "/v1/connections/return" -> 403; // No consent has begun.
+        default -> pattern.endsWith("/v1/responses") ? 426 : 200;
+      };
     }
 
     @Override
@@ -206,6 +212,14 @@ class AuthorizationMatrixJourney {
       soft.assertThat(reply.status())
           .as("only its own: %s", route)
           .isEqualTo(route.pattern().endsWith("}") ? 404 : 200);
+      return;
+    }
+    if (route
+        .pattern()
+        .matches("(/connect|/v1/me/connections)/\\{server}|/v1/connections/return")) {
+      soft.assertThat(reply.status())
+          .as("only its own: %s", route)
+          .isEqualTo(route.method().equals("DELETE") ? 204 : route.readStatus());
       return;
     }
     if (EVERYBODYS.contains(route.toString())) {

@@ -239,6 +239,15 @@ final class TenantSeedData {
             "taint-rules",
             "taint")
         .forEach((kind, name) -> it.values.put(kind + "/name", MARKER + "-" + name));
+    put(
+        admin,
+        "tools",
+        "personal",
+        "{kind: http, description: d, risk: read, config: {url: '%s', authentication: {user: {method: token}}}}"
+            .formatted(outside.url()));
+    admin.put("/v1/me/connections/" + MARKER + "-personal", "token: " + MARKER).expect(200);
+    it.values.put("me/server", MARKER + "-personal");
+    it.values.put("connect/server", MARKER + "-personal");
     it.values.put("openapi-services/name", MARKER + "-api");
     it.values.put("teams/name", MARKER + "-team");
     it.values.put("people/id", "user:" + MARKER + "-person");
@@ -479,6 +488,7 @@ final class TenantSeedData {
               "POST /scim/v2/Users/.search",
               "POST /scim/v2/Groups/.search" ->
               "{}";
+          case "PUT /v1/me/connections/{server}" -> "{token: own-token}";
           case "POST /v1/me/keys" -> "{name: own}";
           case "PUT /v1/teams/{name}" -> "{description: own}";
           case "POST /v1/revocations" -> "{principal: 'user:own'}";

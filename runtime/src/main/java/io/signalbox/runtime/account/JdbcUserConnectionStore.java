@@ -89,6 +89,14 @@ public record JdbcUserConnectionStore(
         connection -> {
           lockSecrets(connection, key).put(UserConnectionTable.TOKENS + key.server(), tokens);
           requireActive(connection, key.tenant(), key.principal());
+          if (isOfAdministrator) {
+            // The monitor checks a server of unknown health at once.
+            Sql.update(
+                connection,
+                "update mcp_server set health = 'unknown', trouble = null where tenant = ? and name = ? and health = 'down'",
+                key.tenant(),
+                key.server());
+          }
           return Sql.update(
               connection,
               sql,

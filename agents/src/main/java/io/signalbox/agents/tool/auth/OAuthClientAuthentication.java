@@ -6,6 +6,12 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Sha256;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -42,7 +48,13 @@ final class OAuthClientAuthentication {
         fields.add(new FormField("client_secret", secret));
       }
       case "client_secret_jwt" -> addAssertion(id, signJwt(id, secret, endpoint, now), fields);
-      case "private_key_jwt" -> addAssertion(id, request.client("assertion"), fields);
+      case "private_key_jwt" ->
+          addAssertion(
+              id,
+              request.client("key").isEmpty()
+                  ? request.client("assertion")
+                  : signWithKey(request, now),
+              fields);
       case "none" -> {
         if (!id.isEmpty()) {
           fields.add(new FormField("client_id", id));
@@ -65,16 +77,7 @@ final class OAuthClientAuthentication {
 
   private static String signJwt(String id, String secret, String endpoint, Instant now)
       throws CallException {
-    var header = Json.object().put("alg", "HS256").put("typ", "JWT");
-    var claims =
-        Json.object()
-            .put("iss", id)
-            .put("sub", id)
-            .put("aud", endpoint)
-            .put("jti", UUID.randomUUID().toString())
-            .put("iat", now.getEpochSecond())
-            .put("exp", now.getEpochSecond() + JWT_LIFETIME_SECONDS);
-    var body = encode(header.toString()) + "." + encode(claims.toString());
+    var body = unsignedJwt("HS256", id, endpoint, now);
     try {
       byte[] mac =
           Sha256.hmac(
@@ -83,6 +86,47 @@ final class OAuthClientAuthentication {
     } catch (IllegalArgumentException e) {
       throw OAuthTokenRequest.invalid("The client secret cannot sign a JWT: " + e.getMessage());
     }
+  }
+
+  /** The audience is the issuer, so that no other server can use the JWT. */
+  private static String signWithKey(OAuthTokenRequest request, Instant now) throws CallException {
+    try {
+      PrivateKey key = parseKey(request.client("key"));
+      boolean isRsa = key.getAlgorithm().equals("RSA");
+      var body =
+          unsignedJwt(isRsa ? "RS256" : "ES256", request.client("id"), request.issuer(), now);
+      var signature =
+          Signature.getInstance(isRsa ? "SHA256withRSA" : "SHA256withECDSAinP1363Format");
+      signature.initSign(key);
+      signature.update(body.getBytes(StandardCharsets.US_ASCII));
+      return body + "." + Base64.getUrlEncoder().withoutPadding().encodeToString(signature.sign());
+    } catch (GeneralSecurityException | IllegalArgumentException _) {
+      throw OAuthTokenRequest.invalid("The client's key must be an RSA or P-256 key in PKCS #8.");
+    }
+  }
+
+  private static PrivateKey parseKey(String pem) throws GeneralSecurityException {
+    var spec =
+        new PKCS8EncodedKeySpec(
+            Base64.getMimeDecoder().decode(pem.replaceAll("-----[A-Z ]+-----", "")));
+    try {
+      return KeyFactory.getInstance("EC").generatePrivate(spec);
+    } catch (InvalidKeySpecException _) {
+      return KeyFactory.getInstance("RSA").generatePrivate(spec);
+    }
+  }
+
+  private static String unsignedJwt(String algorithm, String id, String audience, Instant now) {
+    var header = Json.object().put("alg", algorithm).put("typ", "JWT");
+    var claims =
+        Json.object()
+            .put("iss", id)
+            .put("sub", id)
+            .put("aud", audience)
+            .put("jti", UUID.randomUUID().toString())
+            .put("iat", now.getEpochSecond())
+            .put("exp", now.getEpochSecond() + JWT_LIFETIME_SECONDS);
+    return encode(header.toString()) + "." + encode(claims.toString());
   }
 
   private static String encode(String text) {

@@ -59,6 +59,11 @@ public final class UserCredential implements RequestAuthorization {
     return masker;
   }
 
+  /** Returns a masker for the tokens that have been sent so far. */
+  public SecretMasker masker() {
+    return addTo(source.emptyMasker());
+  }
+
   /** Obtains a token at the start of a call, from the state that the call has just read. */
   void prepare(HttpCallScope http, Optional<Stored> stored) throws CallException {
     if (stored.isPresent()) {

@@ -5,6 +5,7 @@ import com.google.common.collect.Interners;
 import io.signalbox.agents.tool.http.HttpCallScope;
 import io.signalbox.agents.tool.http.OutboundHttpTransport;
 import io.signalbox.agents.tool.http.RequestAuthorization;
+import io.signalbox.agents.tool.secrets.SecretMasker;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
@@ -15,6 +16,8 @@ import io.signalbox.protocol.account.ConnectionKey;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.account.UserConnectionStore;
 import io.signalbox.protocol.account.UserConnectionStore.Stored;
+import io.signalbox.protocol.mcp.McpDirectRequest;
+import io.signalbox.protocol.mcp.McpServerDefinition;
 import io.signalbox.protocol.run.Perform;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,6 +51,15 @@ public final class UserCredentials {
         : Optional.of(find(call.run().tenant(), call.owner(), target.get()));
   }
 
+  /** Returns the credential of a request that belongs to no run. */
+  public Optional<UserCredential> find(McpDirectRequest request) throws CallException {
+    Optional<ConnectionTarget> target =
+        ConnectionTarget.of(request.server().name(), request.server().reach());
+    return target.isEmpty()
+        ? Optional.empty()
+        : Optional.of(find(request.tenant(), Optional.of(request.owner()), target.get()));
+  }
+
   /** Returns an owner's credential, or fails with the code {@code connection-required}. */
   public UserCredential find(String tenant, Optional<Owner> caller, ConnectionTarget target)
       throws CallException {
@@ -75,8 +87,12 @@ public final class UserCredentials {
   }
 
   /** Returns the credential with which the gateway lists a server's tools, if it has one. */
-  public Optional<UserCredential> findForListing(String tenant, ConnectionTarget target)
+  public Optional<UserCredential> findForListing(String tenant, McpServerDefinition server)
       throws CallException {
+    ConnectionTarget target = ConnectionTarget.of(server.name(), server.reach()).orElse(null);
+    if (target == null) {
+      return Optional.empty();
+    }
     if (!target.needsConnection()) {
       return Optional.of(find(tenant, Optional.of(Owner.of("gateway")), target));
     }
@@ -103,6 +119,10 @@ public final class UserCredentials {
         inUse.intern(new UserCredential(this, account, settings.refreshMargin()));
     credential.prepare(transport.scope(ConnectionRenewer.LEASE), stored);
     return credential;
+  }
+
+  SecretMasker emptyMasker() {
+    return SecretMasker.empty(secrets);
   }
 
   Stored load(ConnectionKey key, ConnectionTarget target) throws CallException {

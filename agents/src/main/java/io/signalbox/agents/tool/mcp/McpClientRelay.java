@@ -158,7 +158,7 @@ final class McpClientRelay {
     return session.map(it -> key.tenant() + "|" + it);
   }
 
-  private static ObjectNode paramsOf(JsonNode message) {
-    return message.path("params") instanceof ObjectNode params ? params : Json.object();
+  private ObjectNode paramsOf(JsonNode message) {
+    return key.mask(message.path("params")) instanceof ObjectNode params ? params : Json.object();
   }
 }

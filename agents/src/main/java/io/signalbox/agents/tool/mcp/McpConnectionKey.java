@@ -1,15 +1,21 @@
 package io.signalbox.agents.tool.mcp;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.tool.auth.UserCredential;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.mcp.McpTransportConfig;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.SecretMarker;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Identifies a connection by the server's current definition and the owner of its session.
  *
+ * @param credential the account at a server with personal connections; accounts never share a
+ *     session
  * @param secretVersions the versions of the stored secrets that the server receives, so that a
  *     changed secret opens a new connection while the calls on the old one finish
  */
@@ -18,13 +24,14 @@ record McpConnectionKey(
     String server,
     McpTransportConfig reach,
     McpSessionOwner owner,
+    Optional<UserCredential> credential,
     List<String> secretVersions) {
   McpConnectionKey {
     secretVersions = List.copyOf(secretVersions);
   }
 
   McpConnectionKey(String tenant, String server, McpTransportConfig reach, McpSessionOwner owner) {
-    this(tenant, server, reach, owner, List.of());
+    this(tenant, server, reach, owner, Optional.empty(), List.of());
   }
 
   /** Returns the key of the connection on which the gateway lists what a server offers. */
@@ -39,11 +46,25 @@ record McpConnectionKey(
         server,
         reach,
         owner,
+        credential,
         reach.secretReferences().stream()
             .sorted()
             .map(it -> connections.secrets().get(SecretMarker.of(it, "").secret()))
             .filter(Objects::nonNull)
             .map(StoredSecret::version)
             .toList());
+  }
+
+  McpConnectionKey withCredential(Optional<UserCredential> account) {
+    return new McpConnectionKey(tenant, server, reach, owner, account, secretVersions);
+  }
+
+  /** Masks the account's tokens in a message from the server. */
+  JsonNode mask(JsonNode message) {
+    return credential.map(it -> it.masker().mask(message)).orElse(message);
+  }
+
+  Outcome mask(Outcome outcome) {
+    return credential.map(it -> it.masker().mask(outcome)).orElse(outcome);
   }
 }

@@ -1,6 +1,7 @@
 package io.signalbox.agents.tool.mcp;
 
 import io.signalbox.agents.tool.auth.OAuthTokenSettings;
+import io.signalbox.agents.tool.auth.UserCredentials;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.http.OutboundHttpSettings;
 import io.signalbox.agents.tool.mcp.stdio.McpStdioTransport;
@@ -211,6 +212,10 @@ public final class McpConnectionPool implements AutoCloseable {
   /** Returns whether the server has announced a changed list since this method last said so. */
   boolean takeListChange(String tenant, String server) {
     return changedServers.remove(List.of(tenant, server));
+  }
+
+  UserCredentials users() throws CallException {
+    return transports.orElseThrow(McpConnectionPool::unsupported).users();
   }
 
   McpOwnerResolver owners() {

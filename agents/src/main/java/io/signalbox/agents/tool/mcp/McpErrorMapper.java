@@ -10,6 +10,7 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.agents.tool.support.ErrorExcerpt;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.run.Outcome.Failed;
 import java.io.IOException;
@@ -44,15 +45,17 @@ final class McpErrorMapper {
     }
     Optional<McpHttpException> rejection = findCause(e, McpHttpException.class);
     if (rejection.isPresent()) {
-      return new CallException(toFailure(connectionKey, rejection.get()));
+      return new CallException(connectionKey.mask(toFailure(connectionKey, rejection.get())));
     }
     String reason = jsonRpcError(e).map(McpErrorText::ofError).orElseGet(() -> describe(e));
-    return CallException.failed(
-            "communication",
-            503,
-            describeUnreachable(connectionKey, reason)
-                + (processOutput.isEmpty() ? "" : "; its output was: " + processOutput))
-        .withCode(ErrorCode.SERVICE_UNREACHABLE);
+    CallException unreachable =
+        CallException.failed(
+                "communication",
+                503,
+                describeUnreachable(connectionKey, reason)
+                    + (processOutput.isEmpty() ? "" : "; its output was: " + processOutput))
+            .withCode(ErrorCode.SERVICE_UNREACHABLE);
+    return new CallException(connectionKey.mask(unreachable.outcome()));
   }
 
   /** Maps the failure of a call to the outcome that is reported to the run. */
@@ -61,7 +64,7 @@ final class McpErrorMapper {
     Optional<UncheckedCallException> wrapped = findCause(e, UncheckedCallException.class);
     return wrapped.isPresent()
         ? wrapped.get().unwrap()
-        : new CallException(classifier.classify(classify(connectionKey, e)));
+        : new CallException(connectionKey.mask(classifier.classify(classify(connectionKey, e))));
   }
 
   private static CallEnding classify(McpConnectionKey connectionKey, RuntimeException e) {
@@ -153,6 +156,11 @@ final class McpErrorMapper {
 
   private static String describeUnauthorized(
       McpConnectionKey connectionKey, McpHttpException rejection) {
+    if (connectionKey.credential().isEmpty()
+        && ConnectionTarget.of(connectionKey.server(), connectionKey.reach()).isPresent()) {
+      return "MCP server '%s' lists its tools only for an account. An administrator must connect one at /connect/%<s."
+          .formatted(connectionKey.server());
+    }
     boolean sentCredential =
         rejection.sent().authorized()
             || (connectionKey.reach() instanceof McpTransportConfig.Http http

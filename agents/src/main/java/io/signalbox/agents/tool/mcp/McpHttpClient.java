@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -30,11 +29,11 @@ record McpHttpClient(HttpClient delegate, RequestSigner signer, ChallengeRespond
     void sign(HttpRequest.Builder request, String method, URI target);
   }
 
-  /** Answers a 401 response. It may block, and it throws {@link UncheckedCallException}. */
+  /** Answers a 401 or 403 response. It may block, and it throws {@link UncheckedCallException}. */
   @FunctionalInterface
   interface ChallengeResponder {
     /** Returns the Authorization header for another attempt, or empty if none would help. */
-    Optional<String> respond(HttpRequest rejected, HttpHeaders challenge);
+    Optional<String> respond(HttpResponse<?> refusal, boolean mayRetry);
   }
 
   static HttpRequest.Builder post(URI target, JsonNode message) {
@@ -80,11 +79,11 @@ record McpHttpClient(HttpClient delegate, RequestSigner signer, ChallengeRespond
           location.flatMap(it -> RpcRedirects.target(request.method(), request.uri(), status, it));
       if (target.isPresent() && redirects++ < MAX_REDIRECTS) {
         builder.uri(target.get());
-      } else if (status == 401 && mayAuthorize) {
+      } else if (status == 401 || status == 403) {
+        boolean mayRetry = status == 401 && mayAuthorize;
         mayAuthorize = false;
         builder.setHeader(
-            "Authorization",
-            challenges.respond(request, response.headers()).orElseThrow(() -> rejection));
+            "Authorization", challenges.respond(response, mayRetry).orElseThrow(() -> rejection));
       } else {
         throw rejection;
       }

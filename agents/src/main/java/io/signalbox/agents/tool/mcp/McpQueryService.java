@@ -72,13 +72,14 @@ public final class McpQueryService {
   }
 
   private Answer execute(McpDirectRequest request, boolean mayReconnect) {
-    McpConnectionKey connectionKey =
-        new McpConnectionKey(
-            request.tenant(),
-            request.server().name(),
-            request.server().reach(),
-            servers.owners().resolve(request));
     try {
+      McpConnectionKey connectionKey =
+          new McpConnectionKey(
+                  request.tenant(),
+                  request.server().name(),
+                  request.server().reach(),
+                  servers.owners().resolve(request))
+              .withCredential(servers.users().find(request));
       McpConnection connection =
           servers.get(connectionKey, Optional.of(request.owner().principal()));
       connection.relay().relayUpdates(new McpResourceUris(request.server()));
@@ -86,7 +87,7 @@ public final class McpQueryService {
           McpServerRequest.withClientMeta(request.params(), request.params().path("_meta"));
       try {
         JsonNode result = connection.request(request.method(), params, request.patience());
-        return new Answer.Result(servers.masker(request.tenant()).mask(result));
+        return new Answer.Result(servers.masker(request.tenant()).mask(connectionKey.mask(result)));
       } catch (RuntimeException e) {
         if (mayReconnect && McpErrorMapper.isSessionExpired(e)) {
           return execute(request, false);

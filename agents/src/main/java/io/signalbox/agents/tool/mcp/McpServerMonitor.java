@@ -137,7 +137,8 @@ public final class McpServerMonitor {
       String name = it.tenant() + "|" + it.server().name();
       names.add(name);
       Optional<NextCheck> due =
-          Optional.ofNullable(nextChecks.get(name)).filter(n -> n.digest().equals(it.digest()));
+          Optional.ofNullable(nextChecks.get(name))
+              .filter(n -> n.digest().equals(it.digest()) && !it.health().equals("unknown"));
       if (!checksInFlight.contains(name)
           && due.filter(n -> Instant.now().isBefore(n.dueAt())).isEmpty()) {
         checksInFlight.add(name);
@@ -200,9 +201,10 @@ public final class McpServerMonitor {
    * @param mayReconnect whether to open a new session if the server has lost the current one
    */
   private Message.CheckCompleted check(McpServerStatus it, boolean mayReconnect) {
-    McpConnectionKey connectionKey =
-        McpConnectionKey.ofGateway(it.tenant(), it.server().name(), it.server().reach());
     try {
+      McpConnectionKey connectionKey =
+          McpConnectionKey.ofGateway(it.tenant(), it.server().name(), it.server().reach())
+              .withCredential(servers.users().findForListing(it.tenant(), it.server()));
       McpConnection connection = servers.get(connectionKey);
       if (!connection.isIdle() && it.offered().isPresent()) {
         // The server is busy and may handle only one request at a time, so it is not pinged.

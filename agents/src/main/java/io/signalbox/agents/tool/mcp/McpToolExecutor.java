@@ -50,8 +50,8 @@ public final class McpToolExecutor implements ToolExecutor {
             .resolve(
                 request, server, McpSessionScope.parse(config.path("session").asText("caller")));
     McpConnectionKey connectionKey =
-        new McpConnectionKey(
-            request.run().tenant(), server, parseTransport(config), origin.owner());
+        new McpConnectionKey(request.run().tenant(), server, parseTransport(config), origin.owner())
+            .withCredential(servers.users().find(request));
     OutcomeClassifier classifier = OutcomeClassifier.of(tool.risk() != ToolRisk.READ, request);
     JsonNode result = callWithReconnect(connectionKey, request, origin.meta(), classifier);
     if (result.path("isError").asBoolean(false)) {
@@ -77,7 +77,7 @@ public final class McpToolExecutor implements ToolExecutor {
       try {
         verifyPin(connection, tool.config(), request.arguments());
         sent = true;
-        return connection.request(toServerRequest(request, meta));
+        return connectionKey.mask(connection.request(toServerRequest(request, meta)));
       } catch (RuntimeException e) {
         OutcomeClassifier effective = sent ? classifier : OutcomeClassifier.READ;
         if (attempt > 1 || !maySendAgain(connectionKey, e, effective)) {

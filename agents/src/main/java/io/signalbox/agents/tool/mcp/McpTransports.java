@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.tool.auth.AuthorizationResolver;
 import io.signalbox.agents.tool.auth.OAuthTokenCache;
 import io.signalbox.agents.tool.auth.OAuthTokenSettings;
+import io.signalbox.agents.tool.auth.UserCredentials;
 import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.http.OutboundHttpSettings;
@@ -25,8 +26,8 @@ import io.signalbox.protocol.support.platform.Platform;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -54,6 +55,7 @@ final class McpTransports implements AutoCloseable {
   private final SecretStore secretStore;
   private final AuthorizationResolver authorizations;
   private final OutboundHttpTransport httpTransport;
+  private final UserCredentials users;
   private final HttpClient client;
   private final EgressGuard egress;
 
@@ -68,6 +70,7 @@ final class McpTransports implements AutoCloseable {
     this.secretStore = new SecretStore(secrets, clock);
     this.authorizations = new AuthorizationResolver(new OAuthTokenCache(tokens));
     this.httpTransport = new OutboundHttpTransport(web, egress, clock);
+    this.users = new UserCredentials(secretStore, httpTransport, tokens);
     this.client =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -75,6 +78,10 @@ final class McpTransports implements AutoCloseable {
             .connectTimeout(settings.connectTimeout())
             .build();
     this.egress = new EgressGuard(egress);
+  }
+
+  UserCredentials users() {
+    return users;
   }
 
   /** Returns a masker for the secrets that servers receive and may send back. */
@@ -106,7 +113,7 @@ final class McpTransports implements AutoCloseable {
       headers.put(secret.getKey(), resolveSecret(secrets, secret.getValue(), true));
     }
     SecretMasker masker = masker(connectionKey.tenant());
-    RequestAuthorization authorization = authorization(connectionKey.tenant(), http, masker);
+    RequestAuthorization authorization = authorization(connectionKey, http, masker);
     McpHttpClient signing =
         new McpHttpClient(
             client,
@@ -115,8 +122,7 @@ final class McpTransports implements AutoCloseable {
               headers.forEach(request::setHeader);
               sign(request, authorization, masker, method, target);
             },
-            (rejected, challenge) ->
-                answerChallenge(connectionKey.tenant(), http, rejected, challenge));
+            (response, mayRetry) -> answerChallenge(connectionKey, http, response, mayRetry));
     return new McpStreamableTransport(
         signing,
         uri.getRawPath().isEmpty() && uri.getRawQuery() == null ? uri.resolve("/") : uri,
@@ -124,11 +130,16 @@ final class McpTransports implements AutoCloseable {
   }
 
   private RequestAuthorization authorization(
-      String tenant, McpTransportConfig.Http http, SecretMasker masker) throws CallException {
+      McpConnectionKey key, McpTransportConfig.Http http, SecretMasker masker)
+      throws CallException {
+    if (key.credential().isPresent()) {
+      return key.credential().get();
+    }
     JsonNode policy = http.authentication().orElseGet(Json::object);
-    return policy.isEmpty()
+    // Until an administrator has connected, the gateway tries to list tools without an account.
+    return policy.isEmpty() || policy.has("user")
         ? RequestAuthorization.NONE
-        : authorizations.resolve(policy, tenant, masker);
+        : authorizations.resolve(policy, key.tenant(), masker);
   }
 
   /**
@@ -136,19 +147,32 @@ final class McpTransports implements AutoCloseable {
    * challenge gets its own.
    */
   private Optional<String> answerChallenge(
-      String tenant, McpTransportConfig.Http http, HttpRequest rejected, HttpHeaders challenge) {
+      McpConnectionKey key,
+      McpTransportConfig.Http http,
+      HttpResponse<?> refusal,
+      boolean mayRetry) {
+    HttpRequest sent = refusal.request();
+    if (key.credential().isPresent()
+        && !sent.method().equals("POST")
+        && sent.headers().firstValue("Mcp-Protocol-Version").isPresent()) {
+      return Optional
+          .empty(); // A refusal of the optional requests must not end a person's connection.
+    }
+    var rejected =
+        new OutboundRequest(
+            sent.method(), sent.uri(), sent.headers().map(), Optional.empty(), false);
+    var response =
+        new OutboundResponse(refusal.statusCode(), refusal.headers(), ByteString.emptyByteString());
     try {
-      SecretMasker masker = masker(tenant);
-      return authorization(tenant, http, masker)
+      SecretMasker masker = masker(key.tenant());
+      RequestAuthorization authorization = authorization(key, http, masker);
+      if (!mayRetry) {
+        authorization.checkRefusal(rejected, response);
+        return Optional.empty();
+      }
+      return authorization
           .retryAfterUnauthorized(
-              httpTransport.scope(settings.connectTimeout()).boundBy(masker),
-              new OutboundRequest(
-                  rejected.method(),
-                  rejected.uri(),
-                  Map.of(AUTHORIZATION, rejected.headers().allValues(AUTHORIZATION)),
-                  Optional.empty(),
-                  false),
-              new OutboundResponse(401, challenge, ByteString.emptyByteString()))
+              httpTransport.scope(settings.connectTimeout()).boundBy(masker), rejected, response)
           .flatMap(it -> it.headers().getOrDefault(AUTHORIZATION, List.of()).stream().findFirst());
     } catch (CallException e) {
       throw new UncheckedCallException(e);

@@ -9,17 +9,27 @@ import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Finds the servers, services and tools to which a caller can connect. Methods block. */
 public final class ConnectionTargets {
   private ConnectionTargets() {}
 
-  /** Lists the targets by name. A server is included even before it has listed any tools. */
+  /** Lists the targets that teams do not hide, including servers that have no tools yet. */
   public static List<ConnectionTarget> list(ModuleClients modules, ApiCall call) {
+    return list(modules, call, _ -> true);
+  }
+
+  /** Lists the targets whose names the caller may learn. */
+  static List<ConnectionTarget> listPermitted(ModuleClients modules, ApiCall call) {
+    return list(modules, call, call.caller().rights()::allowsInAnyNamespace);
+  }
+
+  private static List<ConnectionTarget> list(
+      ModuleClients modules, ApiCall call, Predicate<String> permits) {
     var servers =
         Blocking.await(
             modules
@@ -32,18 +42,18 @@ public final class ConnectionTargets {
     var tools = Blocking.await(new CatalogLister(modules, call).listAll(ResourceId.TOOL));
     return Stream.concat(
             servers.standings().stream()
+                .filter(_ -> permits.test("mcp-server:read"))
                 .flatMap(
                     it -> ConnectionTarget.of(it.server().name(), it.server().reach()).stream()),
             tools.stream()
+                .filter(it -> permits.test("tool:" + it.name() + ":call"))
                 .flatMap(
                     it ->
                         ConnectionTarget.of(
                             it.name(), it.body().path("kind").asText(), it.body().path("config"))
-                            .stream())
-                .filter(it -> !it.isMcpServer()))
+                            .stream()))
         .filter(ConnectionTarget::needsConnection)
         .distinct()
-        .sorted(Comparator.comparing(ConnectionTarget::name))
         .toList();
   }
 

@@ -90,14 +90,15 @@ public record UserConnectionRoutes(
     QueryParameters.requireOnly(call);
     List<ConnectionTarget> targets = ConnectionTargets.list(modules, call);
     Map<String, ObjectNode> items = new TreeMap<>();
-    targets.forEach(
-        it ->
-            items.put(
-                it.name(),
-                Json.object()
-                    .put("server", it.name())
-                    .put("method", it.authentication().method().text())
-                    .put("state", "missing")));
+    ConnectionTargets.listPermitted(modules, call)
+        .forEach(
+            it ->
+                items.put(
+                    it.name(),
+                    Json.object()
+                        .put("server", it.name())
+                        .put("method", it.authentication().method().text())
+                        .put("state", "missing")));
     connections
         .store()
         .list(call.tenant(), Optional.of(call.caller().id()), Optional.empty(), MAX_OWN)

@@ -1,0 +1,244 @@
+package io.signalbox.journey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.nimbusds.jose.crypto.ECDSAVerifier;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jwt.SignedJWT;
+import io.signalbox.journey.RecordingService.Said;
+import io.signalbox.protocol.account.ConnectionKey;
+import io.signalbox.runtime.storage.Sql;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.sql.DriverManager;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Calls servers, services and tools under each person's own account. */
+class UserConnectionJourney {
+  @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway(LiveGateway.masterKey());
+
+  private static final AtomicInteger TESTS = new AtomicInteger();
+  private static final String MASKED = " with __secret.connection__";
+
+  private final String name = "service" + TESTS.incrementAndGet();
+  private final String annId = "user:ann-" + name;
+  private final StandInAccountServer upstream = new StandInAccountServer();
+  private final Client admin = GATEWAY.client();
+  private final Client ann = admin.keyFor(annId, "member");
+  private final Client bob = admin.keyFor("user:bob", "member");
+
+  UserConnectionJourney() throws Exception {}
+
+  @AfterEach
+  void close() {
+    upstream.close();
+  }
+
+  @Test
+  void twoPeopleArriveAtAnMcpServerAsTwoAccounts() throws Exception {
+    admin
+        .put(
+            "/v1/mcp-servers/" + name,
+            "{transport: http, url: '%s/mcp', session: shared, authentication: {user: {method: oauth}}}"
+                .formatted(upstream.url()))
+        .expect(200);
+    upstream.connect(admin, name, "root");
+    upstream.connect(ann, name, "ann");
+    Eventually.get(
+        "the tools are listed",
+        () -> admin.get("/v1/tools/" + name + ".purge").status(),
+        it -> it == 200);
+    assertThat(listedTools(bob)).contains(name + "_whoami", name + "_purge");
+    upstream.connect(bob, name, "bob");
+
+    assertThat(call(ann, name + ".whoami")).isEqualTo("ann" + MASKED);
+    assertThat(call(bob, name + ".whoami")).isEqualTo("bob" + MASKED);
+    upstream.accessTokens.values().remove("ann");
+    assertThat(call(ann, name + ".whoami")).isEqualTo("ann" + MASKED);
+    assertThat(upstream.http.received("/register")).hasSize(1);
+    assertThat(upstream.http.received("/").toString()).doesNotContain(ann.key(), admin.key());
+  }
+
+  @Test
+  void aPersonalTokenServesAnOpenApiServiceAndIsNeverShown() throws Exception {
+    admin
+        .put(
+            "/v1/openapi-services/" + name,
+            """
+        {baseUrl: '%s', operations: [me], authentication: {user: {method: token, scheme: header, keyName: X-Key}},
+         document: {openapi: 3.1.0, paths: {/api: {get: {operationId: me}}}}}
+        """
+                .formatted(upstream.url()))
+        .expect(201);
+    upstream.accessTokens.put("anns-token", "ann");
+    ann.put("/v1/me/connections/" + name, "token: " + ann.key()).problem(422);
+    ann.put("/v1/me/connections/" + name, "token: anns-token").expect(200);
+
+    assertThat(call(ann, name + ".me")).isEqualTo("ann" + MASKED);
+    assertThat(state(bob)).isEqualTo("missing");
+    assertThat(admin.get("/v1/connections?principal=" + annId).response().body())
+        .contains("lastUsedAt")
+        .doesNotContain("anns-token");
+    assertThat(count("connection_secret where position('anns-token' in ciphertext) > 0")).isZero();
+  }
+
+  @Test
+  void anotherPersonCanNeitherOpenNorCompleteAConsent() throws Exception {
+    putTool(admin, upstream.url(), "method: oauth").expect(201);
+    String link = new ConnectionKey("default", annId, name).consentPath();
+    bob.get(link).problem(403);
+    assertThat(bob.get(link, "Accept", "text/html").expect(403).response().body())
+        .contains("<p>This link is for another person");
+    assertThat(bob.as("").get(link, "Accept", "text/html").expect(303).header("Location"))
+        .isEqualTo("/connections?continue=" + URLEncoder.encode(link, StandardCharsets.UTF_8));
+
+    String back = upstream.authorize(ann, link, "ann");
+    upstream.authorize(bob, "/connect/" + name, "bob");
+    bob.get(back).problem(403);
+    assertThat(upstream.http.received("/token")).isEmpty();
+    ann.get(back).expect(303);
+    ann.get(back).problem(403);
+    assertThat(List.of(state(ann), state(bob))).containsExactly("connected", "missing");
+  }
+
+  @Test
+  void anIssuersOutageKeepsAConnectionAndADeadGrantExpiresIt() throws Exception {
+    putTool(admin, upstream.url(), "method: oauth").expect(201);
+    upstream.connect(ann, name, "ann");
+    upstream.accessTokens.clear();
+    upstream.http.on("/token", _ -> Said.json(503, "{}"));
+    assertThat(ann.post("/v1/tools/" + name + "/call", "arguments: {}").response().body())
+        .contains("answered 503");
+    upstream.http.on("/token", upstream::issueToken);
+    assertThat(call(ann, name)).isEqualTo("ann" + MASKED);
+
+    upstream.accessTokens.clear();
+    upstream.grants.clear();
+    ann.post("/v1/tools/" + name + "/call", "arguments: {}");
+    assertThat(state(ann)).isEqualTo("expired");
+  }
+
+  @Test
+  void anExchangeIsRepeatedWithTheProvidersRefreshedToken() throws Exception {
+    admin
+        .put("/v1/secrets/" + name, "value: '{\"id\": \"gateway\", \"secret\": \"client-secret\"}'")
+        .expect(201);
+    putTool(
+            admin,
+            upstream.url(),
+            "method: exchange, audience: wiki, provider: {issuer: '%s', client: {use: %s}}"
+                .formatted(upstream.url(), name))
+        .expect(201);
+    upstream.connect(ann, name, "ann");
+    assertThat(call(ann, name)).isEqualTo("ann at wiki" + MASKED);
+    upstream.accessTokens.clear();
+    assertThat(call(ann, name)).isEqualTo("ann at wiki" + MASKED);
+  }
+
+  @Test
+  void anAssertionNamesTheCallerAndVerifiesWithThePublishedKey() throws Exception {
+    upstream.http.on("/api", _ -> Said.json(200, "{}"));
+    putTool(admin, upstream.url(), "method: assertion").expect(201);
+    call(ann, name);
+
+    SignedJWT token =
+        SignedJWT.parse(
+            upstream
+                .http
+                .received("/api")
+                .getFirst()
+                .header("Authorization")
+                .orElseThrow()
+                .replace("Bearer ", ""));
+    JWK key =
+        JWKSet.parse(ann.as("").get("/v1/connections/keys").response().body())
+            .getKeyByKeyId(token.getHeader().getKeyID());
+    assertThat(key.isPrivate()).isFalse();
+    assertThat(token.verify(new ECDSAVerifier(key.toECKey()))).isTrue();
+    assertThat(token.getJWTClaimsSet().getSubject()).isEqualTo(annId);
+    assertThat(token.getJWTClaimsSet().getAudience()).containsExactly(upstream.url());
+  }
+
+  @Test
+  void disconnectingAndOffboardingDestroyAndRevokeTheTokens() throws Exception {
+    putTool(admin, upstream.url(), "method: oauth").expect(201);
+    upstream.connect(ann, name, "ann");
+    upstream.connect(bob, name, "bob");
+    String keys = "content_key where persistence_id like 'connection|%'";
+    long before = count(keys);
+
+    bob.send("DELETE", "/v1/me/connections/" + name, "").expect(204);
+    assertThat(upstream.grants.values()).containsExactly("ann");
+    admin.send("DELETE", "/v1/people/" + annId, "").expect(200);
+    assertThat(count(keys)).isEqualTo(before - 2);
+    assertThat(admin.get("/v1/connections?principal=" + annId).json().get("items")).isEmpty();
+    Eventually.get("the grant is revoked", () -> upstream.grants, Map::isEmpty);
+  }
+
+  @Test
+  void aTokenGoesOnlyToTheOriginForWhichItWasGiven() throws Exception {
+    putTool(ann, upstream.url(), "method: token").problem(403);
+    putTool(admin, "http://{host}", "method: token").problem(422);
+    putTool(admin, upstream.url(), "method: token, scops: []").problem(422);
+    putTool(admin, upstream.url(), "method: token").expect(201);
+    admin
+        .put(
+            "/v1/mcp-servers/" + name,
+            "{transport: http, url: '%s/mcp', authentication: {user: {method: token}}}"
+                .formatted(upstream.url()))
+        .problem(409);
+    ann.put("/v1/me/connections/" + name, "token: anns-token").expect(200);
+    try (RecordingService other = RecordingService.open()) {
+      putTool(admin, other.url(), "method: token");
+      ann.post("/v1/tools/" + name + "/call", "arguments: {}");
+      assertThat(state(ann)).isEqualTo("expired");
+      assertThat(other.received("/")).isEmpty();
+    }
+  }
+
+  private Client.Reply putTool(Client author, String origin, String user) throws Exception {
+    return author.put(
+        "/v1/tools/" + name,
+        "{kind: http, description: d, risk: read, config: {url: '%s/api', authentication: {user: {%s}}}}"
+            .formatted(origin, user));
+  }
+
+  private static List<String> listedTools(Client person) throws Exception {
+    return McpClient.open(person).names("tools/list", "tools", "name");
+  }
+
+  private static String call(Client person, String tool) throws Exception {
+    return person
+        .post("/v1/tools/" + tool + "/call", "arguments: {}")
+        .expect(200)
+        .json()
+        .findPath("text")
+        .asText();
+  }
+
+  private String state(Client person) throws Exception {
+    return person
+        .get("/v1/me/connections")
+        .expect(200)
+        .json()
+        .path("items")
+        .valueStream()
+        .filter(it -> it.path("server").asText().equals(name))
+        .findFirst()
+        .orElseThrow()
+        .path("state")
+        .asText();
+  }
+
+  private static long count(String rows) throws Exception {
+    try (var connection = DriverManager.getConnection(LiveGateway.address(GATEWAY.database()))) {
+      return Sql.single(connection, "select count(*) from " + rows, it -> it.getLong("count"));
+    }
+  }
+}
