@@ -45,6 +45,7 @@ export const PAGES: Record<string, () => Promise<{ default: () => ReactNode }>> 
   '/models': () => import('./models/CataloguePage'),
   '/playground': () => import('./models/PlaygroundPage'),
   '/usage': () => import('./usage/UsagePage'),
+  '/authorize': () => import('./login/ClientConsentPage'),
   '/login': () => import('./login/TerminalLoginPage'),
   '/setup': () => import('./setup/SetupPage'),
   '/providers': () => import('./models/ProvidersPage'),

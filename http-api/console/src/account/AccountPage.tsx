@@ -16,6 +16,7 @@ import { timestamp } from '../ui/time'
 import { SpendingSummary } from '../usage/SpendingSummary'
 import { heading, joinWords } from '../workflow/names'
 import { PersonalKeyForm } from './PersonalKeyForm'
+import { SignedInClients } from './SignedInClients'
 
 const ROWS_PER_PAGE = 15
 const PAGES_OF_CONTENT: Record<string, string> = { thread: '/threads', run: '/runs' }
@@ -33,7 +34,7 @@ export default function AccountPage() {
     <Page title="Your account" lead={lead} actions={isPerson && <DialogButton button="New personal key …" look="main"><PersonalKeyForm done={setIssued} /></DialogButton>}>
       <IssuedKeyCard issued={issued} hide={() => setIssued(undefined)} />
       <SpendingSummary title="Your spending" filters={{ key: principal }} budgets={{ mine: true }} />
-      {isPerson && <><PersonalKeys /><Readings isSeparated={separation === 'teams'} /></>}
+      {isPerson && <><PersonalKeys /><SignedInClients /><Readings isSeparated={separation === 'teams'} /></>}
     </Page>
   )
 }

@@ -1,5 +1,6 @@
 package io.signalbox.boot;
 
+import io.signalbox.agents.tool.http.ClientDocumentFetcher;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.signalbox.agents.AgentsModule;
@@ -248,7 +249,7 @@ final class NodeAssembly implements AutoCloseable {
         blobs,
         sharedServices,
         routes -> extensions.suiteCases(node, routes),
-        SharedServicesModule.signOn(database, sharedServices.people(), settings.runtime().tokens()),
+        SharedServicesModule.signOn(database, sharedServices.people(), settings.runtime().tokens(), new ClientDocumentFetcher(settings.agents().tools().http(), settings.agents().tools().egress())),
         toolSources,
         resourceKinds,
         routes -> extensions.routes(node, routes),

@@ -91,7 +91,8 @@ class AuthorizationMatrixJourney {
           "GET /v1/model-calls",
           "GET /v1/threads",
           "GET /v1/budgets",
-          "GET /v1/me/readings",
+          "GET /v1/me/clients",
+"GET /v1/me/readings",
           "GET /v1/me/keys",
           "GET /v1/me/connections",
           "GET /v1/teams",
@@ -162,6 +163,7 @@ class AuthorizationMatrixJourney {
       for (Route route : routes) {
         if (route.method().equals("GET")
             && !route.open()
+            && !route.pattern().equals("/v1/me/authorization")
             && !OPERATORS.contains(route.toString())
             && !Set.of("/mcp", "/v1/me/logins/{code}").contains(route.pattern())) {
           soft.assertThat(ask(owner, route, seeds).status())
@@ -204,7 +206,7 @@ class AuthorizationMatrixJourney {
       soft.assertThat(reply.status()).as("only its own: %s", route).isIn(201, 404);
       return;
     }
-    if (route.toString().matches("GET /v1/(threads|budgets)/\\{\\w+}")) {
+    if (route.toString().matches("GET /v1/(threads|budgets)/\\{\\w+}|.* /v1/me/(authorization|clients/.*)")) {
       soft.assertThat(reply.status()).as("only its own: %s", route).isEqualTo(404);
       return;
     }

@@ -94,6 +94,11 @@ final class LocalIssuer implements AutoCloseable {
         });
   }
 
+  /** Replaces the whole answer of the token endpoint. */
+  void answerTokenRequests(Function<Map<String, String>, Said> answer) {
+    outside.on("/token", request -> answer.apply(form(request.body())));
+  }
+
   static Map<String, String> form(String text) {
     Map<String, String> form = new HashMap<>();
     for (String field : text.split("&", -1)) {

@@ -23,6 +23,16 @@ unrelated:
     /health/started: GET
     /.well-known/oauth-protected-resource: GET
     /.well-known/oauth-protected-resource/mcp: GET
+    /.well-known/oauth-protected-resource/mcp/{server}: GET
+    /.well-known/oauth-protected-resource/mcp/toolsets/{toolset}: GET
+    /.well-known/oauth-authorization-server: GET
+    /oauth/register: POST
+    /oauth/authorize: GET
+    /oauth/token: POST
+    /oauth/revoke: POST
+    /v1/me/authorization: GET POST
+    /v1/me/clients: GET
+    /v1/me/clients/{id}: DELETE
     /v1/me: GET
     /v1/me/readings: GET
     /v1/session: POST DELETE

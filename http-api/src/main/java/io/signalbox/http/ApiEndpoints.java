@@ -1,5 +1,10 @@
 package io.signalbox.http;
 
+import io.signalbox.http.oauth.ClientConsentRoutes;
+import io.signalbox.protocol.access.ClientDocumentSource;
+import io.signalbox.http.oauth.AuthorizationServerRoutes;
+import io.signalbox.http.oauth.McpResourceMetadata;
+import io.signalbox.protocol.access.AccessServices;
 import io.signalbox.http.a2a.A2aEndpoint;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ClientConnections;
@@ -131,8 +136,22 @@ final class ApiEndpoints {
                     dependencies.signOn().logins(), personalKeys, cookie::publicUrl, clock)
                 .endpoints(),
             new ScimRoutes(dependencies.signOn().scim(), cookie::publicUrl).endpoints(),
-            new ConsoleSessionRoutes(modules.access().signIn(), cookie).endpoints())
+            signInEndpoints(settings, dependencies, cookie))
         .flatMap(List::stream)
         .toList();
+  }
+
+  private static List<HttpEndpoint> signInEndpoints(HttpSettings settings, HttpDependencies dependencies, ConsoleSessionCookie cookie) {
+    AccessServices access = dependencies.access();
+    ClientDocumentSource documents = dependencies.signOn().clientDocuments();
+    McpResourceMetadata resources = resourceMetadata(settings, access);
+    ConsoleSessionRoutes sessions = new ConsoleSessionRoutes(access.signIn(), cookie);
+    return Stream.of(sessions.endpoints(), resources.endpoints(),
+        new AuthorizationServerRoutes(resources, access.clients(), documents).endpoints(),
+        new ClientConsentRoutes(resources, access.clients(), documents, sessions).endpoints()).flatMap(List::stream).toList();
+  }
+
+  static McpResourceMetadata resourceMetadata(HttpSettings settings, AccessServices access) {
+    return new McpResourceMetadata(new McpOriginPolicy(settings.host(), settings.mcp()), access.signIn(), new ConsoleSessionCookie(settings.publicUrl())::publicUrl);
   }
 }

@@ -1,5 +1,6 @@
 package io.signalbox.http;
 
+import io.signalbox.http.oauth.ClientConsentRoutes;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -27,7 +28,7 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * The routes for signing in to and out of the console. The browser presents an API key once or
  * signs in through OIDC, and then uses a session cookie.
  */
-final class ConsoleSessionRoutes {
+final class ConsoleSessionRoutes implements ClientConsentRoutes.BrowserSignIn {
   private static final String CALLBACK_PATH = "/v1/session/return";
   private static final String OIDC_STATE_COOKIE = "signalbox-way";
 
@@ -79,14 +80,22 @@ final class ConsoleSessionRoutes {
         call.query("to")
             .map(it -> PAGE_SEPARATOR + URLEncoder.encode(it, StandardCharsets.UTF_8))
             .orElse("");
-    return access
-        .beginOidcSignIn(issuer, redirectUri(call))
-        .thenApply(step -> expect(ConsoleSignIn.Redirect.class, step))
-        .thenApply(
-            it ->
-                redirect(
-                    it.location(),
-                    oidcStateCookie(call, it.browserState().text() + page) + "; Max-Age=600"));
+    return begin(call, issuer).thenApply(it -> redirect(it.location(), cookie(call, it.browserState().text() + page)));
+  }
+
+  @Override
+  public String credentialOf(ApiCall call) {
+    return RequestAuthenticator.credentialOf(call.request());
+  }
+
+  @Override
+  public CompletionStage<ConsoleSignIn.Redirect> begin(ApiCall call, String issuer) {
+    return access.beginOidcSignIn(issuer, redirectUri(call)).thenApply(step -> expect(ConsoleSignIn.Redirect.class, step));
+  }
+
+  @Override
+  public String cookie(ApiCall call, String browserState) {
+    return oidcStateCookie(call, browserState) + "; Max-Age=600";
   }
 
   /**
@@ -117,14 +126,10 @@ final class ConsoleSessionRoutes {
               IssuerError.describe(
                   call.query("error").orElse(""), call.query("error_description").orElse(""))));
     }
-    return access
-        .completeOidcSignIn(redirectUri(call), state, code, signInState)
-        .thenApply(
-            step ->
-                redirect(
-                    kept.length == 2 ? consolePage(kept[1]) : "/",
-                    sessionCookie(call, step),
-                    oidcStateCookie(call, "") + "; Max-Age=0"));
+    String cleared = oidcStateCookie(call, "") + "; Max-Age=0";
+    String page = kept.length == 2 ? consolePage(kept[1]) : "/";
+    return access.completeOidcSignIn(redirectUri(call), state, code, signInState)
+        .thenApply(step -> step instanceof ConsoleSignIn.Consented it ? redirect(it.location().text(), cleared) : redirect(page, sessionCookie(call, step), cleared));
   }
 
   /** Accepts only a path of this site, so that a link cannot lead elsewhere after the sign-in. */

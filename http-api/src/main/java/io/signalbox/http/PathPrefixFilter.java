@@ -1,5 +1,8 @@
 package io.signalbox.http;
 
+import java.util.List;
+import io.signalbox.http.oauth.AuthorizationServerRoutes;
+import io.signalbox.http.oauth.McpResourceMetadata;
 import io.signalbox.http.core.PathPrefix;
 import io.signalbox.http.homecluster.HomeClusterProxy;
 import io.signalbox.http.mcp.McpOriginPolicy;
@@ -60,9 +63,11 @@ record PathPrefixFilter(Optional<String> configured) {
     String original = uri.path();
     // The prefix occurs twice if a client appends a link from a response to its base URL.
     String path = withoutPrefix(withoutPrefix(original, prefix), prefix);
-    // RFC 9728 puts the path of a resource, including the prefix, after the well-known name.
-    if (path.replaceFirst("/$", "").equals(McpOriginPolicy.METADATA_PATH + prefix + "/mcp")) {
-      path = McpOriginPolicy.METADATA_PATH + "/mcp";
+    // RFC 9728 and RFC 8414 put a path, including the prefix, after the well-known name.
+    for (String name : List.of(McpResourceMetadata.PATH, AuthorizationServerRoutes.METADATA_PATH)) {
+      if (path.startsWith(name + prefix)) {
+        path = name + withoutPrefix(path.substring(name.length()), prefix);
+      }
     }
     return path.equals(original) ? request : request.withUri(uri.path(path));
   }

@@ -1,5 +1,6 @@
 package io.signalbox.http;
 
+import io.signalbox.protocol.access.ClientAccessToken;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -117,6 +118,9 @@ final class RequestAuthenticator {
       throw unauthorized(
           "A credential may have at most " + MAX_CREDENTIAL_LENGTH + " characters.",
           INVALID_TOKEN_PARAMETER);
+    }
+    if (ClientAccessToken.isToken(credential) && !ClientAccessToken.covers(credential, request.getUri().path())) {
+      throw rejection(new Rejected("token:audience", "The token is valid only at the MCP endpoint for which it was issued."));
     }
     return credential;
   }

@@ -1,5 +1,6 @@
 package io.signalbox.http;
 
+import io.signalbox.http.oauth.McpResourceMetadata;
 import static io.signalbox.http.RequestClassifier.isModelCall;
 
 import io.signalbox.http.admission.AdmissionController;
@@ -66,7 +67,7 @@ final class RequestPipeline {
   private final HttpAuditor auditor;
   private final ContentReadings.Recorder readingRecorder;
   private final RequestBodyBudget budget;
-  private final McpOriginPolicy challenge;
+  private final McpResourceMetadata resourceMetadata;
   private final AdmissionController admission;
   private final InFlightWork modelRequests;
 
@@ -103,7 +104,7 @@ final class RequestPipeline {
     this.readingRecorder =
         new ContentReadings.Recorder(AuditTrail.of(system), settings.askTimeout());
     this.budget = new RequestBodyBudget(settings.bodyBudget());
-    this.challenge = new McpOriginPolicy(settings.host(), settings.mcp());
+    this.resourceMetadata = ApiEndpoints.resourceMetadata(settings, modules.access());
     this.admission = admission;
     this.modelRequests = LiveExchanges.of(system).requests();
   }
@@ -331,7 +332,7 @@ final class RequestPipeline {
 
   private CompletionStage<HttpResponse> errorResponse(HttpRequest request, Throwable failure) {
     ApiResponse.JsonResponse response =
-        challenge.withResourceMetadata(
+        resourceMetadata.addChallenge(
             request, ProblemMapper.toProblem(failure).toResponse(ApiCall.instance(request)));
     return drain(request, bodyLimit(request), system).thenApply(_ -> render(request, response));
   }

@@ -172,7 +172,7 @@ paths:
     post:
       operationId: signOutAtIssuer
       summary: End the sessions of a user who has signed out at the issuer
-      description: The URI for OpenID Connect Back-Channel Logout. It ends console sessions, but no tokens or keys.
+      description: The URI for OpenID Connect Back-Channel Logout. It ends console sessions and the sign-ins of MCP clients, but no keys and none of the issuer's tokens.
       tags: [session]
       security: []
       requestBody: {required: true, content: {application/x-www-form-urlencoded: {schema: {type: object, required: [logout_token], properties: {logout_token: {type: string}}}}}}
@@ -1605,6 +1605,98 @@ paths:
       security: []
       responses:
         "200": {description: The protected resource metadata., content: {application/json: {schema: {type: object}}}}
+  /.well-known/oauth-protected-resource/mcp/{server}:
+    parameters: [{name: server, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: protectedResourceServer
+      summary: Get OAuth protected resource metadata for one server
+      description: The response does not say whether the server exists.
+      tags: [mcp]
+      security: []
+      responses: {"200": {description: The protected resource metadata., content: {application/json: {schema: {type: object}}}}}
+  /.well-known/oauth-protected-resource/mcp/toolsets/{toolset}:
+    parameters: [{name: toolset, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: protectedResourceToolset
+      summary: Get OAuth protected resource metadata for a toolset
+      description: The response does not say whether the toolset exists.
+      tags: [mcp]
+      security: []
+      responses: {"200": {description: The protected resource metadata., content: {application/json: {schema: {type: object}}}}}
+  /.well-known/oauth-authorization-server:
+    get:
+      operationId: authorizationServer
+      summary: Get OAuth authorization server metadata
+      description: Describes how MCP clients sign in (RFC 8414). Without SSO, this route and those under `/oauth` answer 404.
+      tags: [mcp]
+      security: []
+      responses: {"200": {description: The metadata., content: {application/json: {schema: {type: object}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /oauth/register:
+    post:
+      operationId: registerClient
+      summary: Register an MCP client
+      description: Follows RFC 7591. A registration grants nothing and does not expire.
+      tags: [mcp]
+      security: []
+      requestBody: {required: true, content: {application/json: {schema: {type: object}}}}
+      responses: {"201": {description: The client with the accepted metadata., content: {application/json: {schema: {type: object}}}}, default: {description: "An OAuth error, with `error` and `error_description`.", content: {application/json: {schema: {type: object}}}}}
+  /oauth/authorize:
+    get:
+      operationId: authorizeClient
+      summary: Begin the sign-in of an MCP client
+      description: Requires PKCE with S256. An invalid request is answered here and is never redirected.
+      tags: [mcp]
+      security: []
+      parameters: [{name: response_type, in: query, required: true, schema: {type: string}}, {name: client_id, in: query, required: true, schema: {type: string}}, {name: code_challenge, in: query, required: true, schema: {type: string}}, {name: code_challenge_method, in: query, required: true, schema: {type: string}}, {name: redirect_uri, in: query, schema: {type: string}}, {name: resource, in: query, schema: {type: string}}, {name: state, in: query, schema: {type: string}}]
+      responses: {"303": {description: The browser goes to the consent page.}, default: {$ref: "#/components/responses/Problem"}}
+  /oauth/token:
+    post:
+      operationId: issueClientToken
+      summary: Get the tokens of an MCP client
+      description: Accepts an authorization code, a refresh token or an ID-JAG, each of them once.
+      tags: [mcp]
+      security: []
+      requestBody: {required: true, content: {application/x-www-form-urlencoded: {schema: {type: object, required: [grant_type], properties: {grant_type: {type: string}, client_id: {type: string}, client_secret: {type: string}, code: {type: string}, code_verifier: {type: string}, redirect_uri: {type: string}, refresh_token: {type: string}, assertion: {type: string}, resource: {type: string}}}}}}
+      responses: {"200": {description: The tokens., content: {application/json: {schema: {type: object}}}}, default: {description: "An OAuth error, with `error` and `error_description`.", content: {application/json: {schema: {type: object}}}}}
+  /oauth/revoke:
+    post:
+      operationId: revokeClientToken
+      summary: Sign an MCP client out
+      description: Ends all tokens of the sign-in to which the token belongs (RFC 7009).
+      tags: [mcp]
+      security: []
+      requestBody: {required: true, content: {application/x-www-form-urlencoded: {schema: {type: object, required: [token], properties: {token: {type: string}, client_id: {type: string}}}}}}
+      responses: {"200": {description: The token is no longer valid.}, default: {description: "An OAuth error, with `error` and `error_description`.", content: {application/json: {schema: {type: object}}}}}
+  /v1/me/authorization:
+    get:
+      operationId: getClientRequest
+      summary: Get what an MCP client asks for
+      description: The consent page shows this. It needs a console session that began with SSO.
+      tags: [mcp]
+      parameters: [{name: request, in: query, required: true, description: The query of `/oauth/authorize` in Base64URL., schema: {type: string}}]
+      responses: {"200": {description: The request., content: {application/json: {schema: {type: object, required: [name, resource, redirectHost, local, denyUrl], properties: {name: {type: string}, publisher: {type: string, description: The host of the client's metadata document.}, resource: {type: string}, redirectHost: {type: string}, local: {type: boolean}, denyUrl: {type: string}}}}}}, default: {$ref: "#/components/responses/Problem"}}
+    post:
+      operationId: allowClient
+      summary: Allow an MCP client
+      description: The client gets its code when the same person returns from the identity provider.
+      tags: [mcp]
+      parameters: [{name: request, in: query, required: true, description: The query of `/oauth/authorize` in Base64URL., schema: {type: string}}]
+      responses: {"200": {description: The address to which the browser must go., content: {application/json: {schema: {type: object, required: [location], properties: {location: {type: string}}}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/me/clients:
+    get:
+      operationId: listMyClients
+      summary: List your MCP clients
+      description: Lists the clients that are signed in as the caller, of which there are at most 100.
+      tags: [mcp]
+      responses: {"200": {description: The clients., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [id, name, resource, createdAt, renewedAt], properties: {id: {type: string}, name: {type: string}, resource: {type: string}, createdAt: {type: string, format: date-time}, renewedAt: {type: string, format: date-time}}}}}}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/me/clients/{id}:
+    parameters: [{name: id, in: path, required: true, schema: {type: string}}]
+    delete:
+      operationId: revokeMyClient
+      summary: Sign one of your MCP clients out
+      description: Its tokens and open requests end on all nodes.
+      tags: [mcp]
+      responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
   /v1/taint-rules:
     get:
       operationId: listTaintRules

@@ -1,5 +1,6 @@
 package io.signalbox.http;
 
+import io.signalbox.protocol.access.ClientGrants;
 import static java.util.concurrent.CompletableFuture.completedStage;
 import static java.util.concurrent.CompletableFuture.failedStage;
 
@@ -45,7 +46,12 @@ final class FakeAccess
 
   static AccessServices services() {
     FakeAccess it = new FakeAccess();
-    return new AccessServices(it, it, it, it, it, it);
+    return new AccessServices(it, it, UnavailableAgentServices.away(ClientGrants.class), it, it, it, it);
+  }
+
+  @Override
+  public List<String> tokenIssuers() {
+    return List.copyOf(issuers().keySet());
   }
 
   @Override

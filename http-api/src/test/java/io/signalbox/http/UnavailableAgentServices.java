@@ -1,5 +1,6 @@
 package io.signalbox.http;
 
+import io.signalbox.protocol.access.ClientDocumentSource;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
 import io.signalbox.protocol.access.PersonDirectory;
@@ -45,11 +46,11 @@ public final class UnavailableAgentServices {
           away(ConnectionService.class));
 
   public static final SignOnServices SIGN_ON =
-      new SignOnServices(away(ScimStore.class), away(TerminalLoginStore.class));
+      new SignOnServices(away(ScimStore.class), away(TerminalLoginStore.class), away(ClientDocumentSource.class));
 
   private UnavailableAgentServices() {}
 
-  private static <T> T away(Class<T> type) {
+  static <T> T away(Class<T> type) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),

@@ -1,5 +1,6 @@
 package io.signalbox.runtime;
 
+import io.signalbox.protocol.access.ClientDocumentSource;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
 import io.signalbox.protocol.access.PersonDirectory;
@@ -117,10 +118,10 @@ public final class SharedServicesModule {
 
   /** Creates the stores of SCIM and of terminal logins. */
   public static SignOnServices signOn(
-      Database database, PersonDirectory people, TokenSettings tokens) {
+      Database database, PersonDirectory people, TokenSettings tokens, ClientDocumentSource clientDocuments) {
     return new SignOnServices(
         new JdbcScimStore(database, people, tokens.issuers()),
-        new JdbcTerminalLoginStore(database));
+        new JdbcTerminalLoginStore(database), clientDocuments);
   }
 
   /** Runs the work every two seconds on a virtual thread, unless its last run is still busy. */

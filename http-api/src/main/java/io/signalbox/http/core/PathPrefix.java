@@ -20,7 +20,7 @@ public final class PathPrefix {
           "scim",
           "v1",
           "v1beta",
-          "mcp",
+          "mcp", "oauth",
           "a2a",
           "jobs",
           "health",

@@ -12,14 +12,11 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
  * Checks the Host and Origin headers of MCP requests to prevent DNS rebinding attacks from web
- * pages, and derives the public URLs of {@code /mcp}.
+ * pages, and derives the public URL of {@code /mcp}.
  *
  * @param host the address that the gateway listens on
  */
 public record McpOriginPolicy(String host, McpHttpSettings settings) {
-  /** The well-known path of the protected resource metadata (RFC 9728). */
-  public static final String METADATA_PATH = "/.well-known/oauth-protected-resource";
-
   private static final Set<String> LOOPBACK_NAMES = Set.of("localhost", "127.0.0.1", "[::1]");
 
   /** Returns the reason for rejecting the request, if there is one. */
@@ -69,38 +66,11 @@ public record McpOriginPolicy(String host, McpHttpSettings settings) {
         .resource()
         .orElseGet(
             () ->
-                header(request, "X-Forwarded-Proto").filter("https"::equals).orElse("http")
+                header(request, "X-Forwarded-Proto").filter("https"::equals).orElse(request.getUri().getScheme().equals("https") ? "https" : "http")
                     + "://"
                     + header(request, "Host").orElse(host)
                     + PathPrefix.of(request)
                     + "/mcp");
-  }
-
-  /**
-   * Returns the URL of the metadata that names the authorization servers. It is under the path
-   * prefix, because a proxy may send nothing else to the gateway.
-   */
-  public String metadataUrl(HttpRequest request) {
-    URI resource = URI.create(resourceUrl(request));
-    String origin = resource.getScheme() + "://" + resource.getRawAuthority();
-    String prefix = PathPrefix.of(request);
-    return resource.getRawPath().equals(prefix + "/mcp")
-        ? origin + prefix + METADATA_PATH + "/mcp"
-        : origin + METADATA_PATH + resource.getRawPath();
-  }
-
-  /**
-   * Adds the metadata URL to a 401 response, so that the client can obtain a credential (RFC 9728).
-   */
-  public ApiResponse.JsonResponse withResourceMetadata(
-      HttpRequest request, ApiResponse.JsonResponse response) {
-    String scheme = response.headers().getOrDefault("WWW-Authenticate", "");
-    return response.status() == 401
-            && request.getUri().path().matches("/mcp/?")
-            && scheme.startsWith("Bearer")
-        ? response.withHeader(
-            "WWW-Authenticate", scheme + ", resource_metadata=\"" + metadataUrl(request) + "\"")
-        : response;
   }
 
   private static Optional<String> header(HttpRequest request, String name) {

@@ -60,20 +60,7 @@ final class McpRoutes {
     return List.of(
         HttpEndpoint.post("/mcp", this::post),
         HttpEndpoint.get("/mcp", this::listen),
-        HttpEndpoint.delete("/mcp", this::closeSession),
-        HttpEndpoint.get("/.well-known/oauth-protected-resource", this::metadata).unauthenticated(),
-        HttpEndpoint.get("/.well-known/oauth-protected-resource/mcp", this::metadata)
-            .unauthenticated());
-  }
-
-  private CompletionStage<ApiResponse> metadata(ApiCall call) {
-    ObjectNode body = Json.object().put("resource", originPolicy.resourceUrl(call.request()));
-    if (!settings.authorizationServers().isEmpty()) {
-      body.set("authorization_servers", Json.tree(settings.authorizationServers()));
-    }
-    body.putArray("bearer_methods_supported").add("header");
-    body.put("resource_name", "Signalbox");
-    return CompletableFuture.completedStage(ApiResponse.ok(body));
+        HttpEndpoint.delete("/mcp", this::closeSession));
   }
 
   private CompletionStage<ApiResponse> post(ApiCall call) {

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.access;
 
+import java.util.List;
 import io.signalbox.protocol.access.AuthenticationResult.Rejected;
 import io.signalbox.protocol.connection.SecretValue;
 import java.util.Map;
@@ -17,11 +18,17 @@ public interface ConsoleSignIn {
   /** A session has started. This is the only time that its secret is returned. */
   record Started(SecretValue session) implements Step {}
 
+  /** The sign-in confirmed a consent, and the browser must take the code to the MCP client. */
+  record Consented(SecretValue location) implements Step {}
+
   /** The credential was not accepted. */
   record Denied(AuthenticationResult reason) implements Step {}
 
   /** Maps the issuers that offer sign-in to their button labels. */
   Map<String, String> issuers();
+
+  /** Returns all issuers whose tokens are accepted, including those that offer no sign-in. */
+  List<String> tokenIssuers();
 
   CompletionStage<Step> signIn(String key);
 

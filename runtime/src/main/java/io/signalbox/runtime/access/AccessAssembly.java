@@ -1,5 +1,6 @@
 package io.signalbox.runtime.access;
 
+import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.access.AccessServices;
 import io.signalbox.protocol.access.KeyRevoked;
 import io.signalbox.protocol.outage.DatabaseOutage;
@@ -65,6 +66,7 @@ public record AccessAssembly(
     return new AccessServices(
         new CachingAuthenticator(verifier, cache, known, tenantRules, lookups, clock),
         new ConsoleSignInService(database, verifier, cache, newLimiter(), issuers, random),
+new ClientGrantService(verifier, cache, newLimiter(), new AccessLimiter(database, ISSUER_TIMEOUT), AuditTrail.of(system), random),
         new JdbcCredentialStore(database, verifier.tokens(), cache, newLimiter(), random, clock),
         new JdbcIdempotencyStore(newLimiter(), keys, node),
         new JdbcPendingResultStore(newLimiter()),
@@ -129,7 +131,7 @@ public record AccessAssembly(
                     IdempotencyKeyTable.deleteExpired(connection)
                         + TokenRevocationTable.deleteExpired(connection)
                         + JdbcPendingResultStore.deleteExpired(connection)
-                        + ConsoleSessionTable.deleteExpired(connection))
+                        + ClientGrantTable.deleteExpired(connection) + ConsoleSessionTable.deleteExpired(connection))
             .exceptionally(
                 failure -> {
                   LOG.warn(

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.access;
 
+import io.signalbox.protocol.access.ClientAccessToken;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.Sha256;
@@ -42,8 +43,9 @@ record CachingAuthenticator(
 
   @Override
   public CompletionStage<AuthenticationResult> recheck(String bearer) {
-    // A cached result would keep the session's real requests from renewing it.
-    return identify(bearer, !CredentialVerifier.isSession(bearer));
+    // A cached result would keep the session's real requests from renewing it, and would let
+    // new requests use a client's expired token.
+    return identify(bearer, !CredentialVerifier.isSession(bearer) && !ClientAccessToken.isToken(bearer));
   }
 
   @Override
@@ -68,7 +70,7 @@ record CachingAuthenticator(
     }
     return usesCache
         ? cache.get(hash, clock.instant(), () -> limiter.admit(() -> lookUp(bearer, hash)))
-        : verifier.recheckSession(hash);
+        : verifier.recheck(bearer, hash);
   }
 
   private CompletionStage<AuthenticationResult> lookUp(String bearer, String hash) {

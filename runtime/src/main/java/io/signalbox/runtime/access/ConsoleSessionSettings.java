@@ -4,12 +4,12 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 
 /**
- * The lifetime of console sessions.
+ * The lifetime of console sessions, and of the sign-ins of MCP clients.
  *
  * @param idleTimeout the time without activity after which a session ends
  * @param maxLifetime the maximum lifetime
  */
-public record ConsoleSessionSettings(Duration idleTimeout, Duration maxLifetime) {
+public record ConsoleSessionSettings(Duration idleTimeout, Duration maxLifetime, Duration clientTokenLifetime, Duration clientMaxLifetime) {
   private static final Duration MIN_IDLE = Duration.ofMinutes(1);
 
   public ConsoleSessionSettings {
@@ -17,11 +17,14 @@ public record ConsoleSessionSettings(Duration idleTimeout, Duration maxLifetime)
       throw new IllegalArgumentException(
           "signalbox.runtime.sessions: idle-timeout must be at least 1m, and max-lifetime no shorter than idle-timeout");
     }
+    if (clientTokenLifetime.toSeconds() < 1 || clientMaxLifetime.compareTo(clientTokenLifetime) < 0) {
+      throw new IllegalArgumentException("signalbox.runtime.sessions: client-token-lifetime must be at least 1s, and client-max-lifetime no shorter than that");
+    }
   }
 
   /** Reads {@code signalbox.runtime.sessions}. */
   public static ConsoleSessionSettings from(Config config) {
     return new ConsoleSessionSettings(
-        config.getDuration("idle-timeout"), config.getDuration("max-lifetime"));
+        config.getDuration("idle-timeout"), config.getDuration("max-lifetime"), config.getDuration("client-token-lifetime"), config.getDuration("client-max-lifetime"));
   }
 }

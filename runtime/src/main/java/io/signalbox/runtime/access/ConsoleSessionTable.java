@@ -106,10 +106,13 @@ final class ConsoleSessionTable {
 
   /** Deletes the sessions that a logout token names. Repeating it ends no later session. */
   static void deleteLoggedOut(Connection connection, JsonNode logout) throws SQLException {
-    Sql.update(
-        connection,
-        """
-        delete from console_session where claims ->> 'iss' = ?
+    updateLoggedOut(connection, "delete from console_session where ", logout);
+  }
+
+  /** Completes a statement with the condition that a row's claims match a logout token. */
+  static void updateLoggedOut(Connection connection, String statement, JsonNode logout) throws SQLException {
+    Sql.update(connection, statement + """
+        claims ->> 'iss' = ?
           and ? in ('', claims ->> 'sub') and coalesce(? in ('', claims ->> 'sid'), ? <> '')
           and coalesce((claims ->> 'iat')::numeric, 0) <= ?
         """,

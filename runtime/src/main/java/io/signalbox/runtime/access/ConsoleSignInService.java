@@ -1,5 +1,9 @@
 package io.signalbox.runtime.access;
 
+import java.util.List;
+import io.signalbox.runtime.oidc.IssuerTokens;
+import io.signalbox.runtime.oidc.OidcIssuer;
+import java.time.Duration;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.AuthenticationResult;
@@ -35,6 +39,13 @@ record ConsoleSignInService(
     AccessLimiter issuerLimiter,
     SecureRandom random)
     implements ConsoleSignIn {
+  private static final Duration CODE_LIFETIME = Duration.ofMinutes(5);
+
+  @Override
+  public List<String> tokenIssuers() {
+    return verifier.tokens().issuers().stream().map(OidcIssuer::name).toList();
+  }
+
   @Override
   public Map<String, String> issuers() {
     return verifier.tokens().signInOptions();
@@ -78,8 +89,25 @@ record ConsoleSignInService(
         tokens ->
             tokens
                 .exchangeCode(issuer.get(), redirectUri, code, kept[1], kept[2])
-                .thenCompose(claims -> database.call(it -> start(it, claims))),
+                .thenCompose(issued -> database.call(it -> complete(it, browserState, issued))),
         Denied::new);
+  }
+
+  /** A sign-in that follows a consent gives the MCP client its code, and starts no session. */
+  private Step complete(Connection connection, String browserState, IssuerTokens issued) throws SQLException {
+    Optional<ClientGrantTable.Row> consent = ClientGrantTable.takeConsent(connection, Sha256.hex(browserState));
+    if (consent.isEmpty()) {
+      return start(connection, issued.claims());
+    }
+    ClientGrantTable.Row grant = consent.get();
+    AuthenticationResult holder = verifier.authenticateGrant(connection, grant, issued.claims());
+    if (!(holder instanceof Authenticated)) {
+      return new Denied(holder);
+    }
+    GrantTicket code = GrantTicket.newCode();
+    ClientGrantTable.replaceTicket(connection, grant.id(), code, issued, Instant.now().plus(CODE_LIFETIME));
+    String response = grant.request().callback().orElseThrow().responseUri();
+    return new Consented(new SecretValue(response + "&code=" + code.text()));
   }
 
   private Step start(Connection connection, JsonNode claims) throws SQLException {
@@ -120,6 +148,7 @@ record ConsoleSignInService(
                         database.call(
                             connection -> {
                               ConsoleSessionTable.deleteLoggedOut(connection, claims);
+ClientGrantTable.endLoggedOut(connection, claims);
                               return Optional.empty();
                             })),
         Optional::of);

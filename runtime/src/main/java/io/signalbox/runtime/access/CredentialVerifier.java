@@ -1,5 +1,7 @@
 package io.signalbox.runtime.access;
 
+import java.time.Duration;
+import io.signalbox.protocol.access.ClientAccessToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.access.AuthenticationResult;
 import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
@@ -23,8 +25,8 @@ import java.util.function.Predicate;
 import org.slf4j.LoggerFactory;
 
 /**
- * Identifies the holder of a bearer credential: an API key, an issuer's token, or a session that
- * started with either. It caches nothing.
+ * Identifies the holder of a bearer credential: an API key, an issuer's token, a session that
+ * started with either, or an MCP client's token. It caches nothing.
  *
  * @param isHomedElsewhere tests whether a tenant's home is another cluster
  */
@@ -38,6 +40,9 @@ public record CredentialVerifier(
   static final String DISABLED_RULE = "person:disabled";
 
   static final String SESSION_PREFIX = "sbs_";
+
+  /** A call must not break because a client's short token expires while it runs. */
+  private static final Duration OPEN_REQUEST_GRACE = Duration.ofHours(1);
 
   /** Returns the holder of the admin key, which needs no database lookup. */
   Optional<Principal> administrator(String hash) {
@@ -54,6 +59,9 @@ public record CredentialVerifier(
   record Verified(AuthenticationResult result, Instant expires, boolean isKey) {}
 
   CompletionStage<Verified> authenticate(String bearer, String hash) {
+    if (ClientAccessToken.isToken(bearer)) {
+      return database.call(it -> new Verified(authenticateClient(it, hash, Duration.ZERO), Instant.MIN, false));
+    }
     if (tokens.looksLikeToken(bearer)) {
       return tokens
           .authenticate(bearer)
@@ -79,9 +87,22 @@ public record CredentialVerifier(
     return bearer.startsWith(SESSION_PREFIX);
   }
 
-  /** Authenticates a session without postponing its idle timeout. */
-  CompletionStage<AuthenticationResult> recheckSession(String hash) {
-    return database.call(connection -> authenticateSession(connection, hash, false));
+  /** Authenticates an open request of a client, or of a session without renewing that session. */
+  CompletionStage<AuthenticationResult> recheck(String bearer, String hash) {
+    return database.call(it -> isSession(bearer) ? authenticateSession(it, hash, false) : authenticateClient(it, hash, OPEN_REQUEST_GRACE));
+  }
+
+  private AuthenticationResult authenticateClient(Connection connection, String hash, Duration grace) throws SQLException {
+    Optional<ClientGrantTable.Row> grant = ClientGrantTable.findByToken(connection, hash, grace);
+    return grant.isEmpty() ? new Unknown() : authenticateGrant(connection, grant.get(), grant.get().claims());
+  }
+
+  /** Accepts the claims only if they belong to the person who gave the grant. */
+  AuthenticationResult authenticateGrant(Connection connection, ClientGrantTable.Row grant, JsonNode claims) throws SQLException {
+    AuthenticationResult holder = authenticateClaims(connection, claims, grant.since());
+    return holder instanceof Authenticated(Principal it) && !(it.tenant().equals(grant.tenant()) && it.id().equals(grant.principal()))
+        ? new Rejected("token:principal", "Another person allowed this client. Sign out of the console, and connect the client again.")
+        : holder;
   }
 
   private Verified authenticateKey(Connection connection, String hash) throws SQLException {

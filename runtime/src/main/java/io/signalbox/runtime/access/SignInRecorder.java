@@ -46,9 +46,7 @@ final class SignInRecorder {
           CredentialVerifier.DISABLED_RULE,
           "The identity provider has deactivated " + holder.id() + ".");
     }
-    Instant issued =
-        Instant.ofEpochSecond(
-            Math.clamp(claims.path("iat").asLong(), 0, Instant.now().getEpochSecond()));
+    Instant issued = issuedAt(claims);
     Optional<Instant> last = stored.flatMap(Stored::claimedAt);
     Set<String> groups = new HashSet<>(groups(connection, holder));
     if (last.filter(issued::isBefore).isPresent()
@@ -69,6 +67,11 @@ final class SignInRecorder {
         holder
             .withRoles(Sets.union(roles, Set.of(Role.EXTERNAL)))
             .with(Membership.claimed(groups, Optional.empty())));
+  }
+
+  /** Returns the time of the claims, which is never in the future. */
+  static Instant issuedAt(JsonNode claims) {
+    return Instant.ofEpochSecond(Math.clamp(claims.path("iat").asLong(), 0, Instant.now().getEpochSecond()));
   }
 
   private static void write(

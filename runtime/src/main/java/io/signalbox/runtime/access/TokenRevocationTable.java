@@ -52,6 +52,7 @@ final class TokenRevocationTable {
         revocation.by(),
         revocation.reason(),
         expiresAt);
+    ClientGrantTable.endRevoked(connection, tenant, revocation);
   }
 
   /** Revokes the personal keys that a principal made with the tokens that are now revoked. */

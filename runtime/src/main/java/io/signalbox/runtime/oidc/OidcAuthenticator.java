@@ -89,9 +89,27 @@ public final class OidcAuthenticator {
   }
 
   /** Exchanges an authorization code for the user's verified claims. */
-  public CompletionStage<JsonNode> exchangeCode(
+  public CompletionStage<IssuerTokens> exchangeCode(
       String issuer, String redirectUri, String code, String nonce, String verifier) {
     return callClient(issuer, client -> client.exchangeCode(redirectUri, code, nonce, verifier));
+  }
+
+  /** Asks the issuer for a person's current claims, if it has given a refresh token. */
+  public CompletionStage<IssuerTokens> refresh(IssuerTokens known) {
+    JsonNode claims = known.claims();
+    return known.refreshToken()
+        .map(token -> callClient(claims.path("iss").asText(), it -> it.refresh(claims, token)))
+        .orElseGet(() -> CompletableFuture.completedStage(known));
+  }
+
+  /** Returns the verified claims of an identity assertion (ID-JAG). */
+  public CompletionStage<JsonNode> verifyAssertion(String token, String audience) {
+    try {
+      SignedJWT signed = parseSigned(token);
+      return callClient(issuerOf(signed), client -> client.verifyAssertion(signed, audience));
+    } catch (TokenRejectedException e) {
+      return CompletableFuture.failedStage(e);
+    }
   }
 
   /** Returns the verified claims of the token with which an issuer reports a logout. */

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.oidc;
 
+import java.util.Optional;
+import io.signalbox.protocol.connection.SecretValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.KeySourceException;
 import com.nimbusds.jwt.SignedJWT;
@@ -74,13 +76,42 @@ final class OidcClient {
    *
    * @return the verified claims, which need no signature from now on
    */
-  JsonNode exchangeCode(String redirectUri, String code, String nonce, String verifier)
+  IssuerTokens exchangeCode(String redirectUri, String code, String nonce, String verifier)
       throws IOException, TokenRejectedException, KeySourceException {
     Map<String, String> form = new LinkedHashMap<>();
     form.put("grant_type", "authorization_code");
     form.put("code", code);
     form.put("redirect_uri", redirectUri);
     form.put("code_verifier", verifier);
+    JsonNode response = requestTokens(form);
+    JsonNode claims = tokenVerifier.claims(parseIdToken(response.path("id_token").asText()));
+    if (!constantTimeEquals(claims.path("nonce").asText(), nonce)) {
+      throw new TokenRejectedException("nonce", "it was issued for another sign-in");
+    }
+    return new IssuerTokens(claims, refreshToken(response));
+  }
+
+  /** Asks about a person again. Claims or a token that the issuer does not send stay the same. */
+  IssuerTokens refresh(JsonNode known, SecretValue token) throws IOException, TokenRejectedException, KeySourceException {
+    JsonNode response = requestTokens(Map.of("grant_type", "refresh_token", "refresh_token", token.text()));
+    JsonNode claims = response.hasNonNull("id_token") ? tokenVerifier.claims(parseIdToken(response.path("id_token").asText())) : known;
+    if (!claims.path("sub").equals(known.path("sub"))) {
+      throw new TokenRejectedException("principal", "it was issued for another person");
+    }
+    return new IssuerTokens(claims, refreshToken(response).or(() -> Optional.of(token)));
+  }
+
+  private static Optional<SecretValue> refreshToken(JsonNode response) {
+    return Optional.ofNullable(response.path("refresh_token").textValue()).map(SecretValue::new);
+  }
+
+  /** Verifies an identity assertion (ID-JAG) and returns its claims. */
+  JsonNode verifyAssertion(SignedJWT token, String audience) throws TokenRejectedException, KeySourceException {
+    return tokenVerifier.assertionClaims(token, audience);
+  }
+
+  private JsonNode requestTokens(Map<String, String> grant) throws IOException {
+    Map<String, String> form = new LinkedHashMap<>(grant);
     URI endpoint = discovery.endpoint("token_endpoint");
     HttpRequest.Builder request =
         OutboundProxy.newRequest(endpoint)
@@ -90,15 +121,7 @@ final class OidcClient {
     } else {
       request.header("Authorization", "Basic " + basicCredentials());
     }
-    JsonNode response =
-        OidcDiscovery.parseJson(
-            discovery.send(request.POST(HttpRequest.BodyPublishers.ofString(encodeForm(form)))),
-            endpoint);
-    JsonNode claims = tokenVerifier.claims(parseIdToken(response.path("id_token").asText()));
-    if (!constantTimeEquals(claims.path("nonce").asText(), nonce)) {
-      throw new TokenRejectedException("nonce", "it was issued for another sign-in");
-    }
-    return claims;
+    return OidcDiscovery.parseJson(discovery.send(request.POST(HttpRequest.BodyPublishers.ofString(encodeForm(form)))), endpoint);
   }
 
   /** Verifies a token of OpenID Connect Back-Channel Logout and returns its claims. */

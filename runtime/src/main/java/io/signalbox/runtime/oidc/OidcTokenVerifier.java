@@ -29,6 +29,8 @@ import java.util.Set;
 /** Verifies the tokens of one issuer with its cached keys. Methods block while keys are fetched. */
 final class OidcTokenVerifier {
   private final OidcIssuer issuer;
+  private final TokenSettings settings;
+  private final InstantSource clock;
   private final IssuerJwksSource jwks;
   private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
 
@@ -45,6 +47,8 @@ final class OidcTokenVerifier {
       InstantSource clock,
       String type) {
     this.issuer = issuer;
+    this.settings = settings;
+    this.clock = clock;
     this.jwks = new IssuerJwksSource(new OidcDiscovery(issuer, settings, http));
     JWKSource<SecurityContext> keys =
         JWKSourceBuilder.create(jwks)
@@ -105,13 +109,27 @@ final class OidcTokenVerifier {
 
   /** Verifies the token and returns its claims. */
   JsonNode claims(SignedJWT token) throws TokenRejectedException, KeySourceException {
+    return process(processor, token);
+  }
+
+  /** Verifies an ID-JAG with the same keys. No other type of token passes for one. */
+  JsonNode assertionClaims(SignedJWT token, String audience) throws TokenRejectedException, KeySourceException {
+    DefaultJWTProcessor<SecurityContext> assertions = new DefaultJWTProcessor<>();
+    assertions.setJWSTypeVerifier(new DefaultJOSEObjectTypeVerifier<>(new JOSEObjectType("oauth-id-jag+jwt")));
+    assertions.setJWSKeySelector(processor.getJWSKeySelector());
+    assertions.setJWSVerifierFactory(processor.getJWSVerifierFactory());
+    assertions.setJWTClaimsSetVerifier(claims(issuer.withAudiences(Set.of(audience)), settings, clock));
+    return process(assertions, token);
+  }
+
+  private JsonNode process(DefaultJWTProcessor<SecurityContext> checks, SignedJWT token) throws TokenRejectedException, KeySourceException {
     if (!issuer.algorithms().contains(token.getHeader().getAlgorithm())) {
       throw new TokenRejectedException(
           "algorithm",
           "its algorithm " + token.getHeader().getAlgorithm() + " is not among those accepted");
     }
     try {
-      return Json.tree(processor.process(token, null).toJSONObject());
+      return Json.tree(checks.process(token, null).toJSONObject());
     } catch (IssuerKeySelector.UnpublishedKeyException _) {
       throw TokenRejectedException.unpublishedKey();
     } catch (RateLimitReachedException e) {

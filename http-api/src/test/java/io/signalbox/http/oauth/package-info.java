@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.http.oauth;
+
+import org.jspecify.annotations.NullMarked;

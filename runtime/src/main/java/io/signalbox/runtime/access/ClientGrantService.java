@@ -1,0 +1,210 @@
+package io.signalbox.runtime.access;
+
+import io.signalbox.protocol.Sha256;
+import java.sql.SQLException;
+import io.signalbox.protocol.access.AuthenticationResult.Rejected;
+import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
+import java.util.function.BiFunction;
+import io.signalbox.runtime.storage.Database;
+import java.util.Optional;
+import io.signalbox.protocol.access.ConsoleSignIn;
+import io.signalbox.protocol.access.Principal;
+import java.sql.Connection;
+import java.security.SecureRandom;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.access.ClientAccessToken;
+import java.util.function.Predicate;
+import io.signalbox.protocol.RefusalException;
+import java.util.List;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.time.Instant;
+import io.signalbox.protocol.audit.AuditNote;
+import io.signalbox.protocol.access.AuthenticationResult;
+import io.signalbox.protocol.access.ClientGrants;
+import io.signalbox.protocol.connection.SecretValue;
+import io.signalbox.runtime.oidc.IssuerTokens;
+import java.util.function.Supplier;
+import io.signalbox.runtime.oidc.OidcAuthenticator;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import io.signalbox.runtime.access.ClientGrantTable.Row;
+import io.signalbox.runtime.access.ClientGrantTable.Ticketed;
+import io.signalbox.runtime.access.ConsoleSessionTable.Origin;
+
+/**
+ * Keeps the grants of MCP clients in the database, so that any node can serve each step. Like a
+ * console session, a grant holds an issuer's claims, which are evaluated on every use. No database
+ * connection is held while an issuer is asked.
+ */
+record ClientGrantService(CredentialVerifier verifier, CredentialCache cache, AccessLimiter limiter, AccessLimiter issuerLimiter, AuditTrail audit, SecureRandom random) implements ClientGrants {
+  private static final Duration CONSENT_LIFETIME = Duration.ofMinutes(10);
+  private static final Duration MAX_ASSERTION_LIFETIME = Duration.ofHours(1);
+  private static final Declined UNKNOWN = new Declined("The code or token is unknown, expired or revoked, or belongs to another request. Sign in again.");
+
+  @Override
+  public Optional<String> findIssuer(String session) {
+    return findClaims(session).map(it -> it.path("iss").asText());
+  }
+
+  private Optional<JsonNode> findClaims(String session) {
+    return call(it -> ConsoleSessionTable.use(it, Sha256.hex(session), verifier.sessions(), false))
+        .map(origin -> origin instanceof Origin.Claims it ? it.claims() : null);
+  }
+
+  @Override
+  public void consent(Principal person, String session, Request request, ConsoleSignIn.Redirect signIn) {
+    JsonNode claims = findClaims(session).orElseThrow(() -> RefusalException.conflict("Your session has ended. Sign in again."));
+    String login = Sha256.hex(signIn.browserState().text());
+    Row grant = new Row(idFrom(login), person.tenant(), person.id(), request, claims, Instant.now());
+    call(it -> ClientGrantTable.insert(it, grant, Optional.of(login), CONSENT_LIFETIME));
+  }
+
+  @Override
+  public TokenResult redeem(String code, Predicate<Request> matches) {
+    return GrantTicket.parse(GrantTicket.CODE, code).map(it -> exchange(it, matches)).orElse(UNKNOWN);
+  }
+
+  @Override
+  public TokenResult refresh(String token, Predicate<Request> matches) {
+    return GrantTicket.parse(GrantTicket.REFRESH_TOKEN, token).map(it -> exchange(it, matches)).orElse(UNKNOWN);
+  }
+
+  private TokenResult exchange(GrantTicket ticket, Predicate<Request> matches) {
+    Optional<Ticketed> found = call(it -> lease(it, ticket, matches));
+    if (found.isEmpty()) {
+      return UNKNOWN;
+    }
+    Row grant = found.get().grant();
+    TokenResult result = found.get().isUnused()
+        ? renew(grant, ticket, found.get().issuer())
+        : new Declined("The code or refresh token was used before, so it may have been stolen. Sign in again.");
+    if (result instanceof Declined(String reason)) {
+      end(grant, reason);
+    } else if (ticket.isCode()) {
+      audit.record(note("client.authorize", grant));
+    }
+    return result;
+  }
+
+  private static Optional<Ticketed> lease(Connection connection, GrantTicket ticket, Predicate<Request> matches) throws SQLException {
+    Optional<Ticketed> found = ClientGrantTable.lock(connection, ticket).filter(it -> matches.test(it.grant().request()));
+    if (found.filter(Ticketed::isUnused).isPresent() && !ClientGrantTable.lease(connection, found.orElseThrow().grant().id())) {
+      throw RefusalException.busy("Another request is exchanging this token. Use its result.");
+    }
+    return found;
+  }
+
+  /** An issuer that is unavailable leaves the ticket valid, so that the client can try again. */
+  private TokenResult renew(Row grant, GrantTicket ticket, IssuerTokens known) {
+    Function<IssuerTokens, TokenResult> rotate = current -> call(it -> rotate(it, grant, ticket.next(), current));
+    try {
+      return ticket.isCode() ? rotate.apply(known) : askIssuer(it -> it.refresh(known), rotate);
+    } catch (RefusalException unavailable) {
+      call(it -> ClientGrantTable.release(it, grant.id()));
+      throw unavailable;
+    }
+  }
+
+  private TokenResult rotate(Connection connection, Row grant, GrantTicket next, IssuerTokens issuer) throws SQLException {
+    ConsoleSessionSettings settings = verifier.sessions();
+    if (SignInRecorder.issuedAt(issuer.claims()).plus(settings.maxLifetime()).isBefore(Instant.now())) {
+      return new Declined("The identity provider has not renewed the sign-in. Sign in again.");
+    }
+    AuthenticationResult holder = verifier.authenticateGrant(connection, grant, issuer.claims());
+    Instant end = grant.since().plus(settings.clientMaxLifetime());
+    return holder instanceof Authenticated && ClientGrantTable.replaceTicket(connection, grant.id(), next, issuer, end)
+        ? issue(connection, grant, Optional.of(new SecretValue(next.text())))
+        : decline(holder);
+  }
+
+  @Override
+  public TokenResult redeemAssertion(String assertion, String audience, Request request) {
+    return askIssuer(it -> it.verifyAssertion(assertion, audience), it -> admit(it, request));
+  }
+
+  private TokenResult admit(JsonNode claims, Request request) {
+    Instant issued = SignInRecorder.issuedAt(claims);
+    if (!claims.path("client_id").asText().equals(request.clientId())
+        || !claims.path("jti").isTextual()
+        || claims.path("exp").asLong() > issued.plus(MAX_ASSERTION_LIFETIME).getEpochSecond()) {
+      return new Declined("The assertion must name this client, have jti and iat, and last at most an hour.");
+    }
+    AuthenticationResult holder = call(it -> verifier.authenticateClaims(it, claims, issued));
+    if (!(holder instanceof Authenticated(Principal person))) {
+      return decline(holder);
+    }
+    String id = idFrom(claims.path("iss").asText(), claims.path("jti").asText());
+    Row grant = new Row(id, person.tenant(), person.id(), request, claims, issued);
+    Duration lifetime = verifier.sessions().clientTokenLifetime();
+    if (!call(it -> ClientGrantTable.insert(it, grant, Optional.empty(), lifetime))) {
+      return new Declined("The assertion was used before. Get a new one.");
+    }
+    audit.record(note("client.authorize", grant));
+    return call(it -> issue(it, grant, Optional.empty()));
+  }
+
+  private Issued issue(Connection connection, Row grant, Optional<SecretValue> refresh) throws SQLException {
+    String token = ClientAccessToken.generate(random, grant.request().resource());
+    Duration lifetime = verifier.sessions().clientTokenLifetime();
+    ClientGrantTable.addToken(connection, grant.id(), Sha256.hex(token), lifetime);
+    return new Issued(new SecretValue(token), lifetime, refresh);
+  }
+
+  @Override
+  public void revokeToken(String token) {
+    call(it -> ClientGrantTable.findToRevoke(it, token)).ifPresent(it -> end(it, "The client signed out."));
+  }
+
+  @Override
+  public List<Summary> list(Principal person) {
+    return call(it -> ClientGrantTable.list(it, person));
+  }
+
+  @Override
+  public boolean revoke(Principal person, String id) {
+    return end(it -> ClientGrantTable.end(it, person.tenant(), person.id(), id));
+  }
+
+  private void end(Row grant, String reason) {
+    if (end(it -> ClientGrantTable.end(it, grant.tenant(), grant.principal(), grant.id()))) {
+      audit.record(note("client.revoke", grant).with("why", reason));
+    }
+  }
+
+  /** The caches of other nodes expire within a second. A failover must not revive the grant. */
+  private boolean end(Database.Work<Boolean> work) {
+    boolean existed = call(work);
+    if (existed) {
+      verifier.database().serverChanges().repeatAfterChange(work);
+      cache.clear();
+    }
+    return existed;
+  }
+
+  /** Continues on the calling thread, so that an issuer's late answer changes nothing. */
+  private <T> TokenResult askIssuer(Function<OidcAuthenticator, CompletionStage<T>> request, Function<T, TokenResult> next) {
+    BiFunction<T, Throwable, Supplier<TokenResult>> defer = (answer, failure) -> () -> failure == null ? next.apply(answer) : decline(OidcAuthenticator.signInFailure(failure));
+    return Blocking.await(issuerLimiter.submit(() -> request.apply(verifier.tokens()).handle(defer))).get();
+  }
+
+  private <T> T call(Database.Work<T> work) {
+    return Blocking.await(limiter.call(work));
+  }
+
+  private static Declined decline(AuthenticationResult result) {
+    return result instanceof Rejected it ? new Declined(it.why()) : UNKNOWN;
+  }
+
+  private static String idFrom(String... origin) {
+    return "grant_" + Sha256.hexOfLines(origin).substring(0, 32);
+  }
+
+  private static AuditNote note(String action, Row grant) {
+    return AuditNote.done(grant.tenant(), grant.principal(), action, grant.id())
+        .with("client", grant.request().clientName())
+        .with("resource", grant.request().resource())
+        .with("redirect", grant.request().callback().map(Callback::redirectUri).orElse(""));
+  }
+}

@@ -1,0 +1,7 @@
+package io.signalbox.runtime.oidc;
+
+import java.util.Optional;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.connection.SecretValue;
+/** The verified claims of a person, and the token with which the issuer can be asked again. */
+public record IssuerTokens(JsonNode claims, Optional<SecretValue> refreshToken) {}
