@@ -15,6 +15,7 @@ const realm = (groupsOfUsers, gateways) => ({
   realm: 'company',
   enabled: true,
   accessTokenLifespan: 1800,
+  revokeRefreshToken: true,
   groups: [...new Set(Object.values(groupsOfUsers).flat())].map((name) => ({ name })),
   users: Object.entries(groupsOfUsers).map(([username, groups]) => ({
     username, groups, enabled: true, email: `${username}@example.com`, emailVerified: true, firstName: username, lastName: 'Example',

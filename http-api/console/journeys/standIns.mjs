@@ -3,12 +3,14 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { text } from 'node:stream/consumers'
 
+const frame = (event) => `${event.type ? `event: ${event.type}\n` : ''}data: ${JSON.stringify(event)}\n\n`
+
 /** Serves JSON on loopback. The handler returns a status and a body. An array is sent as server-sent events. */
 async function serve(handle) {
   const server = createServer(async (request, response) => {
     const [status, body] = handle(request, JSON.parse(await text(request) || '{}'))
     if (!Array.isArray(body)) return response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(body))
-    response.writeHead(status, { 'Content-Type': 'text/event-stream' }).end(`${body.map((event) => `data: ${JSON.stringify(event)}\n\n`).join('')}data: [DONE]\n\n`)
+    response.writeHead(status, { 'Content-Type': 'text/event-stream' }).end(`${body.map(frame).join('')}data: [DONE]\n\n`)
   }).listen(0, '127.0.0.1').unref()
   await once(server, 'listening')
   return `http://127.0.0.1:${server.address().port}`
@@ -29,6 +31,21 @@ export async function startOpenAiStandIn(apiKey, models, reply = () => ORDER_REP
     return [200, [...words, { ...head, choices: [{ index: 0, delta: {}, finish_reason: 'stop' }] }, { ...head, choices: [], usage }]]
   })
   return `${url}/v1`
+}
+
+/** A stand-in for Anthropic's API that calls one tool and then repeats its result. Returns its address. */
+export function startToolCallingStandIn(name) {
+  return serve((_, { model, messages = [] }) => {
+    const result = messages.flatMap((it) => it.content).find((it) => it.type === 'tool_result')
+    return [200, [
+      { type: 'message_start', message: { id: `msg_${messages.length}`, type: 'message', role: 'assistant', model, content: [], usage: { input_tokens: 1, output_tokens: 1 } } },
+      { type: 'content_block_start', index: 0, content_block: result ? { type: 'text', text: '' } : { type: 'tool_use', id: 'toolu_1', name, input: {} } },
+      { type: 'content_block_delta', index: 0, delta: result ? { type: 'text_delta', text: JSON.stringify(result.content) } : { type: 'input_json_delta', partial_json: '{}' } },
+      { type: 'content_block_stop', index: 0 },
+      { type: 'message_delta', delta: { stop_reason: result ? 'end_turn' : 'tool_use' }, usage: { output_tokens: 1 } },
+      { type: 'message_stop' },
+    ]]
+  })
 }
 
 /** A stand-in for a shop that serves its OpenAPI document and records refunds. */

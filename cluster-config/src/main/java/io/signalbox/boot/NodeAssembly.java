@@ -1,6 +1,5 @@
 package io.signalbox.boot;
 
-import io.signalbox.agents.tool.http.ClientDocumentFetcher;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.signalbox.agents.AgentsModule;
@@ -9,6 +8,7 @@ import io.signalbox.agents.model.call.MemoryCallGuard;
 import io.signalbox.agents.model.provider.StoredProviderPrices;
 import io.signalbox.agents.session.PortableCheckpoints;
 import io.signalbox.agents.tool.ToolSourceAssembly;
+import io.signalbox.agents.tool.http.ClientDocumentFetcher;
 import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.agents.tool.sql.GatewayDatabase;
 import io.signalbox.boot.config.InvalidConfigurationException;
@@ -249,7 +249,12 @@ final class NodeAssembly implements AutoCloseable {
         blobs,
         sharedServices,
         routes -> extensions.suiteCases(node, routes),
-        SharedServicesModule.signOn(database, sharedServices.people(), settings.runtime().tokens(), new ClientDocumentFetcher(settings.agents().tools().http(), settings.agents().tools().egress())),
+        SharedServicesModule.signOn(
+            database,
+            sharedServices.people(),
+            settings.runtime().tokens(),
+            new ClientDocumentFetcher(
+                settings.agents().tools().http(), settings.agents().tools().egress())),
         toolSources,
         resourceKinds,
         routes -> extensions.routes(node, routes),

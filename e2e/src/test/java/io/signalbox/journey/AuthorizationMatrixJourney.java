@@ -92,7 +92,7 @@ class AuthorizationMatrixJourney {
           "GET /v1/threads",
           "GET /v1/budgets",
           "GET /v1/me/clients",
-"GET /v1/me/readings",
+          "GET /v1/me/readings",
           "GET /v1/me/keys",
           "GET /v1/me/connections",
           "GET /v1/teams",
@@ -206,7 +206,9 @@ class AuthorizationMatrixJourney {
       soft.assertThat(reply.status()).as("only its own: %s", route).isIn(201, 404);
       return;
     }
-    if (route.toString().matches("GET /v1/(threads|budgets)/\\{\\w+}|.* /v1/me/(authorization|clients/.*)")) {
+    if (route
+        .toString()
+        .matches("GET /v1/(threads|budgets)/\\{\\w+}|.* /v1/me/(authorization|clients/.*)")) {
       soft.assertThat(reply.status()).as("only its own: %s", route).isEqualTo(404);
       return;
     }

@@ -1,38 +1,40 @@
 package io.signalbox.journey;
 
-import io.signalbox.runtime.storage.Sql;
-import com.nimbusds.jose.JOSEException;
-import com.nimbusds.jose.JWSHeader;
-import java.util.List;
-import java.util.Optional;
-import com.nimbusds.jose.JOSEObjectType;
-import io.signalbox.protocol.support.concurrent.Blocking;
-import org.junit.jupiter.params.provider.ValueSource;
-import com.nimbusds.jwt.JWTClaimsSet;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import java.util.concurrent.FutureTask;
-import com.nimbusds.jose.crypto.RSASSASigner;
-import java.net.URI;
-import com.nimbusds.jose.JWSAlgorithm;
-import java.io.IOException;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.AfterAll;
-import com.nimbusds.jwt.SignedJWT;
-import java.util.concurrent.CompletableFuture;
-import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.Json;
-import org.junit.jupiter.api.Test;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.RSASSASigner;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
 import io.signalbox.journey.Client.Reply;
 import io.signalbox.journey.RecordingService.Said;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.runtime.storage.Sql;
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the gateway as the authorization server of its MCP endpoints. */
 class McpSignInJourney {
   private static final LocalIssuer ISSUER = LocalIssuer.open();
 
   @RegisterExtension
-  static final LiveGateway GATEWAY = new LiveGateway(
+  static final LiveGateway GATEWAY =
+      new LiveGateway(
           """
           signalbox.agents.tools.egress.loopback = refused
           signalbox.runtime.tokens.issuers = [{
@@ -40,7 +42,8 @@ class McpSignInJourney {
             roles { claim = "/realm/groups", map { staff = member } }
             sign-in { client = console, label = Acme }
           }]
-          """.formatted(ISSUER.name()));
+          """
+              .formatted(ISSUER.name()));
 
   private final Client admin = GATEWAY.client();
   private final Client anybody = admin.as("");
@@ -62,7 +65,10 @@ class McpSignInJourney {
     JsonNode resource = anybody.get("/.well-known/oauth-protected-resource/mcp/crm").json();
     assertThat(resource.path("resource").asText()).isEqualTo(base + "/mcp/crm");
     assertThat(resource.at("/authorization_servers/0").asText()).isEqualTo(base);
-    JsonNode server = anybody.get("/.well-known/oauth-authorization-server/gw", "X-Forwarded-Prefix", "/gw").json();
+    JsonNode server =
+        anybody
+            .get("/.well-known/oauth-authorization-server/gw", "X-Forwarded-Prefix", "/gw")
+            .json();
     assertThat(server.path("issuer").asText()).isEqualTo(base + "/gw");
     assertThat(server.path("client_id_metadata_document_supported").asBoolean()).isTrue();
   }
@@ -74,7 +80,8 @@ class McpSignInJourney {
     client.authorize("code_challenge_method", "plain").problem(400);
     client.authorize("response_type", "token").problem(400);
     client.authorize("client_id", "unknown").problem(400);
-    for (String resource : List.of(base + "/v1", base + "/mcp/../v1", "urn:x", ISSUER.name() + "/mcp")) {
+    for (String resource :
+        List.of(base + "/v1", base + "/mcp/../v1", "urn:x", ISSUER.name() + "/mcp")) {
       client.authorize("resource", resource).problem(400);
     }
     for (String body : List.of("", "null", "[]", "{\"redirect_uris\": [null]}", "[".repeat(9999))) {
@@ -95,7 +102,12 @@ class McpSignInJourney {
   @Test
   void theEgressRulesApplyToAClientsDocument() throws Exception {
     String document = ISSUER.name().replace("http:", "https:") + "/client.json";
-    assertThat(anybody.get(request("client_id", document), "Cookie", session("ada")).problem(422).toString()).contains("egress: nothing was sent");
+    assertThat(
+            anybody
+                .get(request("client_id", document), "Cookie", session("ada"))
+                .problem(422)
+                .toString())
+        .contains("egress: nothing was sent");
   }
 
   @Test
@@ -116,7 +128,8 @@ class McpSignInJourney {
   void aCodeCannotPassForARefreshToken() throws Exception {
     String code = code("bob");
     assertDeclined(client.refresh(Json.object().put("refresh_token", code)));
-    assertDeclined(client.refresh(Json.object().put("refresh_token", code.replace("sbc_", "sbr_"))));
+    assertDeclined(
+        client.refresh(Json.object().put("refresh_token", code.replace("sbc_", "sbr_"))));
   }
 
   @Test
@@ -161,7 +174,10 @@ class McpSignInJourney {
   @Test
   void anExpiredTokenIsRefusedAndCanBeRenewed() throws Exception {
     JsonNode tokens = signIn("flo");
-    GATEWAY.database().database().callBlocking(it -> Sql.update(it, "update client_token set expires_at = now()"));
+    GATEWAY
+        .database()
+        .database()
+        .callBlocking(it -> Sql.update(it, "update client_token set expires_at = now()"));
     initialize(tokens).expect(401);
     initialize(client.refresh(tokens).expect(200).json()).expect(200);
   }
@@ -177,7 +193,8 @@ class McpSignInJourney {
       }
       case "logout" -> {
         var events = Map.of("http://schemas.openid.net/event/backchannel-logout", Map.of());
-        String token = ISSUER.token(ISSUER.claims(kind).audience("console").claim("events", events).build());
+        String token =
+            ISSUER.token(ISSUER.claims(kind).audience("console").claim("events", events).build());
         anybody.send("POST", "/v1/session/logout", "logout_token=" + token).expect(200);
       }
       case "offboarding" -> {
@@ -185,8 +202,10 @@ class McpSignInJourney {
         admin.post("/v1/people/user:offboarding/enable", "{}").expect(200);
       }
       case "principal" -> admin.post("/v1/revocations", "principal: user:principal").expect(201);
-      case "token" -> admin.post("/v1/revocations", "token: " + tokens.get("access_token")).expect(201);
-      default -> client.post("revoke", Map.of("token", tokens.path("refresh_token").asText())).expect(200);
+      case "token" ->
+          admin.post("/v1/revocations", "token: " + tokens.get("access_token")).expect(201);
+      default ->
+          client.post("revoke", Map.of("token", tokens.path("refresh_token").asText())).expect(200);
     }
     initialize(tokens).expect(401);
     assertDeclined(client.refresh(tokens));
@@ -219,12 +238,19 @@ class McpSignInJourney {
   }
 
   private JWTClaimsSet.Builder assertion(OAuthTestClient app) {
-    return ISSUER.claims("hal", "staff").audience(base).jwtID("1").claim("client_id", app.id()).claim("resource", base + "/mcp");
+    return ISSUER
+        .claims("hal", "staff")
+        .audience(base)
+        .jwtID("1")
+        .claim("client_id", app.id())
+        .claim("resource", base + "/mcp");
   }
 
   private static String sign(JWTClaimsSet.Builder claims) throws JOSEException {
-    var header = new JWSHeader.Builder(JWSAlgorithm.RS256).type(new JOSEObjectType("oauth-id-jag+jwt"));
-    SignedJWT token = new SignedJWT(header.keyID(ISSUER.current().getKeyID()).build(), claims.build());
+    var header =
+        new JWSHeader.Builder(JWSAlgorithm.RS256).type(new JOSEObjectType("oauth-id-jag+jwt"));
+    SignedJWT token =
+        new SignedJWT(header.keyID(ISSUER.current().getKeyID()).build(), claims.build());
     token.sign(new RSASSASigner(ISSUER.current()));
     return token.serialize();
   }
@@ -258,18 +284,25 @@ class McpSignInJourney {
 
   private Reply visitIssuer(String location, Reply sent, String person) throws Exception {
     Map<String, String> query = LocalIssuer.form(URI.create(location).getRawQuery());
-    issuerAnswers("first", "first", ISSUER.claims(person, "staff").claim("nonce", query.get("nonce")));
-    return anybody.get("/v1/session/return?code=first&state=" + query.get("state"), "Cookie", cookies(sent));
+    issuerAnswers(
+        "first", "first", ISSUER.claims(person, "staff").claim("nonce", query.get("nonce")));
+    return anybody.get(
+        "/v1/session/return?code=first&state=" + query.get("state"), "Cookie", cookies(sent));
   }
 
-  private static void issuerAnswers(String expected, String next, JWTClaimsSet.Builder claims) throws JOSEException {
+  private static void issuerAnswers(String expected, String next, JWTClaimsSet.Builder claims)
+      throws JOSEException {
     String token = ISSUER.token(claims.audience("console").build());
     String body = Json.object().put("id_token", token).put("refresh_token", next).toString();
     ISSUER.answerTokenRequests(form -> Said.json(form.containsValue(expected) ? 200 : 500, body));
   }
 
   private static String cookies(Reply reply) {
-    return String.join("; ", reply.response().headers().allValues("Set-Cookie").stream().map(it -> it.split(";", 2)[0]).toList());
+    return String.join(
+        "; ",
+        reply.response().headers().allValues("Set-Cookie").stream()
+            .map(it -> it.split(";", 2)[0])
+            .toList());
   }
 
   private Client holder(JsonNode tokens) {

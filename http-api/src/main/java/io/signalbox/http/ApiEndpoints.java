@@ -1,10 +1,5 @@
 package io.signalbox.http;
 
-import io.signalbox.http.oauth.ClientConsentRoutes;
-import io.signalbox.protocol.access.ClientDocumentSource;
-import io.signalbox.http.oauth.AuthorizationServerRoutes;
-import io.signalbox.http.oauth.McpResourceMetadata;
-import io.signalbox.protocol.access.AccessServices;
 import io.signalbox.http.a2a.A2aEndpoint;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ClientConnections;
@@ -16,6 +11,9 @@ import io.signalbox.http.llm.ModelRequestService;
 import io.signalbox.http.llm.ModelRunAuthorizer;
 import io.signalbox.http.mcp.McpEndpoints;
 import io.signalbox.http.mcp.McpOriginPolicy;
+import io.signalbox.http.oauth.AuthorizationServerRoutes;
+import io.signalbox.http.oauth.ClientConsentRoutes;
+import io.signalbox.http.oauth.McpResourceMetadata;
 import io.signalbox.http.rest.RestEndpoints;
 import io.signalbox.http.rest.access.PersonalKeyRoutes;
 import io.signalbox.http.rest.access.TerminalLoginRoutes;
@@ -26,6 +24,8 @@ import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.http.runs.SessionLocator;
 import io.signalbox.http.scim.ScimRoutes;
+import io.signalbox.protocol.access.AccessServices;
+import io.signalbox.protocol.access.ClientDocumentSource;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import java.time.InstantSource;
@@ -141,17 +141,25 @@ final class ApiEndpoints {
         .toList();
   }
 
-  private static List<HttpEndpoint> signInEndpoints(HttpSettings settings, HttpDependencies dependencies, ConsoleSessionCookie cookie) {
+  private static List<HttpEndpoint> signInEndpoints(
+      HttpSettings settings, HttpDependencies dependencies, ConsoleSessionCookie cookie) {
     AccessServices access = dependencies.access();
     ClientDocumentSource documents = dependencies.signOn().clientDocuments();
     McpResourceMetadata resources = resourceMetadata(settings, access);
     ConsoleSessionRoutes sessions = new ConsoleSessionRoutes(access.signIn(), cookie);
-    return Stream.of(sessions.endpoints(), resources.endpoints(),
-        new AuthorizationServerRoutes(resources, access.clients(), documents).endpoints(),
-        new ClientConsentRoutes(resources, access.clients(), documents, sessions).endpoints()).flatMap(List::stream).toList();
+    return Stream.of(
+            sessions.endpoints(),
+            resources.endpoints(),
+            new AuthorizationServerRoutes(resources, access.clients(), documents).endpoints(),
+            new ClientConsentRoutes(resources, access.clients(), documents, sessions).endpoints())
+        .flatMap(List::stream)
+        .toList();
   }
 
   static McpResourceMetadata resourceMetadata(HttpSettings settings, AccessServices access) {
-    return new McpResourceMetadata(new McpOriginPolicy(settings.host(), settings.mcp()), access.signIn(), new ConsoleSessionCookie(settings.publicUrl())::publicUrl);
+    return new McpResourceMetadata(
+        new McpOriginPolicy(settings.host(), settings.mcp()),
+        access.signIn(),
+        new ConsoleSessionCookie(settings.publicUrl())::publicUrl);
   }
 }

@@ -1,6 +1,5 @@
 package io.signalbox.http;
 
-import io.signalbox.http.oauth.ClientConsentRoutes;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -11,6 +10,7 @@ import io.signalbox.http.core.FormParser;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.PathPrefix;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.oauth.ClientConsentRoutes;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.ConsoleSignIn;
 import io.signalbox.protocol.access.IssuerError;
@@ -80,7 +80,8 @@ final class ConsoleSessionRoutes implements ClientConsentRoutes.BrowserSignIn {
         call.query("to")
             .map(it -> PAGE_SEPARATOR + URLEncoder.encode(it, StandardCharsets.UTF_8))
             .orElse("");
-    return begin(call, issuer).thenApply(it -> redirect(it.location(), cookie(call, it.browserState().text() + page)));
+    return begin(call, issuer)
+        .thenApply(it -> redirect(it.location(), cookie(call, it.browserState().text() + page)));
   }
 
   @Override
@@ -90,7 +91,9 @@ final class ConsoleSessionRoutes implements ClientConsentRoutes.BrowserSignIn {
 
   @Override
   public CompletionStage<ConsoleSignIn.Redirect> begin(ApiCall call, String issuer) {
-    return access.beginOidcSignIn(issuer, redirectUri(call)).thenApply(step -> expect(ConsoleSignIn.Redirect.class, step));
+    return access
+        .beginOidcSignIn(issuer, redirectUri(call))
+        .thenApply(step -> expect(ConsoleSignIn.Redirect.class, step));
   }
 
   @Override
@@ -128,8 +131,13 @@ final class ConsoleSessionRoutes implements ClientConsentRoutes.BrowserSignIn {
     }
     String cleared = oidcStateCookie(call, "") + "; Max-Age=0";
     String page = kept.length == 2 ? consolePage(kept[1]) : "/";
-    return access.completeOidcSignIn(redirectUri(call), state, code, signInState)
-        .thenApply(step -> step instanceof ConsoleSignIn.Consented it ? redirect(it.location().text(), cleared) : redirect(page, sessionCookie(call, step), cleared));
+    return access
+        .completeOidcSignIn(redirectUri(call), state, code, signInState)
+        .thenApply(
+            step ->
+                step instanceof ConsoleSignIn.Consented it
+                    ? redirect(it.location().text(), cleared)
+                    : redirect(page, sessionCookie(call, step), cleared));
   }
 
   /** Accepts only a path of this site, so that a link cannot lead elsewhere after the sign-in. */

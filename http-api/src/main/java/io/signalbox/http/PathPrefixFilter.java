@@ -1,12 +1,11 @@
 package io.signalbox.http;
 
-import java.util.List;
-import io.signalbox.http.oauth.AuthorizationServerRoutes;
-import io.signalbox.http.oauth.McpResourceMetadata;
 import io.signalbox.http.core.PathPrefix;
 import io.signalbox.http.homecluster.HomeClusterProxy;
-import io.signalbox.http.mcp.McpOriginPolicy;
+import io.signalbox.http.oauth.AuthorizationServerRoutes;
+import io.signalbox.http.oauth.McpResourceMetadata;
 import java.net.URI;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;

@@ -1,6 +1,5 @@
 package io.signalbox.http;
 
-import io.signalbox.protocol.access.ClientAccessToken;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -14,6 +13,7 @@ import io.signalbox.protocol.access.AuthenticationResult.OtherCluster;
 import io.signalbox.protocol.access.AuthenticationResult.Rejected;
 import io.signalbox.protocol.access.AuthenticationResult.Unknown;
 import io.signalbox.protocol.access.CallerAuthenticator;
+import io.signalbox.protocol.access.ClientAccessToken;
 import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -119,8 +119,12 @@ final class RequestAuthenticator {
           "A credential may have at most " + MAX_CREDENTIAL_LENGTH + " characters.",
           INVALID_TOKEN_PARAMETER);
     }
-    if (ClientAccessToken.isToken(credential) && !ClientAccessToken.covers(credential, request.getUri().path())) {
-      throw rejection(new Rejected("token:audience", "The token is valid only at the MCP endpoint for which it was issued."));
+    if (ClientAccessToken.isToken(credential)
+        && !ClientAccessToken.covers(credential, request.getUri().path())) {
+      throw rejection(
+          new Rejected(
+              "token:audience",
+              "The token is valid only at the MCP endpoint for which it was issued."));
     }
     return credential;
   }

@@ -1,6 +1,5 @@
 package io.signalbox.http;
 
-import io.signalbox.http.oauth.McpResourceMetadata;
 import static io.signalbox.http.RequestClassifier.isModelCall;
 
 import io.signalbox.http.admission.AdmissionController;
@@ -18,7 +17,7 @@ import io.signalbox.http.core.RequestOwner;
 import io.signalbox.http.core.ResponseRenderer;
 import io.signalbox.http.homecluster.HomeClusterProxy;
 import io.signalbox.http.llm.error.ModelErrors;
-import io.signalbox.http.mcp.McpOriginPolicy;
+import io.signalbox.http.oauth.McpResourceMetadata;
 import io.signalbox.http.rest.account.UserConnectionRoutes;
 import io.signalbox.http.runs.BlobInliner;
 import io.signalbox.http.runs.ContentMaskFilter;

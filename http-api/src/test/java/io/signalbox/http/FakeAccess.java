@@ -1,6 +1,5 @@
 package io.signalbox.http;
 
-import io.signalbox.protocol.access.ClientGrants;
 import static java.util.concurrent.CompletableFuture.completedStage;
 import static java.util.concurrent.CompletableFuture.failedStage;
 
@@ -15,6 +14,7 @@ import io.signalbox.protocol.access.AuthenticationResult.Rejected;
 import io.signalbox.protocol.access.AuthenticationResult.Unknown;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.CallerAuthenticator;
+import io.signalbox.protocol.access.ClientGrants;
 import io.signalbox.protocol.access.ConsoleSignIn;
 import io.signalbox.protocol.access.CredentialStore;
 import io.signalbox.protocol.access.IdempotencyStore;
@@ -46,7 +46,8 @@ final class FakeAccess
 
   static AccessServices services() {
     FakeAccess it = new FakeAccess();
-    return new AccessServices(it, it, UnavailableAgentServices.away(ClientGrants.class), it, it, it, it);
+    return new AccessServices(
+        it, it, UnavailableAgentServices.away(ClientGrants.class), it, it, it, it);
   }
 
   @Override

@@ -1,8 +1,8 @@
 package io.signalbox.http;
 
-import io.signalbox.protocol.access.ClientDocumentSource;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
+import io.signalbox.protocol.access.ClientDocumentSource;
 import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.protocol.access.ScimStore;
 import io.signalbox.protocol.access.SignOnServices;
@@ -46,7 +46,8 @@ public final class UnavailableAgentServices {
           away(ConnectionService.class));
 
   public static final SignOnServices SIGN_ON =
-      new SignOnServices(away(ScimStore.class), away(TerminalLoginStore.class), away(ClientDocumentSource.class));
+      new SignOnServices(
+          away(ScimStore.class), away(TerminalLoginStore.class), away(ClientDocumentSource.class));
 
   private UnavailableAgentServices() {}
 

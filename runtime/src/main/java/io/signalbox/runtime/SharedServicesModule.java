@@ -1,8 +1,8 @@
 package io.signalbox.runtime;
 
-import io.signalbox.protocol.access.ClientDocumentSource;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.a2a.A2aPushConfigStore;
+import io.signalbox.protocol.access.ClientDocumentSource;
 import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.protocol.access.SignOnServices;
 import io.signalbox.protocol.account.ConnectionService;
@@ -118,10 +118,14 @@ public final class SharedServicesModule {
 
   /** Creates the stores of SCIM and of terminal logins. */
   public static SignOnServices signOn(
-      Database database, PersonDirectory people, TokenSettings tokens, ClientDocumentSource clientDocuments) {
+      Database database,
+      PersonDirectory people,
+      TokenSettings tokens,
+      ClientDocumentSource clientDocuments) {
     return new SignOnServices(
         new JdbcScimStore(database, people, tokens.issuers()),
-        new JdbcTerminalLoginStore(database), clientDocuments);
+        new JdbcTerminalLoginStore(database),
+        clientDocuments);
   }
 
   /** Runs the work every two seconds on a virtual thread, unless its last run is still busy. */

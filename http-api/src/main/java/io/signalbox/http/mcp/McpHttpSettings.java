@@ -26,7 +26,8 @@ public record McpHttpSettings(
     Optional<String> publicHost,
     List<String> origins,
     Optional<String> resource,
-    List<String> authorizationServers, List<String> scopes,
+    List<String> authorizationServers,
+    List<String> scopes,
     Duration idleTimeout,
     Duration polling,
     Duration retry,
@@ -40,7 +41,8 @@ public record McpHttpSettings(
           "hosts",
           "origins",
           "resource",
-          "authorization-servers", "scopes",
+          "authorization-servers",
+          "scopes",
           "idle-timeout",
           "polling",
           "retry",
@@ -55,7 +57,9 @@ public record McpHttpSettings(
     origins = List.copyOf(origins);
     authorizationServers = List.copyOf(authorizationServers);
     scopes = List.copyOf(scopes);
-    require(scopes.stream().allMatch(it -> it.matches("[!#-\\[\\]-~]+")), "a scope must be ASCII without spaces, quotes or backslashes");
+    require(
+        scopes.stream().allMatch(it -> it.matches("[!#-\\[\\]-~]+")),
+        "a scope must be ASCII without spaces, quotes or backslashes");
     for (Duration it :
         new Duration[] {
           idleTimeout, polling, retry, maxRequestDuration, approvalTimeout, taskAfter
@@ -75,7 +79,8 @@ public record McpHttpSettings(
         publicUrl.map(it -> URI.create(it).getHost()).map(it -> it.toLowerCase(Locale.ROOT)),
         config.getStringList("origins"),
         Optional.of(config.getString("resource")).filter(it -> !it.isBlank()),
-        config.getStringList("authorization-servers"), config.getStringList("scopes"),
+        config.getStringList("authorization-servers"),
+        config.getStringList("scopes"),
         config.getDuration("idle-timeout"),
         config.getDuration("polling"),
         config.getDuration("retry"),

@@ -2,7 +2,6 @@ package io.signalbox.http.mcp;
 
 import static java.util.Locale.ROOT;
 
-import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.PathPrefix;
 import java.net.URI;
 import java.util.Optional;
@@ -66,7 +65,9 @@ public record McpOriginPolicy(String host, McpHttpSettings settings) {
         .resource()
         .orElseGet(
             () ->
-                header(request, "X-Forwarded-Proto").filter("https"::equals).orElse(request.getUri().getScheme().equals("https") ? "https" : "http")
+                header(request, "X-Forwarded-Proto")
+                        .filter("https"::equals)
+                        .orElse(request.getUri().getScheme().equals("https") ? "https" : "http")
                     + "://"
                     + header(request, "Host").orElse(host)
                     + PathPrefix.of(request)

@@ -1,32 +1,33 @@
 package io.signalbox.http.oauth;
 
-import java.net.URI;
-import io.signalbox.http.core.ApiCall;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import io.signalbox.http.core.ApiResponse;
-import io.signalbox.protocol.access.ClientDocumentSource;
-import com.nimbusds.oauth2.sdk.ResponseType;
-import com.nimbusds.oauth2.sdk.AuthorizationRequest;
-import java.util.Optional;
-import io.signalbox.protocol.access.ConsoleSignIn;
-import io.signalbox.http.core.HttpEndpoint;
-import io.signalbox.protocol.support.concurrent.Blocking;
-import com.nimbusds.jose.util.Base64URL;
-import java.util.List;
-import com.nimbusds.oauth2.sdk.ResponseMode;
+import static io.signalbox.http.core.HttpEndpoint.blocking;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.protocol.access.ClientGrants;
-import com.nimbusds.oauth2.sdk.id.Issuer;
-import com.nimbusds.oauth2.sdk.AuthorizationSuccessResponse;
-import io.signalbox.http.core.ProblemException;
-import com.nimbusds.oauth2.sdk.OAuth2Error;
-import java.util.Map;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.nimbusds.jose.util.Base64URL;
+import com.nimbusds.oauth2.sdk.AuthorizationRequest;
+import com.nimbusds.oauth2.sdk.AuthorizationSuccessResponse;
+import com.nimbusds.oauth2.sdk.OAuth2Error;
+import com.nimbusds.oauth2.sdk.ResponseMode;
+import com.nimbusds.oauth2.sdk.ResponseType;
+import com.nimbusds.oauth2.sdk.id.Issuer;
+import com.nimbusds.oauth2.sdk.pkce.CodeChallengeMethod;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.ClientDocumentSource;
+import io.signalbox.protocol.access.ClientGrants;
+import io.signalbox.protocol.access.ConsoleSignIn;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import com.nimbusds.oauth2.sdk.pkce.CodeChallengeMethod;
-import static io.signalbox.http.core.HttpEndpoint.blocking;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
  * The routes with which a person allows an MCP client and later removes it. Every request needs a
@@ -35,7 +36,11 @@ import static io.signalbox.http.core.HttpEndpoint.blocking;
  * <p>A consent is followed by a sign-in at the issuer, which the person rarely notices. It gives
  * each grant a refresh token of its own, because issuers may allow only one use of each.
  */
-public record ClientConsentRoutes(McpResourceMetadata resources, ClientGrants grants, ClientDocumentSource documents, BrowserSignIn browser) {
+public record ClientConsentRoutes(
+    McpResourceMetadata resources,
+    ClientGrants grants,
+    ClientDocumentSource documents,
+    BrowserSignIn browser) {
   /** The request must fit into a cookie while the person signs in. */
   private static final int MAX_QUERY_LENGTH = 2700;
 
@@ -59,13 +64,15 @@ public record ClientConsentRoutes(McpResourceMetadata resources, ClientGrants gr
   }
 
   private HttpEndpoint.Handler handler(Function<ApiCall, ApiResponse> route) {
-    return resources.whileIssuing(call -> {
-      try {
-        return route.apply(call);
-      } catch (OAuthException e) {
-        throw ProblemException.malformed(e.error().getDescription()).withMember("error", TextNode.valueOf(e.error().getCode()));
-      }
-    });
+    return resources.whileIssuing(
+        call -> {
+          try {
+            return route.apply(call);
+          } catch (OAuthException e) {
+            throw ProblemException.malformed(e.error().getDescription())
+                .withMember("error", TextNode.valueOf(e.error().getCode()));
+          }
+        });
   }
 
   /** A client's document is fetched later, so that only people who are signed in cause requests. */
@@ -77,7 +84,8 @@ public record ClientConsentRoutes(McpResourceMetadata resources, ClientGrants gr
       var _ = findClient(request).redirectUri(request.getRedirectionURI());
     }
     // The console's router would rewrite parameters that look like numbers or JSON.
-    return new ApiResponse.RawResponse(HttpResponse.create().withStatus(303)).withHeaders(Map.of("Location", "/authorize?request=" + Base64URL.encode(query)));
+    return new ApiResponse.RawResponse(HttpResponse.create().withStatus(303))
+        .withHeaders(Map.of("Location", "/authorize?request=" + Base64URL.encode(query)));
   }
 
   private ApiResponse describe(ApiCall call) {
@@ -85,9 +93,13 @@ public record ClientConsentRoutes(McpResourceMetadata resources, ClientGrants gr
     var _ = requireIssuer(call);
     SignInClient client = findClient(request);
     URI redirect = client.redirectUri(request.getRedirectionURI());
-    ObjectNode body = Json.object().put("name", client.name()).put("resource", resource(call, request))
-        .put("redirectHost", redirect.getHost()).put("local", SignInClient.isLoopback(redirect))
-        .put("denyUrl", responseUri(call, request, redirect) + "&error=access_denied");
+    ObjectNode body =
+        Json.object()
+            .put("name", client.name())
+            .put("resource", resource(call, request))
+            .put("redirectHost", redirect.getHost())
+            .put("local", SignInClient.isLoopback(redirect))
+            .put("denyUrl", responseUri(call, request, redirect) + "&error=access_denied");
     documentAddress(request).ifPresent(it -> body.put("publisher", it.getHost()));
     return ApiResponse.ok(body);
   }
@@ -97,11 +109,18 @@ public record ClientConsentRoutes(McpResourceMetadata resources, ClientGrants gr
     String issuer = requireIssuer(call);
     SignInClient client = findClient(request);
     URI redirect = client.redirectUri(request.getRedirectionURI());
-    var callback = new ClientGrants.Callback(redirect.toString(), responseUri(call, request, redirect), request.getCodeChallenge().getValue());
-    var wanted = new ClientGrants.Request(client.id(), client.name(), resource(call, request), Optional.of(callback));
+    var callback =
+        new ClientGrants.Callback(
+            redirect.toString(),
+            responseUri(call, request, redirect),
+            request.getCodeChallenge().getValue());
+    var wanted =
+        new ClientGrants.Request(
+            client.id(), client.name(), resource(call, request), Optional.of(callback));
     ConsoleSignIn.Redirect signIn = Blocking.await(browser.begin(call, issuer));
     grants.consent(call.caller(), browser.credentialOf(call), wanted, signIn);
-    return OAuthHttpAdapter.json(200, Map.of("location", signIn.location())).withHeaders(Map.of("Set-Cookie", browser.cookie(call, signIn.browserState().text())));
+    return OAuthHttpAdapter.json(200, Map.of("location", signIn.location()))
+        .withHeaders(Map.of("Set-Cookie", browser.cookie(call, signIn.browserState().text())));
   }
 
   private static AuthorizationRequest requestOfPage(ApiCall call) {
@@ -110,26 +129,39 @@ public record ClientConsentRoutes(McpResourceMetadata resources, ClientGrants gr
 
   private static AuthorizationRequest parse(String query) {
     if (query.length() > MAX_QUERY_LENGTH) {
-      throw new OAuthException(OAuth2Error.INVALID_REQUEST, "The query may have at most " + MAX_QUERY_LENGTH + " characters.");
+      throw new OAuthException(
+          OAuth2Error.INVALID_REQUEST,
+          "The query may have at most " + MAX_QUERY_LENGTH + " characters.");
     }
-    AuthorizationRequest request = OAuthException.parse(OAuth2Error.INVALID_REQUEST, () -> AuthorizationRequest.parse(query));
-    if (!ResponseType.CODE.equals(request.getResponseType()) || !ResponseMode.QUERY.equals(request.impliedResponseMode())) {
-      throw new OAuthException(OAuth2Error.UNSUPPORTED_RESPONSE_TYPE, "The response_type must be code, and the response_mode query.");
+    AuthorizationRequest request =
+        OAuthException.parse(OAuth2Error.INVALID_REQUEST, () -> AuthorizationRequest.parse(query));
+    if (!ResponseType.CODE.equals(request.getResponseType())
+        || !ResponseMode.QUERY.equals(request.impliedResponseMode())) {
+      throw new OAuthException(
+          OAuth2Error.UNSUPPORTED_RESPONSE_TYPE,
+          "The response_type must be code, and the response_mode query.");
     }
-    if (!CodeChallengeMethod.S256.equals(request.getCodeChallengeMethod()) || !String.valueOf(request.getCodeChallenge()).matches("[\\w-]{43}")) {
-      throw new OAuthException(OAuth2Error.INVALID_REQUEST, "The request needs a code_challenge with the method S256 (PKCE).");
+    if (!CodeChallengeMethod.S256.equals(request.getCodeChallengeMethod())
+        || !String.valueOf(request.getCodeChallenge()).matches("[\\w-]{43}")) {
+      throw new OAuthException(
+          OAuth2Error.INVALID_REQUEST,
+          "The request needs a code_challenge with the method S256 (PKCE).");
     }
     return request;
   }
 
   private String requireIssuer(ApiCall call) {
     String remedy = "Sign in to the console with SSO to allow a client.";
-    return grants.findIssuer(browser.credentialOf(call)).orElseThrow(() -> ProblemException.conflict(remedy));
+    return grants
+        .findIssuer(browser.credentialOf(call))
+        .orElseThrow(() -> ProblemException.conflict(remedy));
   }
 
   private SignInClient findClient(AuthorizationRequest request) {
     String id = request.getClientID().getValue();
-    return documentAddress(request).map(it -> SignInClient.fromDocument(id, documents.fetch(it))).orElseGet(() -> SignInClient.registered(id));
+    return documentAddress(request)
+        .map(it -> SignInClient.fromDocument(id, documents.fetch(it)))
+        .orElseGet(() -> SignInClient.registered(id));
   }
 
   private static Optional<URI> documentAddress(AuthorizationRequest request) {
@@ -143,7 +175,10 @@ public record ClientConsentRoutes(McpResourceMetadata resources, ClientGrants gr
 
   private String responseUri(ApiCall call, AuthorizationRequest request, URI redirect) {
     Issuer issuer = new Issuer(resources.issuer(call));
-    return new AuthorizationSuccessResponse(redirect, null, null, request.getState(), issuer, ResponseMode.QUERY).toURI().toASCIIString();
+    return new AuthorizationSuccessResponse(
+            redirect, null, null, request.getState(), issuer, ResponseMode.QUERY)
+        .toURI()
+        .toASCIIString();
   }
 
   private ApiResponse list(ApiCall call) {

@@ -1,34 +1,36 @@
 package io.signalbox.http.oauth;
 
-import java.util.List;
-import java.net.URI;
-import io.signalbox.http.core.ApiCall;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.function.Function;
-import io.signalbox.http.core.ApiResponse;
-import io.signalbox.http.mcp.McpOriginPolicy;
-import java.util.regex.Pattern;
-import java.util.Optional;
-import com.nimbusds.oauth2.sdk.Scope;
-import io.signalbox.protocol.access.ConsoleSignIn;
-import io.signalbox.http.core.ProblemException;
-import java.util.concurrent.CompletableFuture;
 import com.nimbusds.oauth2.sdk.OAuth2Error;
-import java.util.regex.Matcher;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import io.signalbox.http.core.PathPrefix;
-import io.signalbox.protocol.Json;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.CompletionStage;
+import com.nimbusds.oauth2.sdk.Scope;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.PathPrefix;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.mcp.McpOriginPolicy;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.ConsoleSignIn;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Tells clients where to get a token for the MCP endpoints (RFC 9728), and recognizes the addresses
  * of those endpoints in their requests (RFC 8707).
  *
  * @param publicUrl returns the gateway's address, which is also its name as an issuer
  */
-public record McpResourceMetadata(McpOriginPolicy origins, ConsoleSignIn signIn, Function<HttpRequest, String> publicUrl) {
+public record McpResourceMetadata(
+    McpOriginPolicy origins, ConsoleSignIn signIn, Function<HttpRequest, String> publicUrl) {
   /** The well-known path of the protected resource metadata. */
   public static final String PATH = "/.well-known/oauth-protected-resource";
 
@@ -39,7 +41,8 @@ public record McpResourceMetadata(McpOriginPolicy origins, ConsoleSignIn signIn,
 
   public List<HttpEndpoint> endpoints() {
     return Stream.of("", ROOT, ROOT + "/{server}", ROOT + "/toolsets/{toolset}")
-        .map(it -> HttpEndpoint.get(PATH + it, this::describe).unauthenticated()).toList();
+        .map(it -> HttpEndpoint.get(PATH + it, this::describe).unauthenticated())
+        .toList();
   }
 
   /** The gateway issues tokens if people can sign in, unless the settings name other servers. */
@@ -49,12 +52,14 @@ public record McpResourceMetadata(McpOriginPolicy origins, ConsoleSignIn signIn,
 
   /** Returns a blocking handler that answers 404 unless the gateway issues tokens. */
   HttpEndpoint.Handler whileIssuing(Function<ApiCall, ApiResponse> handler) {
-    return HttpEndpoint.blocking(call -> {
-      if (!issuesTokens()) {
-        throw ProblemException.notFound("MCP clients cannot sign in here. Send an API key, or set up SSO and leave signalbox.http.mcp.authorization-servers empty.");
-      }
-      return handler.apply(call);
-    });
+    return HttpEndpoint.blocking(
+        call -> {
+          if (!issuesTokens()) {
+            throw ProblemException.notFound(
+                "MCP clients cannot sign in here. Send an API key, or set up SSO and leave signalbox.http.mcp.authorization-servers empty.");
+          }
+          return handler.apply(call);
+        });
   }
 
   String issuer(ApiCall call) {
@@ -84,7 +89,8 @@ public record McpResourceMetadata(McpOriginPolicy origins, ConsoleSignIn signIn,
   }
 
   /** Adds the metadata's address and the scopes to the 401 response of an MCP endpoint. */
-  public ApiResponse.JsonResponse addChallenge(HttpRequest request, ApiResponse.JsonResponse response) {
+  public ApiResponse.JsonResponse addChallenge(
+      HttpRequest request, ApiResponse.JsonResponse response) {
     String challenge = response.headers().getOrDefault("WWW-Authenticate", "");
     if (response.status() != 401 || !challenge.startsWith("Bearer")) {
       return response;
@@ -112,12 +118,15 @@ public record McpResourceMetadata(McpOriginPolicy origins, ConsoleSignIn signIn,
     URI wanted = resources.getFirst();
     String own = origins.resourceUrl(call.request());
     boolean isAlias = origins.settings().hosts().contains(String.valueOf(wanted.getHost()));
-    Optional<String> below = Stream.of(own, issuer(call) + ROOT).map(URI::create)
-        .filter(it -> isAlias || origin(it).equalsIgnoreCase(origin(wanted)))
-        .flatMap(it -> below(it.getRawPath(), wanted.getRawPath()).stream())
-        .findFirst();
+    Optional<String> below =
+        Stream.of(own, issuer(call) + ROOT)
+            .map(URI::create)
+            .filter(it -> isAlias || origin(it).equalsIgnoreCase(origin(wanted)))
+            .flatMap(it -> below(it.getRawPath(), wanted.getRawPath()).stream())
+            .findFirst();
     if (below.isEmpty() || resources.size() > 1) {
-      throw new OAuthException(OAuth2Error.INVALID_TARGET, "The resource must be " + own + " or one endpoint below it.");
+      throw new OAuthException(
+          OAuth2Error.INVALID_TARGET, "The resource must be " + own + " or one endpoint below it.");
     }
     return below.map(ROOT::concat);
   }

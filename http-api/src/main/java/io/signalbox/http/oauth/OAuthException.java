@@ -1,8 +1,9 @@
 package io.signalbox.http.oauth;
 
 import com.nimbusds.oauth2.sdk.ErrorObject;
-import java.util.Objects;
 import com.nimbusds.oauth2.sdk.ParseException;
+import java.util.Objects;
+
 /** Refuses a request with one of OAuth's error codes. */
 final class OAuthException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -24,7 +25,8 @@ final class OAuthException extends RuntimeException {
     try {
       return parser.parse();
     } catch (ParseException e) {
-      throw new OAuthException(Objects.requireNonNullElse(e.getErrorObject(), code), String.valueOf(e.getMessage()));
+      throw new OAuthException(
+          Objects.requireNonNullElse(e.getErrorObject(), code), String.valueOf(e.getMessage()));
     } catch (RuntimeException _) {
       // The library has unchecked exceptions for some input, such as a null in a list.
       throw new OAuthException(code, "The request has a malformed value.");

@@ -1,17 +1,18 @@
 package io.signalbox.http.oauth;
 
-import java.net.URI;
+import com.nimbusds.oauth2.sdk.OAuth2Error;
+import com.nimbusds.oauth2.sdk.http.HTTPRequest;
 import io.signalbox.http.core.ApiCall;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ProblemMapper;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
-import com.nimbusds.oauth2.sdk.OAuth2Error;
 import io.signalbox.http.core.ResponseRenderer;
+import io.signalbox.protocol.RefusalException;
+import java.net.URI;
 import java.util.Map;
 import java.util.function.Supplier;
-import com.nimbusds.oauth2.sdk.http.HTTPRequest;
-import io.signalbox.protocol.RefusalException;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
 /** Converts between the gateway's requests and responses and those of the OAuth library. */
 final class OAuthHttpAdapter {
   private static final int MAX_BODY_BYTES = 64 * 1024;
@@ -20,13 +21,15 @@ final class OAuthHttpAdapter {
 
   static String body(ApiCall call) {
     if (call.body().size() > MAX_BODY_BYTES) {
-      throw new OAuthException(OAuth2Error.INVALID_REQUEST, "The body may have at most " + MAX_BODY_BYTES + " bytes.");
+      throw new OAuthException(
+          OAuth2Error.INVALID_REQUEST, "The body may have at most " + MAX_BODY_BYTES + " bytes.");
     }
     return call.body().utf8String();
   }
 
   static HTTPRequest request(ApiCall call, String issuer) {
-    HTTPRequest request = new HTTPRequest(HTTPRequest.Method.POST, URI.create(issuer + call.endpoint().pattern()));
+    HTTPRequest request =
+        new HTTPRequest(HTTPRequest.Method.POST, URI.create(issuer + call.endpoint().pattern()));
     request.setHeader("Content-Type", call.mediaType());
     call.header("Authorization").ifPresent(request::setAuthorization);
     request.setBody(body(call));
@@ -34,7 +37,10 @@ final class OAuthHttpAdapter {
   }
 
   static ApiResponse.RawResponse json(int status, Map<String, ?> body) {
-    return new ApiResponse.RawResponse(HttpResponse.create().withStatus(status).withEntity(ContentTypes.APPLICATION_JSON, ResponseRenderer.toJsonBytes(body)));
+    return new ApiResponse.RawResponse(
+        HttpResponse.create()
+            .withStatus(status)
+            .withEntity(ContentTypes.APPLICATION_JSON, ResponseRenderer.toJsonBytes(body)));
   }
 
   /** Answers with OAuth's error document instead of a problem, because clients act on its code. */
@@ -43,11 +49,13 @@ final class OAuthHttpAdapter {
       return handler.get();
     } catch (OAuthException e) {
       return e.error().equals(OAuth2Error.INVALID_CLIENT)
-          ? json(401, e.error().toJSONObject()).withHeaders(Map.of("WWW-Authenticate", "Basic realm=\"signalbox\""))
+          ? json(401, e.error().toJSONObject())
+              .withHeaders(Map.of("WWW-Authenticate", "Basic realm=\"signalbox\""))
           : json(400, e.error().toJSONObject());
     } catch (RefusalException e) {
       String reason = ProblemMapper.toProblem(e).detail();
-      return json(503, Map.of("error", "temporarily_unavailable", "error_description", reason)).withHeaders(Map.of("Retry-After", "2"));
+      return json(503, Map.of("error", "temporarily_unavailable", "error_description", reason))
+          .withHeaders(Map.of("Retry-After", "2"));
     }
   }
 }

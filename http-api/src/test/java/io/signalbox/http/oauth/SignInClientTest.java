@@ -1,11 +1,12 @@
 package io.signalbox.http.oauth;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.api.Test;
-import java.net.URI;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.net.URI;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SignInClientTest {
   private static final String ID = "https://app.example/client.json";
@@ -26,7 +27,16 @@ class SignInClientTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"https://app.example:444/back", "https://app.example/back?x", "https://app.example/back/", "http://localhost:1@app.example/back", "http://app.example/back", "http://localhost.example/back", "editor://app/back"})
+  @ValueSource(
+      strings = {
+        "https://app.example:444/back",
+        "https://app.example/back?x",
+        "https://app.example/back/",
+        "http://localhost:1@app.example/back",
+        "http://app.example/back",
+        "http://localhost.example/back",
+        "editor://app/back"
+      })
   void anUnlistedOrUnprotectedRedirectIsRefused(URI uri) {
     assertThatThrownBy(() -> client.redirectUri(uri)).isInstanceOf(OAuthException.class);
   }
@@ -34,13 +44,16 @@ class SignInClientTest {
   @ParameterizedTest
   @ValueSource(strings = {"client.json", "client_name", "none", "{"})
   void aDocumentMustDescribeThePublicClientAtItsAddress(String damaged) {
-    assertThatThrownBy(() -> SignInClient.fromDocument(ID, DOCUMENT.replace(damaged, "other"))).isInstanceOf(OAuthException.class);
+    assertThatThrownBy(() -> SignInClient.fromDocument(ID, DOCUMENT.replace(damaged, "other")))
+        .isInstanceOf(OAuthException.class);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"app.example", "app.example/a/../b", "me@app.example/a", "app.example/a#b", " "})
+  @ValueSource(
+      strings = {"app.example", "app.example/a/../b", "me@app.example/a", "app.example/a#b", " "})
   void theAddressOfADocumentIsPlain(String address) {
-    assertThatThrownBy(() -> SignInClient.documentAddress("https://" + address)).isInstanceOf(OAuthException.class);
+    assertThatThrownBy(() -> SignInClient.documentAddress("https://" + address))
+        .isInstanceOf(OAuthException.class);
   }
 
   @Test

@@ -1,9 +1,10 @@
 package io.signalbox.protocol.access;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * The format of an MCP client's access token: a prefix, a secret and the path of its endpoint. A

@@ -1,6 +1,7 @@
 package io.signalbox.protocol.access;
 
 import java.net.URI;
+
 /** Fetches the metadata documents of OAuth clients under the egress rules. */
 public interface ClientDocumentSource {
   /** Returns false if the egress rules allow only some hosts. */

@@ -1,11 +1,12 @@
 package io.signalbox.protocol.access;
 
-import java.util.Optional;
-import java.time.Duration;
-import java.util.function.Predicate;
-import java.util.List;
 import io.signalbox.protocol.connection.SecretValue;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
 /**
  * Keeps the permissions that people give to MCP clients, and issues the clients' tokens. Methods
  * block, so call them on a virtual thread.
@@ -17,7 +18,8 @@ public interface ClientGrants {
    * @param resource the path of the endpoint that the tokens are for, such as {@code /mcp}
    * @param callback absent if the client presents an assertion instead of opening a browser
    */
-  record Request(String clientId, String clientName, String resource, Optional<Callback> callback) {}
+  record Request(
+      String clientId, String clientName, String resource, Optional<Callback> callback) {}
 
   /**
    * The way on which a code reaches a client.
@@ -34,7 +36,8 @@ public interface ClientGrants {
   sealed interface TokenResult {}
 
   /** New tokens, which are returned only this once. */
-  record Issued(SecretValue access, Duration lifetime, Optional<SecretValue> refresh) implements TokenResult {}
+  record Issued(SecretValue access, Duration lifetime, Optional<SecretValue> refresh)
+      implements TokenResult {}
 
   /** The client must sign in again. */
   record Declined(String reason) implements TokenResult {}

@@ -1,8 +1,8 @@
 package io.signalbox.protocol.access;
 
-import java.util.List;
 import io.signalbox.protocol.access.AuthenticationResult.Rejected;
 import io.signalbox.protocol.connection.SecretValue;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

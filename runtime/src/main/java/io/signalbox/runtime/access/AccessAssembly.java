@@ -1,8 +1,8 @@
 package io.signalbox.runtime.access;
 
-import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.access.AccessServices;
 import io.signalbox.protocol.access.KeyRevoked;
+import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.runtime.catalog.TenantRulesCache;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -66,7 +66,13 @@ public record AccessAssembly(
     return new AccessServices(
         new CachingAuthenticator(verifier, cache, known, tenantRules, lookups, clock),
         new ConsoleSignInService(database, verifier, cache, newLimiter(), issuers, random),
-new ClientGrantService(verifier, cache, newLimiter(), new AccessLimiter(database, ISSUER_TIMEOUT), AuditTrail.of(system), random),
+        new ClientGrantService(
+            verifier,
+            cache,
+            newLimiter(),
+            new AccessLimiter(database, ISSUER_TIMEOUT),
+            AuditTrail.of(system),
+            random),
         new JdbcCredentialStore(database, verifier.tokens(), cache, newLimiter(), random, clock),
         new JdbcIdempotencyStore(newLimiter(), keys, node),
         new JdbcPendingResultStore(newLimiter()),
@@ -131,7 +137,8 @@ new ClientGrantService(verifier, cache, newLimiter(), new AccessLimiter(database
                     IdempotencyKeyTable.deleteExpired(connection)
                         + TokenRevocationTable.deleteExpired(connection)
                         + JdbcPendingResultStore.deleteExpired(connection)
-                        + ClientGrantTable.deleteExpired(connection) + ConsoleSessionTable.deleteExpired(connection))
+                        + ClientGrantTable.deleteExpired(connection)
+                        + ConsoleSessionTable.deleteExpired(connection))
             .exceptionally(
                 failure -> {
                   LOG.warn(

@@ -1,12 +1,12 @@
 package io.signalbox.runtime.access;
 
-import io.signalbox.protocol.access.ClientAccessToken;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.AuthenticationResult;
 import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
 import io.signalbox.protocol.access.CallerAuthenticator;
+import io.signalbox.protocol.access.ClientAccessToken;
 import io.signalbox.protocol.access.Person;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
@@ -45,7 +45,8 @@ record CachingAuthenticator(
   public CompletionStage<AuthenticationResult> recheck(String bearer) {
     // A cached result would keep the session's real requests from renewing it, and would let
     // new requests use a client's expired token.
-    return identify(bearer, !CredentialVerifier.isSession(bearer) && !ClientAccessToken.isToken(bearer));
+    return identify(
+        bearer, !CredentialVerifier.isSession(bearer) && !ClientAccessToken.isToken(bearer));
   }
 
   @Override

@@ -1,47 +1,56 @@
 package io.signalbox.runtime.access;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.Sha256;
-import java.sql.SQLException;
-import io.signalbox.protocol.access.AuthenticationResult.Rejected;
-import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.protocol.access.AuthenticationResult;
 import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
-import java.util.function.BiFunction;
-import io.signalbox.runtime.storage.Database;
-import java.util.Optional;
+import io.signalbox.protocol.access.AuthenticationResult.Rejected;
+import io.signalbox.protocol.access.ClientAccessToken;
+import io.signalbox.protocol.access.ClientGrants;
 import io.signalbox.protocol.access.ConsoleSignIn;
 import io.signalbox.protocol.access.Principal;
-import java.sql.Connection;
-import java.security.SecureRandom;
-import io.signalbox.protocol.support.concurrent.Blocking;
-import io.signalbox.protocol.access.ClientAccessToken;
-import java.util.function.Predicate;
-import io.signalbox.protocol.RefusalException;
-import java.util.List;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.time.Duration;
-import java.time.Instant;
 import io.signalbox.protocol.audit.AuditNote;
-import io.signalbox.protocol.access.AuthenticationResult;
-import io.signalbox.protocol.access.ClientGrants;
+import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.connection.SecretValue;
-import io.signalbox.runtime.oidc.IssuerTokens;
-import java.util.function.Supplier;
-import io.signalbox.runtime.oidc.OidcAuthenticator;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.access.ClientGrantTable.Row;
 import io.signalbox.runtime.access.ClientGrantTable.Ticketed;
 import io.signalbox.runtime.access.ConsoleSessionTable.Origin;
+import io.signalbox.runtime.oidc.IssuerTokens;
+import io.signalbox.runtime.oidc.OidcAuthenticator;
+import io.signalbox.runtime.storage.Database;
+import java.security.SecureRandom;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Keeps the grants of MCP clients in the database, so that any node can serve each step. Like a
  * console session, a grant holds an issuer's claims, which are evaluated on every use. No database
  * connection is held while an issuer is asked.
  */
-record ClientGrantService(CredentialVerifier verifier, CredentialCache cache, AccessLimiter limiter, AccessLimiter issuerLimiter, AuditTrail audit, SecureRandom random) implements ClientGrants {
+record ClientGrantService(
+    CredentialVerifier verifier,
+    CredentialCache cache,
+    AccessLimiter limiter,
+    AccessLimiter issuerLimiter,
+    AuditTrail audit,
+    SecureRandom random)
+    implements ClientGrants {
   private static final Duration CONSENT_LIFETIME = Duration.ofMinutes(10);
   private static final Duration MAX_ASSERTION_LIFETIME = Duration.ofHours(1);
-  private static final Declined UNKNOWN = new Declined("The code or token is unknown, expired or revoked, or belongs to another request. Sign in again.");
+  private static final Declined UNKNOWN =
+      new Declined(
+          "The code or token is unknown, expired or revoked, or belongs to another request. Sign in again.");
 
   @Override
   public Optional<String> findIssuer(String session) {
@@ -54,21 +63,29 @@ record ClientGrantService(CredentialVerifier verifier, CredentialCache cache, Ac
   }
 
   @Override
-  public void consent(Principal person, String session, Request request, ConsoleSignIn.Redirect signIn) {
-    JsonNode claims = findClaims(session).orElseThrow(() -> RefusalException.conflict("Your session has ended. Sign in again."));
+  public void consent(
+      Principal person, String session, Request request, ConsoleSignIn.Redirect signIn) {
+    JsonNode claims =
+        findClaims(session)
+            .orElseThrow(() -> RefusalException.conflict("Your session has ended. Sign in again."));
     String login = Sha256.hex(signIn.browserState().text());
-    Row grant = new Row(idFrom(login), person.tenant(), person.id(), request, claims, Instant.now());
+    Row grant =
+        new Row(idFrom(login), person.tenant(), person.id(), request, claims, Instant.now());
     call(it -> ClientGrantTable.insert(it, grant, Optional.of(login), CONSENT_LIFETIME));
   }
 
   @Override
   public TokenResult redeem(String code, Predicate<Request> matches) {
-    return GrantTicket.parse(GrantTicket.CODE, code).map(it -> exchange(it, matches)).orElse(UNKNOWN);
+    return GrantTicket.parse(GrantTicket.CODE, code)
+        .map(it -> exchange(it, matches))
+        .orElse(UNKNOWN);
   }
 
   @Override
   public TokenResult refresh(String token, Predicate<Request> matches) {
-    return GrantTicket.parse(GrantTicket.REFRESH_TOKEN, token).map(it -> exchange(it, matches)).orElse(UNKNOWN);
+    return GrantTicket.parse(GrantTicket.REFRESH_TOKEN, token)
+        .map(it -> exchange(it, matches))
+        .orElse(UNKNOWN);
   }
 
   private TokenResult exchange(GrantTicket ticket, Predicate<Request> matches) {
@@ -77,9 +94,11 @@ record ClientGrantService(CredentialVerifier verifier, CredentialCache cache, Ac
       return UNKNOWN;
     }
     Row grant = found.get().grant();
-    TokenResult result = found.get().isUnused()
-        ? renew(grant, ticket, found.get().issuer())
-        : new Declined("The code or refresh token was used before, so it may have been stolen. Sign in again.");
+    TokenResult result =
+        found.get().isUnused()
+            ? renew(grant, ticket, found.get().issuer())
+            : new Declined(
+                "The code or refresh token was used before, so it may have been stolen. Sign in again.");
     if (result instanceof Declined(String reason)) {
       end(grant, reason);
     } else if (ticket.isCode()) {
@@ -88,9 +107,12 @@ record ClientGrantService(CredentialVerifier verifier, CredentialCache cache, Ac
     return result;
   }
 
-  private static Optional<Ticketed> lease(Connection connection, GrantTicket ticket, Predicate<Request> matches) throws SQLException {
-    Optional<Ticketed> found = ClientGrantTable.lock(connection, ticket).filter(it -> matches.test(it.grant().request()));
-    if (found.filter(Ticketed::isUnused).isPresent() && !ClientGrantTable.lease(connection, found.orElseThrow().grant().id())) {
+  private static Optional<Ticketed> lease(
+      Connection connection, GrantTicket ticket, Predicate<Request> matches) throws SQLException {
+    Optional<Ticketed> found =
+        ClientGrantTable.lock(connection, ticket).filter(it -> matches.test(it.grant().request()));
+    if (found.filter(Ticketed::isUnused).isPresent()
+        && !ClientGrantTable.lease(connection, found.orElseThrow().grant().id())) {
       throw RefusalException.busy("Another request is exchanging this token. Use its result.");
     }
     return found;
@@ -98,7 +120,8 @@ record ClientGrantService(CredentialVerifier verifier, CredentialCache cache, Ac
 
   /** An issuer that is unavailable leaves the ticket valid, so that the client can try again. */
   private TokenResult renew(Row grant, GrantTicket ticket, IssuerTokens known) {
-    Function<IssuerTokens, TokenResult> rotate = current -> call(it -> rotate(it, grant, ticket.next(), current));
+    Function<IssuerTokens, TokenResult> rotate =
+        current -> call(it -> rotate(it, grant, ticket.next(), current));
     try {
       return ticket.isCode() ? rotate.apply(known) : askIssuer(it -> it.refresh(known), rotate);
     } catch (RefusalException unavailable) {
@@ -107,14 +130,18 @@ record ClientGrantService(CredentialVerifier verifier, CredentialCache cache, Ac
     }
   }
 
-  private TokenResult rotate(Connection connection, Row grant, GrantTicket next, IssuerTokens issuer) throws SQLException {
+  private TokenResult rotate(
+      Connection connection, Row grant, GrantTicket next, IssuerTokens issuer) throws SQLException {
     ConsoleSessionSettings settings = verifier.sessions();
-    if (SignInRecorder.issuedAt(issuer.claims()).plus(settings.maxLifetime()).isBefore(Instant.now())) {
+    if (SignInRecorder.issuedAt(issuer.claims())
+        .plus(settings.maxLifetime())
+        .isBefore(Instant.now())) {
       return new Declined("The identity provider has not renewed the sign-in. Sign in again.");
     }
     AuthenticationResult holder = verifier.authenticateGrant(connection, grant, issuer.claims());
     Instant end = grant.since().plus(settings.clientMaxLifetime());
-    return holder instanceof Authenticated && ClientGrantTable.replaceTicket(connection, grant.id(), next, issuer, end)
+    return holder instanceof Authenticated
+            && ClientGrantTable.replaceTicket(connection, grant.id(), next, issuer, end)
         ? issue(connection, grant, Optional.of(new SecretValue(next.text())))
         : decline(holder);
   }
@@ -129,7 +156,8 @@ record ClientGrantService(CredentialVerifier verifier, CredentialCache cache, Ac
     if (!claims.path("client_id").asText().equals(request.clientId())
         || !claims.path("jti").isTextual()
         || claims.path("exp").asLong() > issued.plus(MAX_ASSERTION_LIFETIME).getEpochSecond()) {
-      return new Declined("The assertion must name this client, have jti and iat, and last at most an hour.");
+      return new Declined(
+          "The assertion must name this client, have jti and iat, and last at most an hour.");
     }
     AuthenticationResult holder = call(it -> verifier.authenticateClaims(it, claims, issued));
     if (!(holder instanceof Authenticated(Principal person))) {
@@ -145,7 +173,8 @@ record ClientGrantService(CredentialVerifier verifier, CredentialCache cache, Ac
     return call(it -> issue(it, grant, Optional.empty()));
   }
 
-  private Issued issue(Connection connection, Row grant, Optional<SecretValue> refresh) throws SQLException {
+  private Issued issue(Connection connection, Row grant, Optional<SecretValue> refresh)
+      throws SQLException {
     String token = ClientAccessToken.generate(random, grant.request().resource());
     Duration lifetime = verifier.sessions().clientTokenLifetime();
     ClientGrantTable.addToken(connection, grant.id(), Sha256.hex(token), lifetime);
@@ -154,7 +183,8 @@ record ClientGrantService(CredentialVerifier verifier, CredentialCache cache, Ac
 
   @Override
   public void revokeToken(String token) {
-    call(it -> ClientGrantTable.findToRevoke(it, token)).ifPresent(it -> end(it, "The client signed out."));
+    call(it -> ClientGrantTable.findToRevoke(it, token))
+        .ifPresent(it -> end(it, "The client signed out."));
   }
 
   @Override
@@ -184,9 +214,17 @@ record ClientGrantService(CredentialVerifier verifier, CredentialCache cache, Ac
   }
 
   /** Continues on the calling thread, so that an issuer's late answer changes nothing. */
-  private <T> TokenResult askIssuer(Function<OidcAuthenticator, CompletionStage<T>> request, Function<T, TokenResult> next) {
-    BiFunction<T, Throwable, Supplier<TokenResult>> defer = (answer, failure) -> () -> failure == null ? next.apply(answer) : decline(OidcAuthenticator.signInFailure(failure));
-    return Blocking.await(issuerLimiter.submit(() -> request.apply(verifier.tokens()).handle(defer))).get();
+  private <T> TokenResult askIssuer(
+      Function<OidcAuthenticator, CompletionStage<T>> request, Function<T, TokenResult> next) {
+    BiFunction<T, Throwable, Supplier<TokenResult>> defer =
+        (answer, failure) ->
+            () ->
+                failure == null
+                    ? next.apply(answer)
+                    : decline(OidcAuthenticator.signInFailure(failure));
+    return Blocking.await(
+            issuerLimiter.submit(() -> request.apply(verifier.tokens()).handle(defer)))
+        .get();
   }
 
   private <T> T call(Database.Work<T> work) {

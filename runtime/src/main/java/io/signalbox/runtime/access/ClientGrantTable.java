@@ -1,66 +1,98 @@
 package io.signalbox.runtime.access;
 
-import io.signalbox.protocol.access.CredentialStore.Revocation;
-import io.signalbox.protocol.Sha256;
-import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.sql.SQLException;
-import java.time.Instant;
-import java.time.Duration;
-import io.signalbox.runtime.storage.Sql;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.ClientGrants;
-import java.util.Optional;
+import io.signalbox.protocol.access.CredentialStore.Revocation;
+import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.runtime.oidc.IssuerTokens;
-import io.signalbox.protocol.access.Principal;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import io.signalbox.protocol.Json;
 import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
 /**
- * Stores the grants of MCP clients and the hashes of their tokens. A grant stays for at least a day,
- * so that the assertion from which it came cannot be used again.
+ * Stores the grants of MCP clients and the hashes of their tokens. A grant stays for at least a
+ * day, so that the assertion from which it came cannot be used again.
  */
 final class ClientGrantTable {
   private static final int MAX_PER_PERSON = 100;
   private static final int MAX_TOKENS_PER_GRANT = 50;
 
   /** No grace period reaches back to this end, so open requests end too. */
-  private static final String END = "update client_grant set ends_at = '-infinity', issuer_token = null where isfinite(ends_at) and ";
+  private static final String END =
+      "update client_grant set ends_at = '-infinity', issuer_token = null where isfinite(ends_at) and ";
 
   private ClientGrantTable() {}
 
   /** A grant. Revocations of its person's tokens cover it if they are later than {@code since}. */
-  record Row(String id, String tenant, String principal, ClientGrants.Request request, JsonNode claims, Instant since) {}
+  record Row(
+      String id,
+      String tenant,
+      String principal,
+      ClientGrants.Request request,
+      JsonNode claims,
+      Instant since) {}
 
   /** A grant that was found by one of its tickets. */
   record Ticketed(Row grant, boolean isUnused, IssuerTokens issuer) {}
 
   /** Returns false if the id is taken. The person's least recently used grants make room. */
-  static boolean insert(Connection connection, Row grant, Optional<String> loginHash, Duration lifetime) throws SQLException {
-    int inserted = Sql.update(connection,
-        """
+  static boolean insert(
+      Connection connection, Row grant, Optional<String> loginHash, Duration lifetime)
+      throws SQLException {
+    int inserted =
+        Sql.update(
+            connection,
+            """
         insert into client_grant (id, tenant, principal, request, claims, login_hash, began_at, ends_at)
         values (?, ?, ?, ?::json, ?::json, ?, ?, now() + ? * interval '1 second') on conflict do nothing
         """,
-        grant.id(), grant.tenant(), grant.principal(), Json.tree(grant.request()).toString(), grant.claims().toString(), loginHash.orElse(null), grant.since(), lifetime.toSeconds());
-    Sql.update(connection,
-        END + "id in (select id from client_grant where tenant = ? and principal = ? and ends_at > now()"
+            grant.id(),
+            grant.tenant(),
+            grant.principal(),
+            Json.tree(grant.request()).toString(),
+            grant.claims().toString(),
+            loginHash.orElse(null),
+            grant.since(),
+            lifetime.toSeconds());
+    Sql.update(
+        connection,
+        END
+            + "id in (select id from client_grant where tenant = ? and principal = ? and ends_at > now()"
             + " order by coalesce(renewed_at, began_at) desc offset ?)",
-        grant.tenant(), grant.principal(), MAX_PER_PERSON);
+        grant.tenant(),
+        grant.principal(),
+        MAX_PER_PERSON);
     return inserted == 1;
   }
 
   /** Returns the consent that waits for a sign-in, at most once. */
   static Optional<Row> takeConsent(Connection connection, String loginHash) throws SQLException {
-    return Sql.first(connection, "update client_grant set login_hash = null where login_hash = ? and ends_at > now() returning *", ClientGrantTable::read, loginHash);
+    return Sql.first(
+        connection,
+        "update client_grant set login_hash = null where login_hash = ? and ends_at > now() returning *",
+        ClientGrantTable::read,
+        loginHash);
   }
 
   static Optional<Ticketed> lock(Connection connection, GrantTicket ticket) throws SQLException {
-    return Sql.first(connection, "select * from client_grant where key_hash = ? and ends_at > now() for update",
+    return Sql.first(
+        connection,
+        "select * from client_grant where key_hash = ? and ends_at > now() for update",
         row -> {
           Row grant = read(row);
           boolean isUnused = ticket.hash().equals(row.getString("ticket_hash"));
-          Optional<SecretValue> token = Optional.ofNullable(row.getBytes("issuer_token")).filter(_ -> isUnused).map(ticket::decrypt);
+          Optional<SecretValue> token =
+              Optional.ofNullable(row.getBytes("issuer_token"))
+                  .filter(_ -> isUnused)
+                  .map(ticket::decrypt);
           return new Ticketed(grant, isUnused, new IssuerTokens(grant.claims(), token));
         },
         ticket.keyHash());
@@ -68,7 +100,9 @@ final class ClientGrantTable {
 
   /** Reserves the exchange of the grant's ticket for longer than a request can take. */
   static boolean lease(Connection connection, String id) throws SQLException {
-    String sql = "update client_grant set leased_until = now() + interval '1 minute'" + " where id = ? and coalesce(leased_until < now(), true)";
+    String sql =
+        "update client_grant set leased_until = now() + interval '1 minute'"
+            + " where id = ? and coalesce(leased_until < now(), true)";
     return Sql.update(connection, sql, id) == 1;
   }
 
@@ -77,60 +111,95 @@ final class ClientGrantTable {
   }
 
   /** Makes this the only valid ticket, unless the grant has ended. */
-  static boolean replaceTicket(Connection connection, String id, GrantTicket ticket, IssuerTokens issuer, Instant end) throws SQLException {
-    return Sql.update(connection,
-        """
+  static boolean replaceTicket(
+      Connection connection, String id, GrantTicket ticket, IssuerTokens issuer, Instant end)
+      throws SQLException {
+    return Sql.update(
+            connection,
+            """
         update client_grant set key_hash = ?, ticket_hash = ?, claims = ?::json, issuer_token = ?,
           ends_at = ?, leased_until = null where id = ? and ends_at > now()
         """,
-        ticket.keyHash(), ticket.hash(), issuer.claims().toString(), issuer.refreshToken().map(ticket::encrypt).orElse(null), end, id) == 1;
+            ticket.keyHash(),
+            ticket.hash(),
+            issuer.claims().toString(),
+            issuer.refreshToken().map(ticket::encrypt).orElse(null),
+            end,
+            id)
+        == 1;
   }
 
-  static void addToken(Connection connection, String id, String hash, Duration lifetime) throws SQLException {
-    Sql.update(connection,
+  static void addToken(Connection connection, String id, String hash, Duration lifetime)
+      throws SQLException {
+    Sql.update(
+        connection,
         """
         with renewed as (update client_grant set renewed_at = now() where id = ?),
         oldest as (delete from client_token where secret_hash in (
           select secret_hash from client_token where grant_id = ? order by expires_at desc offset ?))
         insert into client_token (secret_hash, grant_id, expires_at) values (?, ?, now() + ? * interval '1 second')
         """,
-        id, id, MAX_TOKENS_PER_GRANT, hash, id, lifetime.toSeconds());
+        id,
+        id,
+        MAX_TOKENS_PER_GRANT,
+        hash,
+        id,
+        lifetime.toSeconds());
   }
 
   /** Finds the grant of an access token that expired at most {@code grace} ago. */
-  static Optional<Row> findByToken(Connection connection, String hash, Duration grace) throws SQLException {
-    return Sql.first(connection,
+  static Optional<Row> findByToken(Connection connection, String hash, Duration grace)
+      throws SQLException {
+    return Sql.first(
+        connection,
         """
         select g.* from client_token t join client_grant g on g.id = t.grant_id
         where t.secret_hash = ? and least(t.expires_at, g.ends_at) > now() - ? * interval '1 second'
         """,
-        ClientGrantTable::read, hash, grace.toSeconds());
+        ClientGrantTable::read,
+        hash,
+        grace.toSeconds());
   }
 
   /** Finds the grant of an access or refresh token, even of one that is no longer valid. */
   static Optional<Row> findToRevoke(Connection connection, String token) throws SQLException {
-    return Sql.first(connection,
-        "select * from client_grant where key_hash = ?" + " or id = (select grant_id from client_token where secret_hash = ?)",
-        ClientGrantTable::read, GrantTicket.parse(GrantTicket.REFRESH_TOKEN, token).map(GrantTicket::keyHash).orElse(""), Sha256.hex(token));
+    return Sql.first(
+        connection,
+        "select * from client_grant where key_hash = ?"
+            + " or id = (select grant_id from client_token where secret_hash = ?)",
+        ClientGrantTable::read,
+        GrantTicket.parse(GrantTicket.REFRESH_TOKEN, token).map(GrantTicket::keyHash).orElse(""),
+        Sha256.hex(token));
   }
 
-  static List<ClientGrants.Summary> list(Connection connection, Principal person) throws SQLException {
-    return Sql.query(connection,
-        "select * from client_grant where tenant = ? and principal = ?" + " and renewed_at is not null and ends_at > now() order by began_at desc",
+  static List<ClientGrants.Summary> list(Connection connection, Principal person)
+      throws SQLException {
+    return Sql.query(
+        connection,
+        "select * from client_grant where tenant = ? and principal = ?"
+            + " and renewed_at is not null and ends_at > now() order by began_at desc",
         row -> {
           Row it = read(row);
-          return new ClientGrants.Summary(it.id(), it.request().clientName(), it.request().resource(), it.since(), Sql.instant(row, "renewed_at"));
+          return new ClientGrants.Summary(
+              it.id(),
+              it.request().clientName(),
+              it.request().resource(),
+              it.since(),
+              Sql.instant(row, "renewed_at"));
         },
-        person.tenant(), person.id());
+        person.tenant(),
+        person.id());
   }
 
-  static boolean end(Connection connection, String tenant, String principal, String id) throws SQLException {
+  static boolean end(Connection connection, String tenant, String principal, String id)
+      throws SQLException {
     String sql = END + "tenant = ? and principal = ? and id = ?";
     return Sql.update(connection, sql, tenant, principal, id) == 1;
   }
 
   /** Ends the grant that a revocation names, or the earlier grants of the person that it names. */
-  static void endRevoked(Connection connection, String tenant, Revocation revocation) throws SQLException {
+  static void endRevoked(Connection connection, String tenant, Revocation revocation)
+      throws SQLException {
     String sql = END + "tenant = ? and (id = ? or (principal = ? and began_at <= ?))";
     Sql.update(connection, sql, tenant, revocation.id(), revocation.id(), revocation.revokedAt());
   }
@@ -140,11 +209,18 @@ final class ClientGrantTable {
   }
 
   static int deleteExpired(Connection connection) throws SQLException {
-    return Sql.update(connection, "delete from client_grant where greatest(began_at, ends_at) < now() - interval '1 day'");
+    return Sql.update(
+        connection,
+        "delete from client_grant where greatest(began_at, ends_at) < now() - interval '1 day'");
   }
 
   private static Row read(ResultSet row) throws SQLException {
-    return new Row(row.getString("id"), row.getString("tenant"), row.getString("principal"),
-        Sql.json(row, "request", ClientGrants.Request.class), Sql.json(row, "claims", JsonNode.class), Sql.instant(row, "began_at"));
+    return new Row(
+        row.getString("id"),
+        row.getString("tenant"),
+        row.getString("principal"),
+        Sql.json(row, "request", ClientGrants.Request.class),
+        Sql.json(row, "claims", JsonNode.class),
+        Sql.instant(row, "began_at"));
   }
 }

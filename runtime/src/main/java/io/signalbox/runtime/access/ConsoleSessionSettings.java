@@ -9,7 +9,11 @@ import java.time.Duration;
  * @param idleTimeout the time without activity after which a session ends
  * @param maxLifetime the maximum lifetime
  */
-public record ConsoleSessionSettings(Duration idleTimeout, Duration maxLifetime, Duration clientTokenLifetime, Duration clientMaxLifetime) {
+public record ConsoleSessionSettings(
+    Duration idleTimeout,
+    Duration maxLifetime,
+    Duration clientTokenLifetime,
+    Duration clientMaxLifetime) {
   private static final Duration MIN_IDLE = Duration.ofMinutes(1);
 
   public ConsoleSessionSettings {
@@ -17,14 +21,19 @@ public record ConsoleSessionSettings(Duration idleTimeout, Duration maxLifetime,
       throw new IllegalArgumentException(
           "signalbox.runtime.sessions: idle-timeout must be at least 1m, and max-lifetime no shorter than idle-timeout");
     }
-    if (clientTokenLifetime.toSeconds() < 1 || clientMaxLifetime.compareTo(clientTokenLifetime) < 0) {
-      throw new IllegalArgumentException("signalbox.runtime.sessions: client-token-lifetime must be at least 1s, and client-max-lifetime no shorter than that");
+    if (clientTokenLifetime.toSeconds() < 1
+        || clientMaxLifetime.compareTo(clientTokenLifetime) < 0) {
+      throw new IllegalArgumentException(
+          "signalbox.runtime.sessions: client-token-lifetime must be at least 1s, and client-max-lifetime no shorter than that");
     }
   }
 
   /** Reads {@code signalbox.runtime.sessions}. */
   public static ConsoleSessionSettings from(Config config) {
     return new ConsoleSessionSettings(
-        config.getDuration("idle-timeout"), config.getDuration("max-lifetime"), config.getDuration("client-token-lifetime"), config.getDuration("client-max-lifetime"));
+        config.getDuration("idle-timeout"),
+        config.getDuration("max-lifetime"),
+        config.getDuration("client-token-lifetime"),
+        config.getDuration("client-max-lifetime"));
   }
 }

@@ -110,8 +110,12 @@ final class ConsoleSessionTable {
   }
 
   /** Completes a statement with the condition that a row's claims match a logout token. */
-  static void updateLoggedOut(Connection connection, String statement, JsonNode logout) throws SQLException {
-    Sql.update(connection, statement + """
+  static void updateLoggedOut(Connection connection, String statement, JsonNode logout)
+      throws SQLException {
+    Sql.update(
+        connection,
+        statement
+            + """
         claims ->> 'iss' = ?
           and ? in ('', claims ->> 'sub') and coalesce(? in ('', claims ->> 'sid'), ? <> '')
           and coalesce((claims ->> 'iat')::numeric, 0) <= ?

@@ -1,9 +1,5 @@
 package io.signalbox.runtime.access;
 
-import java.util.List;
-import io.signalbox.runtime.oidc.IssuerTokens;
-import io.signalbox.runtime.oidc.OidcIssuer;
-import java.time.Duration;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.AuthenticationResult;
@@ -12,14 +8,18 @@ import io.signalbox.protocol.access.AuthenticationResult.Rejected;
 import io.signalbox.protocol.access.ConsoleSignIn;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.runtime.access.ConsoleSessionTable.Origin;
+import io.signalbox.runtime.oidc.IssuerTokens;
 import io.signalbox.runtime.oidc.OidcAuthenticator;
+import io.signalbox.runtime.oidc.OidcIssuer;
 import io.signalbox.runtime.storage.Database;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -94,8 +94,10 @@ record ConsoleSignInService(
   }
 
   /** A sign-in that follows a consent gives the MCP client its code, and starts no session. */
-  private Step complete(Connection connection, String browserState, IssuerTokens issued) throws SQLException {
-    Optional<ClientGrantTable.Row> consent = ClientGrantTable.takeConsent(connection, Sha256.hex(browserState));
+  private Step complete(Connection connection, String browserState, IssuerTokens issued)
+      throws SQLException {
+    Optional<ClientGrantTable.Row> consent =
+        ClientGrantTable.takeConsent(connection, Sha256.hex(browserState));
     if (consent.isEmpty()) {
       return start(connection, issued.claims());
     }
@@ -105,7 +107,8 @@ record ConsoleSignInService(
       return new Denied(holder);
     }
     GrantTicket code = GrantTicket.newCode();
-    ClientGrantTable.replaceTicket(connection, grant.id(), code, issued, Instant.now().plus(CODE_LIFETIME));
+    ClientGrantTable.replaceTicket(
+        connection, grant.id(), code, issued, Instant.now().plus(CODE_LIFETIME));
     String response = grant.request().callback().orElseThrow().responseUri();
     return new Consented(new SecretValue(response + "&code=" + code.text()));
   }
@@ -148,7 +151,7 @@ record ConsoleSignInService(
                         database.call(
                             connection -> {
                               ConsoleSessionTable.deleteLoggedOut(connection, claims);
-ClientGrantTable.endLoggedOut(connection, claims);
+                              ClientGrantTable.endLoggedOut(connection, claims);
                               return Optional.empty();
                             })),
         Optional::of);

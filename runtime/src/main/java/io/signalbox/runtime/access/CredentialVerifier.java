@@ -1,13 +1,12 @@
 package io.signalbox.runtime.access;
 
-import java.time.Duration;
-import io.signalbox.protocol.access.ClientAccessToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.access.AuthenticationResult;
 import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
 import io.signalbox.protocol.access.AuthenticationResult.OtherCluster;
 import io.signalbox.protocol.access.AuthenticationResult.Rejected;
 import io.signalbox.protocol.access.AuthenticationResult.Unknown;
+import io.signalbox.protocol.access.ClientAccessToken;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.runtime.access.ConsoleSessionTable.Origin;
 import io.signalbox.runtime.oidc.OidcAuthenticator;
@@ -17,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +60,8 @@ public record CredentialVerifier(
 
   CompletionStage<Verified> authenticate(String bearer, String hash) {
     if (ClientAccessToken.isToken(bearer)) {
-      return database.call(it -> new Verified(authenticateClient(it, hash, Duration.ZERO), Instant.MIN, false));
+      return database.call(
+          it -> new Verified(authenticateClient(it, hash, Duration.ZERO), Instant.MIN, false));
     }
     if (tokens.looksLikeToken(bearer)) {
       return tokens
@@ -89,19 +90,30 @@ public record CredentialVerifier(
 
   /** Authenticates an open request of a client, or of a session without renewing that session. */
   CompletionStage<AuthenticationResult> recheck(String bearer, String hash) {
-    return database.call(it -> isSession(bearer) ? authenticateSession(it, hash, false) : authenticateClient(it, hash, OPEN_REQUEST_GRACE));
+    return database.call(
+        it ->
+            isSession(bearer)
+                ? authenticateSession(it, hash, false)
+                : authenticateClient(it, hash, OPEN_REQUEST_GRACE));
   }
 
-  private AuthenticationResult authenticateClient(Connection connection, String hash, Duration grace) throws SQLException {
+  private AuthenticationResult authenticateClient(
+      Connection connection, String hash, Duration grace) throws SQLException {
     Optional<ClientGrantTable.Row> grant = ClientGrantTable.findByToken(connection, hash, grace);
-    return grant.isEmpty() ? new Unknown() : authenticateGrant(connection, grant.get(), grant.get().claims());
+    return grant.isEmpty()
+        ? new Unknown()
+        : authenticateGrant(connection, grant.get(), grant.get().claims());
   }
 
   /** Accepts the claims only if they belong to the person who gave the grant. */
-  AuthenticationResult authenticateGrant(Connection connection, ClientGrantTable.Row grant, JsonNode claims) throws SQLException {
+  AuthenticationResult authenticateGrant(
+      Connection connection, ClientGrantTable.Row grant, JsonNode claims) throws SQLException {
     AuthenticationResult holder = authenticateClaims(connection, claims, grant.since());
-    return holder instanceof Authenticated(Principal it) && !(it.tenant().equals(grant.tenant()) && it.id().equals(grant.principal()))
-        ? new Rejected("token:principal", "Another person allowed this client. Sign out of the console, and connect the client again.")
+    return holder instanceof Authenticated(Principal it)
+            && !(it.tenant().equals(grant.tenant()) && it.id().equals(grant.principal()))
+        ? new Rejected(
+            "token:principal",
+            "Another person allowed this client. Sign out of the console, and connect the client again.")
         : holder;
   }
 

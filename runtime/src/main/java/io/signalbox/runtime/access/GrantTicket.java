@@ -1,17 +1,19 @@
 package io.signalbox.runtime.access;
 
-import java.util.Optional;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.connection.SecretValue;
-import java.util.regex.Matcher;
-import java.util.HexFormat;
-import java.util.regex.Pattern;
 import io.signalbox.protocol.encryption.ContentCipher;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * An authorization code or a refresh token, each of which can be used once. All tickets of a grant
- * contain the same key, by which a used ticket is recognized. The secret encrypts the issuer's refresh token, and only the client keeps it.
+ * contain the same key, by which a used ticket is recognized. The secret encrypts the issuer's
+ * refresh token, and only the client keeps it.
  */
 record GrantTicket(String kind, String key, String secret) {
   static final String CODE = "sbc";

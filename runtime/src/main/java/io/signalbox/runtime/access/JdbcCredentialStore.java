@@ -139,14 +139,19 @@ record JdbcCredentialStore(
   @Override
   public CompletionStage<Revocation> revokeToken(
       String tenant, String token, String by, String reason) {
-    return limiter.call(connection -> ClientGrantTable.findToRevoke(connection, token))
-        .thenCompose(grant -> grant.filter(it -> it.tenant().equals(tenant))
-            .map(it -> new Revocation(it.id(), now(), by, reason))
-            .map(it -> store(tenant, it, Optional.of(now())))
-            .orElseGet(() -> revokeIssuerToken(tenant, token, by, reason)));
+    return limiter
+        .call(connection -> ClientGrantTable.findToRevoke(connection, token))
+        .thenCompose(
+            grant ->
+                grant
+                    .filter(it -> it.tenant().equals(tenant))
+                    .map(it -> new Revocation(it.id(), now(), by, reason))
+                    .map(it -> store(tenant, it, Optional.of(now())))
+                    .orElseGet(() -> revokeIssuerToken(tenant, token, by, reason)));
   }
 
-  private CompletionStage<Revocation> revokeIssuerToken(String tenant, String token, String by, String reason) {
+  private CompletionStage<Revocation> revokeIssuerToken(
+      String tenant, String token, String by, String reason) {
     CompletionStage<AuthenticationResult> verified =
         tokens.looksLikeToken(token)
             ? limiter.withTimeout(tokens.authenticate(token))

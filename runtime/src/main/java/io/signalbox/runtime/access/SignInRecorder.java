@@ -71,7 +71,8 @@ final class SignInRecorder {
 
   /** Returns the time of the claims, which is never in the future. */
   static Instant issuedAt(JsonNode claims) {
-    return Instant.ofEpochSecond(Math.clamp(claims.path("iat").asLong(), 0, Instant.now().getEpochSecond()));
+    return Instant.ofEpochSecond(
+        Math.clamp(claims.path("iat").asLong(), 0, Instant.now().getEpochSecond()));
   }
 
   private static void write(

@@ -97,7 +97,8 @@ public final class OidcAuthenticator {
   /** Asks the issuer for a person's current claims, if it has given a refresh token. */
   public CompletionStage<IssuerTokens> refresh(IssuerTokens known) {
     JsonNode claims = known.claims();
-    return known.refreshToken()
+    return known
+        .refreshToken()
         .map(token -> callClient(claims.path("iss").asText(), it -> it.refresh(claims, token)))
         .orElseGet(() -> CompletableFuture.completedStage(known));
   }

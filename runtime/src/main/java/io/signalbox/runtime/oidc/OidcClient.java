@@ -1,12 +1,11 @@
 package io.signalbox.runtime.oidc;
 
-import java.util.Optional;
-import io.signalbox.protocol.connection.SecretValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.KeySourceException;
 import com.nimbusds.jwt.SignedJWT;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.support.net.OutboundProxy;
 import io.signalbox.runtime.oidc.OidcIssuer.Client;
 import java.io.IOException;
@@ -21,6 +20,7 @@ import java.time.InstantSource;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -92,9 +92,14 @@ final class OidcClient {
   }
 
   /** Asks about a person again. Claims or a token that the issuer does not send stay the same. */
-  IssuerTokens refresh(JsonNode known, SecretValue token) throws IOException, TokenRejectedException, KeySourceException {
-    JsonNode response = requestTokens(Map.of("grant_type", "refresh_token", "refresh_token", token.text()));
-    JsonNode claims = response.hasNonNull("id_token") ? tokenVerifier.claims(parseIdToken(response.path("id_token").asText())) : known;
+  IssuerTokens refresh(JsonNode known, SecretValue token)
+      throws IOException, TokenRejectedException, KeySourceException {
+    JsonNode response =
+        requestTokens(Map.of("grant_type", "refresh_token", "refresh_token", token.text()));
+    JsonNode claims =
+        response.hasNonNull("id_token")
+            ? tokenVerifier.claims(parseIdToken(response.path("id_token").asText()))
+            : known;
     if (!claims.path("sub").equals(known.path("sub"))) {
       throw new TokenRejectedException("principal", "it was issued for another person");
     }
@@ -106,7 +111,8 @@ final class OidcClient {
   }
 
   /** Verifies an identity assertion (ID-JAG) and returns its claims. */
-  JsonNode verifyAssertion(SignedJWT token, String audience) throws TokenRejectedException, KeySourceException {
+  JsonNode verifyAssertion(SignedJWT token, String audience)
+      throws TokenRejectedException, KeySourceException {
     return tokenVerifier.assertionClaims(token, audience);
   }
 
@@ -121,7 +127,9 @@ final class OidcClient {
     } else {
       request.header("Authorization", "Basic " + basicCredentials());
     }
-    return OidcDiscovery.parseJson(discovery.send(request.POST(HttpRequest.BodyPublishers.ofString(encodeForm(form)))), endpoint);
+    return OidcDiscovery.parseJson(
+        discovery.send(request.POST(HttpRequest.BodyPublishers.ofString(encodeForm(form)))),
+        endpoint);
   }
 
   /** Verifies a token of OpenID Connect Back-Channel Logout and returns its claims. */

@@ -113,16 +113,20 @@ final class OidcTokenVerifier {
   }
 
   /** Verifies an ID-JAG with the same keys. No other type of token passes for one. */
-  JsonNode assertionClaims(SignedJWT token, String audience) throws TokenRejectedException, KeySourceException {
+  JsonNode assertionClaims(SignedJWT token, String audience)
+      throws TokenRejectedException, KeySourceException {
     DefaultJWTProcessor<SecurityContext> assertions = new DefaultJWTProcessor<>();
-    assertions.setJWSTypeVerifier(new DefaultJOSEObjectTypeVerifier<>(new JOSEObjectType("oauth-id-jag+jwt")));
+    assertions.setJWSTypeVerifier(
+        new DefaultJOSEObjectTypeVerifier<>(new JOSEObjectType("oauth-id-jag+jwt")));
     assertions.setJWSKeySelector(processor.getJWSKeySelector());
     assertions.setJWSVerifierFactory(processor.getJWSVerifierFactory());
-    assertions.setJWTClaimsSetVerifier(claims(issuer.withAudiences(Set.of(audience)), settings, clock));
+    assertions.setJWTClaimsSetVerifier(
+        claims(issuer.withAudiences(Set.of(audience)), settings, clock));
     return process(assertions, token);
   }
 
-  private JsonNode process(DefaultJWTProcessor<SecurityContext> checks, SignedJWT token) throws TokenRejectedException, KeySourceException {
+  private JsonNode process(DefaultJWTProcessor<SecurityContext> checks, SignedJWT token)
+      throws TokenRejectedException, KeySourceException {
     if (!issuer.algorithms().contains(token.getHeader().getAlgorithm())) {
       throw new TokenRejectedException(
           "algorithm",

@@ -1,17 +1,18 @@
 package io.signalbox.agents.tool.http;
 
-import java.time.InstantSource;
-import io.signalbox.agents.tool.support.CallException;
-import java.net.URI;
-import java.util.concurrent.Semaphore;
-import io.signalbox.protocol.RefusalException;
-import java.time.Duration;
 import io.signalbox.agents.tool.egress.EgressSettings;
-import io.signalbox.protocol.run.Outcome;
-import java.util.Set;
-import java.util.Map;
-import java.util.List;
+import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.access.ClientDocumentSource;
+import io.signalbox.protocol.run.Outcome;
+import java.net.URI;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+
 /** Fetches client metadata documents. It follows no redirect, and limits their time and size. */
 public final class ClientDocumentFetcher implements ClientDocumentSource {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -25,7 +26,8 @@ public final class ClientDocumentFetcher implements ClientDocumentSource {
   public ClientDocumentFetcher(OutboundHttpSettings http, EgressSettings egress) {
     this.http = http;
     // A client chooses the address, so the operator's own services get no exception.
-    this.egress = new EgressSettings(egress.hosts(), egress.networks(), egress.loopback(), Set.of());
+    this.egress =
+        new EgressSettings(egress.hosts(), egress.networks(), egress.loopback(), Set.of());
   }
 
   @Override
@@ -39,14 +41,18 @@ public final class ClientDocumentFetcher implements ClientDocumentSource {
       throw RefusalException.busy("Too many client documents are being fetched. Retry later.");
     }
     try (var transport = new OutboundHttpTransport(http, egress, InstantSource.system())) {
-      OutboundResponse response = transport.scope(TIMEOUT).withMaxBytes(MAX_BYTES)
-          .send(OutboundRequest.get(address, Map.of("Accept", List.of("application/json"))));
+      OutboundResponse response =
+          transport
+              .scope(TIMEOUT)
+              .withMaxBytes(MAX_BYTES)
+              .send(OutboundRequest.get(address, Map.of("Accept", List.of("application/json"))));
       if (response.status() != 200) {
         throw unreadable(address, "status " + response.status());
       }
       return response.body().utf8String();
     } catch (CallException e) {
-      throw unreadable(address, e.outcome() instanceof Outcome.Failed it ? it.detail() : "no complete answer");
+      throw unreadable(
+          address, e.outcome() instanceof Outcome.Failed it ? it.detail() : "no complete answer");
     } finally {
       permits.release();
     }
@@ -55,6 +61,7 @@ public final class ClientDocumentFetcher implements ClientDocumentSource {
   private static RefusalException unreadable(URI address, String reason) {
     return RefusalException.invalid(
         ("The client's metadata document %s cannot be read (%s). If the gateway has no Internet access, list the hosts"
-            + " that it can reach in signalbox.agents.tools.egress.hosts. Clients then register themselves.").formatted(address, reason));
+                + " that it can reach in signalbox.agents.tools.egress.hosts. Clients then register themselves.")
+            .formatted(address, reason));
   }
 }
