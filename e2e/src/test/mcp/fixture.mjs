@@ -192,22 +192,27 @@ const resources = {
 const subscribed = new Set();
 const sessions = new Map();
 
-function serve() {
+// The suite asks for fixed names. At /prefixed, the fixture leaves `test_` for the gateway to add, and /rest has the other tools.
+function serve(path) {
+  const prefix = path === '/prefixed' ? 'test_' : '';
+  const offer = (items) => items.filter((it) => (path === '/rest' ? !it.name.startsWith('test_') : it.name.startsWith(prefix)))
+    .map((it) => ({ ...it, name: it.name.slice(prefix.length) }));
   const server = new Server({ name: 'conformance-fixture', version: '1.0.0' }, {
     instructions: 'For tests.',
-    capabilities: { tools: { listChanged: true }, prompts: {}, resources: { subscribe: true }, logging: {}, completions: {} },
+    capabilities: path === '/rest' ? { tools: {} } : { tools: { listChanged: true }, prompts: {}, resources: { subscribe: true }, logging: {}, completions: {} },
   });
   const on = (schema, act) => server.setRequestHandler(schema, act);
-  on(t.ListToolsRequestSchema, () => ({ tools: tools() }));
+  on(t.ListToolsRequestSchema, () => ({ tools: offer(tools()) }));
   on(t.CallToolRequestSchema, ({ params }, extra) => {
-    const act = acts[params.name];
+    const act = acts[prefix + params.name];
     if (!act) throw new t.McpError(t.ErrorCode.InvalidParams, `Unknown tool: ${params.name}`);
     return act(params.arguments ?? {}, extra);
   });
+  if (path === '/rest') return server;
   on(t.ListPromptsRequestSchema, () => ({
-    prompts: Object.entries(prompts).map(([name, it]) => ({ name, description: it.description, arguments: it.arguments })) }));
+    prompts: offer(Object.entries(prompts).map(([name, it]) => ({ name, description: it.description, arguments: it.arguments }))) }));
   on(t.GetPromptRequestSchema, async ({ params }, extra) =>
-    ({ messages: await prompts[params.name].get(params.arguments ?? {}, extra) }));
+    ({ messages: await prompts[prefix + params.name].get(params.arguments ?? {}, extra) }));
   on(t.ListResourcesRequestSchema, () => ({
     resources: Object.entries(resources).map(([uri, it]) => resource(uri, it.mimeType)) }));
   on(t.ListResourceTemplatesRequestSchema, () => ({ resourceTemplates: [
@@ -257,7 +262,7 @@ const listener = http.createServer(async (request, response) => {
         .end(JSON.stringify({ jsonrpc: '2.0', id: null, error: { code: -32000, message: 'no such session' } }));
       return;
     }
-    const server = serve();
+    const server = serve(request.url);
     const transport = new StreamableHTTPServerTransport({
       sessionIdGenerator: () => randomUUID(),
       onsessioninitialized: (id) => sessions.set(id, { server, transport }),

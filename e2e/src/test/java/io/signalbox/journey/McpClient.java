@@ -38,6 +38,15 @@ record McpClient(Client http, String session) {
     return open(http, "2025-11-25", "{}");
   }
 
+  /** Registers a server and waits until its tools are known. */
+  static void federate(Client admin, String name, String definition) throws Exception {
+    admin.put("/v1/mcp-servers/" + name, definition).expect(200);
+    Eventually.get(
+        name + " is up",
+        () -> admin.get("/v1/mcp-servers/" + name).expect(200).json(),
+        it -> it.path("health").asText().equals("up"));
+  }
+
   /** The response, error or result, to one request. */
   JsonNode ask(String method, String params) throws Exception {
     return ask(method, Client.yaml(params));

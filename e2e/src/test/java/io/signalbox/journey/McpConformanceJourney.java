@@ -31,17 +31,10 @@ class McpConformanceJourney {
   @BeforeAll
   static void federate() throws Exception {
     fixture = NodeJsRunner.serve(Map.of(), "fixture.mjs");
-    Client client = GATEWAY.client();
-    client
-        .put(
-            "/v1/mcp-servers/fixture",
-            "{transport: http, url: 'http://127.0.0.1:%d/mcp', prefix: ''}"
-                .formatted(fixture.port()))
-        .expect(200);
-    Eventually.get(
-        "the fixture is up",
-        () -> client.get("/v1/mcp-servers/fixture").expect(200).json(),
-        it -> it.path("health").asText().equals("up"));
+    String definition = "{transport: http, url: 'http://127.0.0.1:%d/%s', prefix: '%s'}";
+    McpClient.federate(
+        GATEWAY.client(), "fixture", definition.formatted(fixture.port(), "prefixed", "test_"));
+    McpClient.federate(GATEWAY.client(), "rest", definition.formatted(fixture.port(), "rest", ""));
   }
 
   @AfterAll

@@ -46,6 +46,12 @@ class McpStatelessJourney {
         "POST", "/mcp", McpClient.message("9", method, params), all.toArray(String[]::new));
   }
 
+  /** Calls a tool as a client of this revision, and returns the result. */
+  static JsonNode callTool(Client as, String tool, String arguments, String capabilities)
+      throws Exception {
+    return result(send(as, "tools/call", call(tool, arguments), capabilities));
+  }
+
   private static JsonNode result(Client.Reply reply) throws Exception {
     return McpClient.messages(reply.expect(200)).getLast().path("result");
   }

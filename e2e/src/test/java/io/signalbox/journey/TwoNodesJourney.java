@@ -2,6 +2,7 @@ package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.icegreen.greenmail.util.GreenMail;
 import com.icegreen.greenmail.util.ServerSetupTest;
 import io.signalbox.boot.TestDatabase;
@@ -9,7 +10,10 @@ import io.signalbox.journey.RecordingService.Said;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -76,6 +80,27 @@ class TwoNodesJourney {
       server.close();
     }
     MAIL.stop();
+  }
+
+  @Test
+  void aStatelessCallerReachesOneSessionOfAnMcpServerThroughEveryNode() throws Exception {
+    try (NodeJsRunner.Server server = NodeJsRunner.serve(Map.of(), "stateful.mjs")) {
+      McpClient.federate(
+          NODES.getFirst(),
+          "desk",
+          "{transport: http, url: 'http://127.0.0.1:%d/mcp'}".formatted(server.port()));
+      Set<JsonNode> sessions = new HashSet<>();
+      for (int call = 0; call < 12; call++) {
+        Client node = NODES.get(call % 2);
+        sessions.add(
+            Eventually.get(
+                    "the node knows the tool",
+                    () -> McpStatelessJourney.callTool(node, "desk.session", "{}", "{}"),
+                    it -> it.has("content") && !it.has("isError"))
+                .path("content"));
+      }
+      assertThat(sessions).hasSize(1);
+    }
   }
 
   @Test

@@ -41,6 +41,8 @@ class McpHttpTest {
   private final AtomicInteger calls = new AtomicInteger();
   private final List<String> credentials = new CopyOnWriteArrayList<>();
   private volatile boolean rejectsPings;
+  private volatile Reply resumed = Reply.json(404, "");
+  private volatile String callId = "";
 
   /** How a call of the tool is answered; {@code ID} in it stands for the request's id. */
   private Outcome call(ToolRisk risk, Reply answer) {
@@ -97,6 +99,9 @@ class McpHttpTest {
   }
 
   private Reply answer(StubHttpService.Received it, IntFunction<Reply> answers) {
+    if (it.header("Last-Event-ID").equals("e1")) {
+      return withId(resumed, callId);
+    }
     if (!it.method().equals("POST")) {
       return Reply.json(405, "");
     }
@@ -114,9 +119,8 @@ class McpHttpTest {
       }
       case "tools/call" -> {
         credentials.add(it.header("Authorization"));
-        Reply reply = answers.apply(calls.incrementAndGet());
-        String body = reply.body().utf8String().replace("ID", id);
-        yield new Reply(reply.status(), reply.headers(), ByteString.fromString(body));
+        callId = id;
+        yield withId(answers.apply(calls.incrementAndGet()), id);
       }
       case "ping" ->
           rejectsPings
@@ -124,6 +128,11 @@ class McpHttpTest {
               : result(id, result);
       default -> Reply.json(202, "");
     };
+  }
+
+  private static Reply withId(Reply reply, String id) {
+    String body = reply.body().utf8String().replace("ID", id);
+    return new Reply(reply.status(), reply.headers(), ByteString.fromString(body));
   }
 
   private static Reply result(String id, ObjectNode result) {
@@ -276,6 +285,34 @@ class McpHttpTest {
       assertThat(failed(call(ToolRisk.WRITE, away)).detail()).contains(other.url() + "/mcp");
       assertThat(other.received()).isEmpty();
     }
+  }
+
+  @Test
+  void aWriteWhoseStreamEndsIsResumedButNeverSentAgain() {
+    Reply cut =
+        Reply.of(
+            200, "text/event-stream", "id: e1\r\nretry: 1\r\ndata:\r\n\r\nid: e2\r\ndata: {\"json");
+    assertThat(call(ToolRisk.WRITE, cut))
+        .as("the session is gone")
+        .isInstanceOf(Outcome.Unknown.class);
+    assertThat(calls).hasValue(1);
+    resumed =
+        Reply.of(
+            200,
+            "text/event-stream",
+            "data: {\"jsonrpc\": \"2.0\",\ndata: \"id\": ID, \"result\": {}}\n\n");
+    assertThat(call(ToolRisk.WRITE, cut)).isInstanceOf(Outcome.Succeeded.class);
+    assertThat(calls).hasValue(2);
+  }
+
+  @Test
+  void aSecretIsMaskedInEveryPartOfAnErrorResult() {
+    ObjectNode result = Json.object().put("isError", true);
+    result.putObject("structuredContent").put("sent", "the-secret-token");
+    Outcome outcome =
+        call(ToolRisk.WRITE, _ -> result("ID", result), Optional.of("bearer"), "the-secret-token");
+    assertThat(outcome.errorResponse().orElseThrow().toString()).contains("__secret.login__");
+    assertThat(outcome.toString()).doesNotContain("the-secret-token");
   }
 
   @Test

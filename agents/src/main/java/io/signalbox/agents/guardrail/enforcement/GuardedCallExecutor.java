@@ -82,15 +82,19 @@ public final class GuardedCallExecutor {
       Optional<GuardrailReport> before) {
     Outcome inspected =
         outcome.mapMessages(text -> enforcer.inspectErrorText(request.run(), guardrails, text));
-    Optional<JsonNode> response =
-        outcome
-            .errorResponse()
-            .map(it -> enforcer.inspect(request.run(), GuardrailStage.RESULT, guardrails, it))
-            .filter(it -> it.passed())
-            .map(it -> it.content());
+    if (outcome.errorResponse().isPresent()) {
+      var whole =
+          enforcer.inspect(
+              request.run(), GuardrailStage.RESULT, guardrails, outcome.errorResponse().get());
+      inspected =
+          whole.passed()
+              ? inspected.withErrorResponse(Optional.of(whole.content()))
+              : inspected.mapMessages(
+                  it -> it + "\nAll other parts were withheld, " + whole.reason());
+    }
     return inspected instanceof Outcome.Succeeded succeeded
         ? inspectResult(request, guardrails, succeeded, before)
-        : toResult(request, inspected.withErrorResponse(response), before);
+        : toResult(request, inspected, before);
   }
 
   private Performed inspectResult(
