@@ -8,6 +8,7 @@ import { approvalJourneys } from './approvals.mjs'
 import { keyboard, mouse } from './input.mjs'
 import { pageJourneys } from './pages.mjs'
 import { administrationJourneys } from './administration.mjs'
+import { connectionJourneys } from './connections.mjs'
 import { conversationJourneys } from './conversations.mjs'
 import { crewJourneys } from './crews.mjs'
 import { replayJourneys } from './replays.mjs'
@@ -52,7 +53,7 @@ describe('the console in a browser', { skip: browserPath ? false : 'Chromium was
 
   // Each of these runs in one tier.
   const groups = long
-    ? [[crashJourneys, keyboard], [suiteJourneys, mouse], [evaluationJourneys, keyboard], [administrationJourneys, keyboard], [formJourneys, mouse], [teamJourneys, mouse]]
+    ? [[crashJourneys, keyboard], [suiteJourneys, mouse], [evaluationJourneys, keyboard], [administrationJourneys, keyboard], [formJourneys, mouse], [connectionJourneys, mouse], [teamJourneys, mouse]]
     : [[toolJourneys, mouse], [crewJourneys, keyboard], [conversationJourneys, keyboard]]
   for (const [journeys, user] of groups) for (const [title, journey] of Object.entries(journeys)) go(title, journey, user)
 })

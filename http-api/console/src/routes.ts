@@ -42,6 +42,7 @@ export const PAGES: Record<string, () => Promise<{ default: () => ReactNode }>> 
   '/teams/$name': () => import('./teams/TeamPage'),
   '/people': () => import('./teams/PeoplePage'),
   '/account': () => import('./account/AccountPage'),
+  '/connections': () => import('./connections/ConnectionsPage'),
   '/models': () => import('./models/CataloguePage'),
   '/playground': () => import('./models/PlaygroundPage'),
   '/usage': () => import('./usage/UsagePage'),

@@ -8,6 +8,7 @@ import { describeLifetime, LastUse } from '../keys/KeyTable'
 import type { IssuedKey } from '../keys/NewKey'
 import { usePages } from '../operate/usePages'
 import { name } from '../pages/decision'
+import { ButtonLink } from '../ui/Button'
 import { DialogButton, MoreFields } from '../ui/DialogForm'
 import { FormDialog } from '../ui/Form'
 import { Page } from '../ui/Shell'
@@ -31,7 +32,10 @@ export default function AccountPage() {
     ownRoles.length > 0 && `Your roles: ${joinWords(ownRoles)}.`,
   ].filter(Boolean).join(' ')
   return (
-    <Page title="Your account" lead={lead} actions={isPerson && <DialogButton button="New personal key …" look="main"><PersonalKeyForm done={setIssued} /></DialogButton>}>
+    <Page title="Your account" lead={lead} actions={<>
+      <ButtonLink href="/connections">Your connections</ButtonLink>
+      {isPerson && <DialogButton button="New personal key …" look="main"><PersonalKeyForm done={setIssued} /></DialogButton>}
+    </>}>
       <IssuedKeyCard issued={issued} hide={() => setIssued(undefined)} />
       <SpendingSummary title="Your spending" filters={{ key: principal }} budgets={{ mine: true }} />
       {isPerson && <><PersonalKeys /><SignedInClients /><Readings isSeparated={separation === 'teams'} /></>}

@@ -5,6 +5,7 @@ import { read } from '../api/gateway'
 import { allows } from '../api/grants'
 import { myApprovals, summary, type Summary } from '../api/reads'
 import { useViewer } from '../api/viewer'
+import { useAwaitsConnection, WaitingRuns } from '../connections/WaitingRuns'
 import { mayOpenConversation } from '../calls/access'
 import { SetupPrompt } from '../setup/SetupPrompt'
 import { isSkipped, SETUP_PERMISSIONS } from '../setup/useInventory'
@@ -49,6 +50,7 @@ export default function HomePage() {
   const way = counts ? counts.running + counts.waiting : 0
   const isDeveloper = viewer.isPerson && !viewer.administrator && (viewer.teams.length > 0 || viewer.separation === 'teams' || !may('run:read'))
   const needsAttention = useAffectedRuns() || doubts || (counts?.faulted ?? 0) > 0
+  const awaitsConnection = useAwaitsConnection()
   const today = useToday()
   const latest = useQuery(recentCalls).data?.items
   // An approver needs no models, and is not told to ask for them.
@@ -56,6 +58,7 @@ export default function HomePage() {
   const isNew = offersModels && latest?.length === 0
   const title = questions.length > 0 ? `${number(questions.length)} ${questions.length === 1 ? 'approval is' : 'approvals are'} waiting for you`
     : needsAttention ? 'Some runs need attention'
+    : awaitsConnection ? 'A connection is needed'
     : isNew ? 'Welcome to Signalbox'
     : today?.calls ? `${countOf(today.calls, 'model call')} today` : 'Nothing needs you'
   const lead = needsAttention ? counts && <Lead counts={counts} />
@@ -64,6 +67,7 @@ export default function HomePage() {
     <Page title={title} lead={lead}>
       {!isSkipped() && SETUP_PERMISSIONS.every(may) && <SetupPrompt />}
       <AffectedRuns />
+      <WaitingRuns />
       {questions.length > 0 && (
         <section className={css.mine} aria-label="Pending approvals">
           {questions.slice(0, 8).map((approval) => { const { id, title, expires } = approval; return (

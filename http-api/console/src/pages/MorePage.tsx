@@ -3,7 +3,7 @@ import { PHONE_SECTIONS, useSections } from '../ui/navigation'
 import { Page } from '../ui/Shell'
 import css from './MorePage.module.css'
 
-const ACCOUNT = { name: 'You', tabs: [{ to: '/account', label: 'Your account' }] }
+const ACCOUNT = { name: 'You', tabs: [{ to: '/account', label: 'Your account' }, { to: '/connections', label: 'Your connections' }] }
 
 /** Links to the pages that do not fit in the bottom bar of a narrow screen. */
 export default function MorePage() {

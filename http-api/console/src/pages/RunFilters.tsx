@@ -7,7 +7,7 @@ import { Toolbar } from '../ui/Table'
 import { heading } from '../workflow/names'
 import { workflows } from '../workflows/list'
 
-export interface Search { q?: string; status?: Schemas['RunStatus']; workflow?: string; namespace?: string; label?: string; from?: string; to?: string; waitingFor?: 'approval' | 'outcome'; hidden?: string; trials?: string }
+export interface Search { q?: string; status?: Schemas['RunStatus']; workflow?: string; namespace?: string; label?: string; from?: string; to?: string; waitingFor?: 'approval' | 'outcome' | 'connection'; hidden?: string; trials?: string }
 
 const KEYS = ['q', 'status', 'workflow', 'namespace', 'label', 'from', 'to', 'waitingFor', 'hidden', 'trials'] as const
 

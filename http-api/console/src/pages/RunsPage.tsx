@@ -23,6 +23,7 @@ type Status = Schemas['RunStatus']
 
 const KINDS: { status: Status; waitingFor?: Search['waitingFor']; state: State; name: string; count?: 'running' | 'waiting' | 'suspended' | 'faulted' | 'unknownOutcomes' }[] = [
   { status: 'waiting', waitingFor: 'approval', state: 'asks', name: 'Awaiting approval' }, { status: 'waiting', waitingFor: 'outcome', state: 'unknown', name: 'Outcome unknown', count: 'unknownOutcomes' },
+  { status: 'waiting', waitingFor: 'connection', state: 'waits', name: 'Awaiting connection' },
   { status: 'waiting', state: 'waits', name: 'Waiting', count: 'waiting' }, { status: 'running', state: 'running', name: 'Running', count: 'running' },
   { status: 'faulted', state: 'failed', name: 'Failed', count: 'faulted' }, { status: 'suspended', state: 'caution', name: 'Paused', count: 'suspended' },
   { status: 'completed', state: 'done', name: 'Completed' }, { status: 'cancelled', state: 'skipped', name: 'Cancelled' },

@@ -43,7 +43,7 @@ export function otherDetails(approval: Approval): object | null {
   const { details, tool } = approval
   if (typeof details !== 'object' || details === null) return null
   const held = heldModelContent(approval)
-  const omitted = tool ? ['reasons', 'description', 'agent', 'toolDigest', ...(approval.local ? LOCAL_DETAILS : []), ...(held ? ['held'] : [])] : []
+  const omitted = tool ? ['reasons', 'description', 'agent', 'toolDigest', 'actingAs', ...(approval.local ? LOCAL_DETAILS : []), ...(held ? ['held'] : [])] : []
   const rest: [string, unknown][] = Object.entries(details).filter(([key]) => !omitted.includes(key))
   if (tool && held === 'reply') rest.push(['reply', (details as { held: { result: unknown } }).held.result])
   return rest.length > 0 ? Object.fromEntries(rest) : null
@@ -85,6 +85,18 @@ export function untrustedReason(approval: Approval, argument: string): string {
   return [...new Set(about.map(({ why, sources }) => `${why.charAt(0).toUpperCase()}${why.slice(1)} (${sources.join(', ')}).`))].join(' ')
 }
 
+interface ActingAccount { server: string; principal: string; consent?: { account: string }; loan?: string }
+
+/** Names the upstream account under which an approved call is sent, if it has one. */
+function describeAccount({ tool, details }: Approval): string[] {
+  const acting = tool && (details as { actingAs?: ActingAccount } | null)?.actingAs
+  if (!acting) return []
+  const { server, principal, consent, loan } = acting
+  return [consent
+    ? `The call uses the account “${consent.account}” at ${server}, ${loan ? 'lent' : 'connected'} by ${name(principal)}.`
+    : `The call uses the account at ${server} that ${name(principal)} has yet to connect.`]
+}
+
 /** Describes the request, its approvers and the votes so far. */
 export function describeRequest(approval: Approval): string {
   const { requestedBy, tool, approvers, quorum } = approval
@@ -93,7 +105,7 @@ export function describeRequest(approval: Approval): string {
   const who = `${formatApprovers(approvers)} can decide`
   const many = quorum > 1 ? `${quorum} approvals are required, and ${who}` : who
   const said = votes(approval).map(({ by, decision, reason }) => `${name(by)} has ${decision === 'approve' ? 'approved' : 'rejected'}${reason ? `: “${reason}”` : ''}`)
-  return [asks, `${many.charAt(0).toUpperCase()}${many.slice(1)}.`, ...said.map((words) => (/[.!?”]$/.test(words) ? words : `${words}.`))].join(' ')
+  return [asks, ...describeAccount(approval), `${many.charAt(0).toUpperCase()}${many.slice(1)}.`, ...said.map((words) => (/[.!?”]$/.test(words) ? words : `${words}.`))].join(' ')
 }
 
 /** Describes the result of a decision. The status of the run is undefined if the user may not read the run. */

@@ -5,6 +5,8 @@ import { Input, Label, TextField } from 'react-aria-components'
 import { gateway, unwrap, read, ApiError } from '../api/gateway'
 import { diagnosis, workflowYaml } from '../api/reads'
 import { Blocks, key } from '../blocks/Blocks'
+import { useViewer } from '../api/viewer'
+import { parseConsentWait } from '../connections/consent'
 import { formatRequester } from '../pages/decision'
 import { ActionDialog } from '../ui/ActionDialog'
 import { ErrorPage, LoadingPage } from '../ui/Fallbacks'
@@ -143,6 +145,8 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
 /** The actions that are available in the run's current state. */
 function RunActions({ run, approval }: { run: Run; approval?: string }) {
   const cache = useQueryClient()
+  const viewer = useViewer()
+  const consent = run.waitingFor.map(({ id }) => parseConsentWait(id)).find((wait) => wait?.principal === viewer.principal)
   const [reason, setReason] = useState('')
   const path = { path: { id: run.id } }
   const body = reason.trim() ? { reason: reason.trim() } : {}
@@ -168,6 +172,7 @@ function RunActions({ run, approval }: { run: Run; approval?: string }) {
         </ActionDialog>
       )}
       {run.status === 'faulted' && !isCompensated && <Button look="main" isDisabled={retry.isPending} onPress={() => retry.mutate()}>Retry failed step</Button>}
+      {consent && <ButtonLink look="main" href={`/connections?connect=${consent.server}`}>Connect {consent.server}</ButtonLink>}
       {approval && <ButtonLink look="main" href={`/approvals/${approval}`}>Review request</ButtonLink>}
     </>
   )

@@ -1,4 +1,5 @@
 import type { Schemas } from '../api/gateway'
+import { parseConsentWait } from '../connections/consent'
 import { formatRequester, name, votes } from '../pages/decision'
 import { BUILT_IN_NAMESPACE } from '../ui/runs'
 import { moment, span } from '../ui/time'
@@ -40,6 +41,10 @@ export function describeStatus(run: Run, approval: Approval | undefined, now: nu
     case 'event': return { title: `Waiting for ${hold.what}`, lead: `At step “${stepHeading(hold.task)}”${until && `,${until}`}. The run continues when the event arrives.` }
     case 'run': return { title: 'Waiting for another run', lead: sentence(hold.what) }
     case 'quota': return { title: 'Waiting for budget', lead: `${sentence(hold.what)}${until && ` The run continues at ${moment(hold.until!)}.`}` }
+    case 'connection': {
+      const { server, principal } = parseConsentWait(hold.id)!
+      return { title: `Waiting for ${name(principal)} to connect ${server}`, lead: `The call at step “${stepHeading(hold.task)}” is sent as soon as the account is connected. It waits${until}.` }
+    }
     case 'freeze': return { title: 'Frozen', lead: sentence(hold.what) }
   }
 }

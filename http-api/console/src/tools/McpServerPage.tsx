@@ -14,9 +14,10 @@ import { Failure, SecretInput, SelectInput } from './fields'
 import { definitionFrom, draftOf, serverDefinition, type McpDraft, type Pair } from './mcpDraft'
 import css from './Tools.module.css'
 import { RISKS } from './toolSources'
+import { UserAuthenticationFields } from './UserAuthenticationFields'
 
 const TRANSPORTS = { http: 'A URL (Streamable HTTP)', stdio: 'A program on the gateway (stdio)' }
-const SCHEMES = { '': 'None', bearer: 'Bearer token', basic: 'Basic authentication', digest: 'Digest authentication', oauth2: 'OAuth 2', oidc: 'OpenID Connect' }
+const SCHEMES = { '': 'None', user: 'Each person’s own account', bearer: 'Bearer token', basic: 'Basic authentication', digest: 'Digest authentication', oauth2: 'OAuth 2', oidc: 'OpenID Connect' }
 const OAUTH_HINT = 'The secret is a JSON object with authority, grant and client.'
 
 export default function McpServerPage() {
@@ -34,6 +35,7 @@ function ServerForm({ stored }: { stored?: Schemas['McpServerDefinition'] }) {
   const cache = useQueryClient()
   const [draft, setDraft] = useState(() => draftOf(stored))
   const set = <K extends keyof McpDraft>(key: K) => (value: McpDraft[K]) => setDraft((now) => ({ ...now, [key]: value }))
+  const needsConnection = !stored && draft.transport === 'http' && draft.scheme === 'user' && draft.user.method !== 'assertion'
   const save = useMutation({
     async mutationFn() {
       const name = parseName('Name', draft.name)
@@ -42,7 +44,7 @@ function ServerForm({ stored }: { stored?: Schemas['McpServerDefinition'] }) {
       }
       return unwrap(gateway.PUT('/v1/mcp-servers/{name}', { params: { path: { name } }, body: definitionFrom(draft, stored) }))
     },
-    onSuccess: () => cache.invalidateQueries().then(() => go({ to: '/tools' })),
+    onSuccess: () => cache.invalidateQueries().then(() => go({ to: needsConnection ? '/connections' : '/tools' })),
   })
   const isHttp = draft.transport === 'http'
   const noun = isHttp ? 'Header' : 'Variable'
@@ -57,7 +59,9 @@ function ServerForm({ stored }: { stored?: Schemas['McpServerDefinition'] }) {
             <>
               <TextInput label="URL" value={draft.url} onChange={set('url')} placeholder="https://mcp.example.com/mcp" />
               <SelectInput label="Authentication" value={draft.scheme} options={SCHEMES} onChange={set('scheme')} hint="For an API key in a header, add the header below." />
-              {draft.scheme !== '' && (
+              {draft.scheme === 'user' && <UserAuthenticationFields value={draft.user} onChange={set('user')} />}
+              {needsConnection && <p className="quiet">The server’s tools appear once an administrator has connected an account.</p>}
+              {draft.scheme !== '' && draft.scheme !== 'user' && (
                 <SecretInput value={draft.secret} onChange={set('secret')} isLogin={['basic', 'digest'].includes(draft.scheme)}
                   hint={['oauth2', 'oidc'].includes(draft.scheme) ? OAUTH_HINT : undefined} />
               )}

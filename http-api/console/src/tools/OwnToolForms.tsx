@@ -6,10 +6,11 @@ import { usePermissions } from '../api/permissions'
 import { DialogForm, FieldRow } from '../ui/DialogForm'
 import { editable, FormDialog, json } from '../ui/Form'
 import { definitionOf, parseName } from '../ui/formValues'
-import { TextInput } from '../ui/TextInput'
+import { CheckInput, TextInput } from '../ui/TextInput'
 import { SecretInput, SelectInput } from './fields'
 import type { Risk, Tool } from './toolSources'
 import { withUrlArguments } from './urlArguments'
+import { UserAuthenticationFields } from './UserAuthenticationFields'
 
 const METHOD_RISKS: Record<string, Risk> = { GET: 'read', POST: 'write', PUT: 'write', PATCH: 'write', DELETE: 'destructive' }
 const METHODS = Object.fromEntries(Object.keys(METHOD_RISKS).map((method) => [method, method]))
@@ -25,6 +26,7 @@ export function HttpToolForm() {
   const [form, setForm] = useState({ name: '', description: '', method: 'GET', url: '', secret: '', scheme: 'bearer', keyName: '' })
   const set = (key: keyof typeof form) => (value: string) => setForm({ ...form, [key]: value })
   const { description, method, url, secret, scheme, keyName } = form
+  const [user, setUser] = useState<Schemas['UserAuthentication']>()
   const maySendSecrets = usePermissions()('admin:tool:write')
 
   async function save() {
@@ -32,7 +34,7 @@ export function HttpToolForm() {
     await requireNew('/v1/tools', 'tool', name)
     const parameters = withUrlArguments({ type: 'object' }, url)
     const credential = secret === '' ? undefined : { secret, scheme, ...(needsKeyName(scheme) && { keyName }) }
-    return saveTool(name, { kind: 'http', description, risk: METHOD_RISKS[method], parameters, config: { method, url: url.trim(), credential } })
+    return saveTool(name, { kind: 'http', description, risk: METHOD_RISKS[method], parameters, config: { method, url: url.trim(), credential, authentication: user && { user } } })
   }
 
   return (
@@ -44,7 +46,9 @@ export function HttpToolForm() {
       <TextInput label="Description" value={description} onChange={set('description')} hint="A model reads this to decide when to call the tool." />
       <TextInput label="URL" value={url} onChange={set('url')} placeholder="https://api.example.com/orders/{id}"
         hint="Each {name} becomes an argument. Other arguments go into the query or the JSON body." />
-      {maySendSecrets && <SecretInput optional value={secret} onChange={set('secret')} isLogin={scheme === 'basic'} />}
+      {maySendSecrets && secret === '' && <CheckInput checked={!!user} onChange={(isOn) => setUser(isOn ? { method: 'token' } : undefined)}>Call it under each person’s own account</CheckInput>}
+      {user && <UserAuthenticationFields value={user} onChange={setUser} />}
+      {maySendSecrets && !user && <SecretInput optional value={secret} onChange={set('secret')} isLogin={scheme === 'basic'} />}
       {secret !== '' && <SelectInput label="Send it as" value={scheme} options={SCHEMES} onChange={set('scheme')} />}
       {secret !== '' && needsKeyName(scheme) && <TextInput label="Header or parameter" value={keyName} onChange={set('keyName')} />}
     </DialogForm>

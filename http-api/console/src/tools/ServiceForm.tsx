@@ -7,13 +7,14 @@ import { Button, ButtonLink } from '../ui/Button'
 import { parseName } from '../ui/formValues'
 import { Notice, SaveWarnings } from '../ui/Notice'
 import { Card } from '../ui/Table'
-import { TextInput } from '../ui/TextInput'
+import { CheckInput, TextInput } from '../ui/TextInput'
 import { countOf } from '../ui/quantities'
 import { ApproversInput, Failure, SecretInput } from './fields'
 import { inheritedApproval, isNewWrite } from './inheritedApproval'
 import { DocumentChanges, OperationChooser, type Selection } from './OperationChooser'
 import { SCHEMES } from './OwnToolForms'
 import css from './Tools.module.css'
+import { UserAuthenticationFields } from './UserAuthenticationFields'
 
 type Service = Schemas['OpenApiService']
 
@@ -43,6 +44,7 @@ export function ServiceForm({ stored, preview, source, scheme, children }: Servi
   const [form, setForm] = useState({
     name: stored?.name ?? suggestName(preview.title), baseUrl: preview.baseUrl ?? '', secret: stored?.secret ?? '', approvers: ['role:admin'],
   })
+  const [user, setUser] = useState(stored?.authentication?.user)
   const set = <K extends keyof typeof form>(key: K) => (value: (typeof form)[K]) => setForm((now) => ({ ...now, [key]: value }))
   const chosen = preview.operations.filter(({ id }) => selection.chosen.includes(id))
   const security = chosen.find((it) => it.security)?.security
@@ -80,7 +82,7 @@ export function ServiceForm({ stored, preview, source, scheme, children }: Servi
         description: stored?.description, prefix: stored?.prefix, timeout: stored?.timeout,
         ...source, documentDigest: preview.documentDigest, baseUrl: form.baseUrl.trim(),
         operations: chosen.map(({ id }) => id), tools: overrides(),
-        ...(form.secret !== '' && { secret: form.secret, ...scheme }),
+        ...(user ? { authentication: { user } } : form.secret !== '' && { secret: form.secret, ...scheme }),
       }
       return unwrap(gateway.PUT('/v1/openapi-services/{name}', { params: { path: { name } }, body }))
     },
@@ -99,9 +101,11 @@ export function ServiceForm({ stored, preview, source, scheme, children }: Servi
           {!stored && <TextInput label="Name" value={form.name} onChange={set('name')} hint="The names of its tools begin with this name." />}
           <TextInput label="Base URL" value={form.baseUrl} onChange={set('baseUrl')} placeholder="https://api.example.com/v1"
             hint={preview.serverUrl && preview.serverUrl !== form.baseUrl ? `The document names ${preview.serverUrl}.` : 'Calls and the secret go only to this address.'} />
-          <SecretInput optional value={form.secret} onChange={set('secret')} isLogin={(scheme.scheme ?? security?.scheme) === 'basic'} />
-          {security?.scheme && form.secret === '' && <Notice>The chosen operations need a credential ({SCHEMES[security.scheme]}). Choose or create a secret.</Notice>}
-          {form.secret !== '' && children}
+          <CheckInput checked={!!user} onChange={(isOn) => setUser(isOn ? { method: 'token' } : undefined)}>Call it under each person’s own account</CheckInput>
+          {user && <UserAuthenticationFields value={user} onChange={setUser} />}
+          {!user && <SecretInput optional value={form.secret} onChange={set('secret')} isLogin={(scheme.scheme ?? security?.scheme) === 'basic'} />}
+          {!user && security?.scheme && form.secret === '' && <Notice>The chosen operations need a credential ({SCHEMES[security.scheme]}). Choose or create a secret.</Notice>}
+          {!user && form.secret !== '' && children}
           {inheriting.length > 0 && <Notice>These new tools get the approvers of the existing tools: {inheriting.join(', ')}.</Notice>}
           {unguarded.length > 0 && <Notice>These new tools change data and have no approvers: {unguarded.join(', ')}. Select “Needs approval” to add approvers.</Notice>}
           {needsApprovers && <ApproversInput values={form.approvers} onChange={set('approvers')} />}

@@ -52,6 +52,7 @@ function PendingCall({ pending: { run: id, approvalId } }: { pending: Schemas['P
   const link = <Link to="/runs/$id" params={{ id }}>Open its run</Link>
   if (run?.status === 'completed') return <Result run={id} result={run.output} />
   if (run && ENDED.includes(run.status)) return <Notice tone="failure">The call did not succeed. {run.error?.detail} {link}</Notice>
+  if (run?.waitingFor.some(({ kind }) => kind === 'connection')) return <Notice>The call waits until you <Link to="/connections" target="_blank">connect your account</Link>.</Notice>
   return approvalId
     ? <Notice>The call needs an approval. <Link to="/approvals/$id" params={{ id: approvalId }}>Open the approval</Link></Notice>
     : <Notice>The call has not ended yet. {link}</Notice>

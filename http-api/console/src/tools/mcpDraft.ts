@@ -14,6 +14,7 @@ export interface McpDraft {
   args: string
   scheme: string
   secret: string
+  user: Schemas['UserAuthentication']
   values: Pair[]
   secrets: Pair[]
   risk: Risk
@@ -27,11 +28,11 @@ export const serverDefinition = (server: Schemas['McpServer']): Definition =>
   Object.fromEntries(Object.entries(server).filter(([key]) => !OBSERVED.includes(key))) as unknown as Definition
 
 export function draftOf(server?: Definition): McpDraft {
-  const [scheme, options] = Object.entries<{ use?: string }>(server?.authentication ?? {})[0] ?? ['', {}]
+  const [scheme, options] = Object.entries((server?.authentication ?? {}) as Record<string, { use?: string }>)[0] ?? ['', {}]
   return {
     name: server?.name ?? '', description: server?.description ?? '', transport: server?.transport ?? 'http',
     url: server?.url ?? '', command: server?.command ?? '', args: server?.args?.join('\n') ?? '',
-    scheme, secret: options.use ?? '',
+    scheme, secret: options.use ?? '', user: server?.authentication?.user ?? { method: 'oauth' },
     values: Object.entries(server?.headers ?? server?.env ?? {}), secrets: Object.entries(server?.secrets ?? {}),
     risk: server?.risk ?? 'write', trustAnnotations: server?.trustAnnotations ?? false,
   }
@@ -59,6 +60,7 @@ export function definitionFrom(draft: McpDraft, stored?: Definition): Definition
     const isUnchanged = draft.args === stored?.args?.join('\n')
     return { ...common, command: draft.command.trim(), args: isUnchanged ? stored?.args : draft.args.split('\n').filter(Boolean), env: values }
   }
+  if (scheme === 'user') return { ...common, url: draft.url.trim(), headers: values, authentication: { user: draft.user } }
   if (scheme !== '' && secret === '') throw new Error('Choose a secret, or set “Authentication” to “None”.')
   const authentication = scheme === '' ? undefined : ({ [scheme]: { use: secret } } as unknown as Definition['authentication'])
   return { ...common, url: draft.url.trim(), headers: values, authentication }

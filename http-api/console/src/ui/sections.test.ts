@@ -8,7 +8,7 @@ const everything = sectionsFor({ permissions: grants('*', 'admin:*'), teams: [] 
 test('every tab is a page, and every page belongs to one of ten sections', () => {
   expect(everything).toHaveLength(10)
   expect(everything.flatMap(({ tabs }) => tabs).filter(({ to }) => !(to in PAGES))).toEqual([])
-  expect(Object.keys(PAGES).filter((path) => !sectionAt(everything, path)).sort()).toEqual(['/account', '/authorize', '/login', '/more'])
+  expect(Object.keys(PAGES).filter((path) => !sectionAt(everything, path)).sort()).toEqual(['/account', '/authorize', '/connections', '/login', '/more'])
 })
 
 test('a person who may only call models sees their own things, and a lead also the teams', () => {

@@ -17,6 +17,7 @@ import io.signalbox.http.oauth.McpResourceMetadata;
 import io.signalbox.http.rest.RestEndpoints;
 import io.signalbox.http.rest.access.PersonalKeyRoutes;
 import io.signalbox.http.rest.access.TerminalLoginRoutes;
+import io.signalbox.http.rest.account.ConnectionLoanRoutes;
 import io.signalbox.http.rest.account.UserConnectionRoutes;
 import io.signalbox.http.rest.support.RequestTimeouts;
 import io.signalbox.http.runs.ApprovalDecisionService;
@@ -116,7 +117,7 @@ final class ApiEndpoints {
         new PersonalKeyRoutes(modules, RequestAuthenticator::credentialOf);
     return Stream.of(
             rest.endpoints(modules, starter, modelRuns, decisions, streamLimiter),
-            mcp.endpoints(modules, starter, jobs, decisions, streamLimiter),
+            mcp.endpoints(modules, starter, jobs, decisions, streamLimiter, cookie::publicUrl),
             new JobRoutes(jobs, dependencies.suiteCases().apply(context)).endpoints(),
             new ModelEndpoints(modules, models).endpoints(),
             new A2aEndpoint(
@@ -129,6 +130,8 @@ final class ApiEndpoints {
                     LiveExchanges.of(system))
                 .endpoints(),
             personalKeys.endpoints(),
+            new ConnectionLoanRoutes(modules, dependencies.sharedServices().connections(), clock)
+                .endpoints(),
             new UserConnectionRoutes(
                     modules, dependencies.sharedServices().connections(), cookie::publicUrl)
                 .endpoints(),

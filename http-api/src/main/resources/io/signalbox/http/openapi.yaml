@@ -475,7 +475,7 @@ paths:
         - {name: q, in: query, description: "The text to search for. A hidden run is found only by the last eight or more characters of its ID, or by the ID of its model call.", schema: {type: string}}
         - {name: from, in: query, schema: {type: string, format: date-time}}
         - {name: to, in: query, schema: {type: string, format: date-time}}
-        - {name: waitingFor, in: query, description: Returns only runs that are waiting for an approval or for an unknown outcome to be resolved., schema: {enum: [approval, outcome]}}
+        - {name: waitingFor, in: query, description: Returns only runs that are waiting for an approval or a connection or for an unknown outcome to be resolved., schema: {enum: [approval, outcome, connection]}}
         - {name: hidden, in: query, description: Includes the hidden runs of standalone tool calls and messages., schema: {type: boolean}}
         - {name: trials, in: query, description: "With `false`, the runs of evaluations and model comparisons are left out.", schema: {type: boolean}}
         - {$ref: "#/components/parameters/Limit"}
@@ -2918,6 +2918,41 @@ paths:
       description: Destroys the tokens, and asks their OAuth issuer to revoke them.
       tags: [people]
       responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/me/connections/{server}/grants:
+    parameters: [{name: server, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: listOwnLoans
+      summary: List the loans of your connection
+      description: Lists the loans that have not ended, oldest first.
+      tags: [people]
+      responses: {"200": {description: The loans., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/ConnectionLoan"}}}}}}}, default: {$ref: "#/components/responses/Problem"}}
+    post:
+      operationId: lendOwnConnection
+      summary: Lend your connection to an agent
+      description: The agent calls the named tools under your account whenever its run's owner has no connection. A connection can have 50 loans.
+      tags: [people]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [agent, tools, until]
+              properties:
+                agent: {type: string, description: "The name of a hosted agent, or the `service:` principal of an external one."}
+                tools: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: The full names of tools that you may call.}
+                until: {type: string, format: date-time}
+      responses: {"201": {description: The loan., content: {application/json: {schema: {$ref: "#/components/schemas/ConnectionLoan"}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/me/connections/{server}/grants/{id}:
+    parameters: [{name: server, in: path, required: true, schema: {type: string}}, {name: id, in: path, required: true, schema: {type: string}}]
+    delete:
+      operationId: endOwnLoan
+      summary: End a loan of your connection
+      description: The agent's later calls wait for a connection of their run's owner.
+      tags: [people]
+      responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
   /connect/{server}:
     parameters: [{name: server, in: path, required: true, description: "The name of an MCP server, an OpenAPI service or an HTTP tool.", schema: {type: string}}]
     get:
@@ -4351,7 +4386,7 @@ components:
             properties:
               task: {type: string, format: json-pointer, description: The task's JSON pointer. Empty if the cause concerns the whole run.}
               seq: {type: integer, description: The sequence number of the event in the history.}
-              kind: {enum: [toolError, timeout, result, policy, budget, modelRefusal, expression, lostNode, lostDatabase, approvalExpired, approvalRejected, toolChanged, missingSecret, input, childRun, unknownOutcome, rateLimit, frozen, egress, guardrail, raised, cancelled, suspended, approval, event, timer, other]}
+              kind: {enum: [toolError, timeout, result, policy, budget, modelRefusal, expression, lostNode, lostDatabase, approvalExpired, approvalRejected, toolChanged, missingSecret, connection, input, childRun, unknownOutcome, rateLimit, frozen, egress, guardrail, raised, cancelled, suspended, approval, event, timer, other]}
               why: {type: string}
         chain:
           type: array
@@ -4750,9 +4785,9 @@ components:
       type: object
       required: [kind, task, what]
       properties:
-        kind: {enum: [approval, event, timer, outcome, run, quota, freeze]}
+        kind: {enum: [approval, event, timer, outcome, run, quota, freeze, connection]}
         task: {type: string, format: json-pointer}
-        id: {type: string, description: "The ID of the approval, subscription, child run or rule. For an unknown outcome, it is the idempotency key of the call."}
+        id: {type: string, description: "The ID of the approval, subscription, child run or rule. For an unknown outcome, it is the idempotency key of the call. For a connection, it is `connection:SERVER/PRINCIPAL`."}
         until: {type: string, format: date-time}
         what: {type: string}
         local: {type: boolean, description: True for the approval of a tool call that the client executes itself.}
@@ -6200,6 +6235,16 @@ components:
         missingScopes: {type: array, items: {type: string}, description: Further scopes that the server has demanded. The next consent asks for them.}
         connectedAt: {type: string, format: date-time}
         lastUsedAt: {type: string, format: date-time}
+    ConnectionLoan:
+      type: object
+      required: [id, lender, server, agent, tools, until]
+      properties:
+        id: {type: string}
+        lender: {type: string}
+        server: {type: string}
+        agent: {type: string}
+        tools: {type: array, items: {type: string}}
+        until: {type: string, format: date-time}
     ConnectionIssuer:
       type: object
       properties:

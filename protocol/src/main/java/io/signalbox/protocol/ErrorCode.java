@@ -512,7 +512,7 @@ public enum ErrorCode {
       case "mcp-pin", "tool-changed" -> TOOL_CHANGED;
       case "tool-known" -> TOOL_NOT_FOUND;
       case "agent-known" -> AGENT_NOT_FOUND;
-      case "tool-approvers" -> APPROVAL_DENIED;
+      case "tool-approvers", "account-changed" -> APPROVAL_DENIED;
       case "nesting", "tool-calls-per-message" -> LIMIT_EXCEEDED;
       default -> rule.startsWith("approval-") ? APPROVER_NOT_ALLOWED : POLICY_DENIED;
     };

@@ -1,5 +1,6 @@
 package io.signalbox.agents.notify;
 
+import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.notify.NotificationRequest;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Vote;
@@ -30,6 +31,7 @@ final class ApprovalSummary {
     if (!agent.isEmpty()) {
       fields.put("Agent", agent);
     }
+    ActingAccount.of(approval).ifPresent(it -> fields.put("Account", it.describe()));
     fields.put("Run", approval.run());
     fields.put("Approvers", String.join(", ", approval.approvers()));
     if (approval.quorum() > 1) {

@@ -3,6 +3,7 @@ package io.signalbox.agents.notify;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.notify.BudgetNotification;
+import io.signalbox.protocol.notify.ConsentNotification;
 import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest;
 import jakarta.mail.Authenticator;
@@ -28,6 +29,8 @@ final class EmailNotifier {
   void send(Notification notification, String password) throws CallException {
     switch (notification) {
       case NotificationRequest it -> send(it, ApprovalSummary.headline(it), bodyText(it), password);
+      case ConsentNotification it ->
+          send(it, it.headline(), it.message() + "\n\n" + it.link() + "\n", password);
       case BudgetNotification it ->
           send(it, it.notice().headline(), it.notice().message() + "\n", password);
     }

@@ -9,6 +9,7 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.connection.SecretOrigins;
 import io.signalbox.protocol.notify.BudgetNotification;
+import io.signalbox.protocol.notify.ConsentNotification;
 import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest;
 import java.net.URI;
@@ -53,6 +54,7 @@ final class NotificationChannels {
             switch (notification) {
               case NotificationRequest it -> TeamsApprovalCard.of(it);
               case BudgetNotification it -> TeamsApprovalCard.of(it.notice());
+              case ConsentNotification it -> TeamsApprovalCard.of(it);
             };
         requireSuccess(
             post(URI.create(secret(notification, "url")), bytes(card), Map.of(), notification),
@@ -77,6 +79,7 @@ final class NotificationChannels {
             switch (notification) {
               case NotificationRequest it -> ApprovalWebhookBody.of(it, now);
               case BudgetNotification it -> BudgetNoticeMessages.webhook(it, now);
+              case ConsentNotification it -> ConsentMessages.webhook(it, now);
             });
     Map<String, List<String>> headers = new HashMap<>();
     StandardWebhookSigner.sign(secret(notification, "secret"), notification.id(), now, body)

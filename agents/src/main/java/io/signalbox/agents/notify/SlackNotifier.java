@@ -8,6 +8,7 @@ import io.signalbox.agents.tool.outcome.OutcomeClassifier;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.notify.BudgetNotification;
+import io.signalbox.protocol.notify.ConsentNotification;
 import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest;
 import io.signalbox.protocol.notify.NotificationRequest.Topic;
@@ -33,6 +34,7 @@ final class SlackNotifier {
     return switch (notification) {
       case NotificationRequest it -> deliverApproval(it);
       case BudgetNotification it -> post(BudgetNoticeMessages.slack(it.notice()), it);
+      case ConsentNotification it -> post(ConsentMessages.slack(it), it);
     };
   }
 

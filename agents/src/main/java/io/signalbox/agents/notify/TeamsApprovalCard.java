@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.notify.ConsentNotification;
 import io.signalbox.protocol.notify.NotificationRequest;
 import io.signalbox.protocol.quota.BudgetNotice;
 
@@ -18,6 +19,18 @@ final class TeamsApprovalCard {
   static JsonNode of(BudgetNotice notice) {
     ObjectNode envelope = Json.object();
     addTextBlock(addCard(envelope, notice.headline()).withArrayProperty("body"), notice.message());
+    return envelope;
+  }
+
+  static JsonNode of(ConsentNotification notification) {
+    ObjectNode envelope = Json.object();
+    ObjectNode card = addCard(envelope, notification.headline());
+    addTextBlock(card.withArrayProperty("body"), notification.message());
+    card.putArray("actions")
+        .addObject()
+        .put("type", "Action.OpenUrl")
+        .put("title", "Connect your account")
+        .put("url", notification.link());
     return envelope;
   }
 

@@ -9,6 +9,7 @@ import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunView;
@@ -84,7 +85,9 @@ final class McpApprovalElicitor {
                     "The tool %s will be called with %s."
                         .formatted(tool, approval.arguments().orElseGet(Json::object)))
             .orElse(approval.title());
-    form.put("message", summary + " Approve it? (" + approval.id() + ")");
+    String account =
+        ActingAccount.of(approval).map(it -> " It will use " + it.describe() + ".").orElse("");
+    form.put("message", summary + account + " Approve it? (" + approval.id() + ")");
     ObjectNode schema = form.putObject("requestedSchema").put("type", "object");
     ObjectNode properties = schema.putObject("properties");
     properties

@@ -11,6 +11,7 @@ import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.mcp.McpSessionCommand;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunStatus;
@@ -34,6 +35,7 @@ record McpCallExecutor(
     McpServerSessions sessions,
     McpCatalog catalog,
     McpApprovalElicitor approvals,
+    McpConsentElicitor consents,
     McpTasks tasks,
     McpServerResponses serverResponses,
     McpPendingResults pendingResults) {
@@ -65,6 +67,9 @@ record McpCallExecutor(
       return respond(request, awaitProgress(request, id), plan.result());
     }
     RunView run = join(runs.awaitSettled(id, settings.taskAfter()));
+    if (ConsentWait.of(run).isPresent()) {
+      return respond(request, new McpRunProgress(run, Optional.empty()), plan.result());
+    }
     return run.status().ended()
         ? respond(request, loadResult(id, run), plan.result())
         : McpJsonRpc.result(request.id(), McpStatelessTasks.created(run));
@@ -81,7 +86,7 @@ record McpCallExecutor(
     }
     try {
       RunView run = findTask(request, pending.get());
-      if (run.status() != RunStatus.CANCELLED) {
+      if (run.status() != RunStatus.CANCELLED && !McpConsentElicitor.hasGivenUp(run)) {
         return Optional.of(run);
       }
     } catch (McpRequestException _) {
@@ -110,6 +115,7 @@ record McpCallExecutor(
 
   /** Answers from a run that an earlier request started. */
   private JsonNode follow(McpCall request, RunView run) {
+    consents.onRepeated(request, run);
     McpRunProgress progress = awaitProgress(request, request.runId(run.id()));
     return respond(request, progress, McpResults.converterFor(progress.run()));
   }
@@ -118,7 +124,12 @@ record McpCallExecutor(
   private JsonNode respond(
       McpCall request, McpRunProgress progress, Function<RunView, JsonNode> result) {
     JsonNode response =
-        serverResponses.complete(request, progress.run(), progress.toResponse(request, result));
+        consents
+            .respond(request, progress.run())
+            .orElseGet(
+                () ->
+                    serverResponses.complete(
+                        request, progress.run(), progress.toResponse(request, result)));
     String run = progress.run().id();
     boolean ended = progress.run().status().ended();
     if (!ended && request.isToolCall()) {
@@ -151,7 +162,8 @@ record McpCallExecutor(
       if (approval.isPresent() && !request.isStateless()) {
         elicited.add(approval.get().id());
         elicit(request, approval.get());
-      } else if (progress.needsPerson() && !request.awaitsTask()) {
+      } else if ((progress.needsPerson() || ConsentWait.of(run).isPresent())
+          && !request.awaitsTask()) {
         return progress;
       } else {
         Blocking.pause(POLL_INTERVAL);

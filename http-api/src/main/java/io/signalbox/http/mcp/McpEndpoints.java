@@ -10,9 +10,11 @@ import io.signalbox.protocol.mcp.McpDirectRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /**
  * Assembles the MCP server from its parts.
@@ -39,11 +41,13 @@ public record McpEndpoints(
       RunStarter starter,
       JobService jobs,
       ApprovalDecisionService decisions,
-      LongLivedConnectionLimiter streamLimiter) {
+      LongLivedConnectionLimiter streamLimiter,
+      Function<HttpRequest, String> publicUrl) {
     McpServerSessions sessions = new McpServerSessions(system, settings, timeout, heartbeat);
     McpCatalog catalog = new McpCatalog(modules, unconfiguredTools);
     McpApprovalElicitor approvals = new McpApprovalElicitor(modules, decisions);
-    McpTasks tasks = new McpTasks(modules, approvals);
+    McpConsentElicitor consents = new McpConsentElicitor(modules.runs(), publicUrl);
+    McpTasks tasks = new McpTasks(modules, approvals, consents);
     McpMethodHandler methods = new McpMethodHandler(system, federated, sessions, catalog);
     McpServerResponses serverResponses = new McpServerResponses(modules, catalog);
     McpCallHandler calls =
@@ -57,6 +61,7 @@ public record McpEndpoints(
                 sessions,
                 catalog,
                 approvals,
+                consents,
                 tasks,
                 serverResponses,
                 new McpPendingResults(modules)));
@@ -66,7 +71,7 @@ public record McpEndpoints(
             methods,
             calls,
             catalog,
-            new McpStatelessTasks(modules, tasks, approvals, serverResponses));
+            new McpStatelessTasks(modules, tasks, approvals, consents, serverResponses));
     return Stream.concat(
             new McpRoutes(
                     host,

@@ -28,16 +28,19 @@ final class McpStatelessTasks {
   private final ModuleClients modules;
   private final McpTasks tasks;
   private final McpApprovalElicitor approvals;
+  private final McpConsentElicitor consents;
   private final McpServerResponses serverResponses;
 
   McpStatelessTasks(
       ModuleClients modules,
       McpTasks tasks,
       McpApprovalElicitor approvals,
+      McpConsentElicitor consents,
       McpServerResponses serverResponses) {
     this.modules = modules;
     this.tasks = tasks;
     this.approvals = approvals;
+    this.consents = consents;
     this.serverResponses = serverResponses;
   }
 
@@ -78,7 +81,7 @@ final class McpStatelessTasks {
             approval ->
                 approval
                     .map(it -> inputRequiredTask(run, it))
-                    .orElseGet(() -> toTask(run, status(run))));
+                    .orElseGet(() -> consents.withLink(toTask(run, status(run)), call, run)));
   }
 
   private static ObjectNode inputRequiredTask(RunView run, ApprovalView approval) {

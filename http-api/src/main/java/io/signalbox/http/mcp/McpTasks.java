@@ -39,10 +39,12 @@ final class McpTasks {
 
   private final ModuleClients modules;
   private final McpApprovalElicitor approvals;
+  private final McpConsentElicitor consents;
 
-  McpTasks(ModuleClients modules, McpApprovalElicitor approvals) {
+  McpTasks(ModuleClients modules, McpApprovalElicitor approvals, McpConsentElicitor consents) {
     this.modules = modules;
     this.approvals = approvals;
+    this.consents = consents;
   }
 
   boolean handles(String method) {
@@ -74,7 +76,9 @@ final class McpTasks {
                   run ->
                       approvals
                           .findDecidableApproval(call, capabilities, run)
-                          .thenApply(approval -> toTask(run, approval.isPresent())));
+                          .thenApply(
+                              approval ->
+                                  consents.withLink(toTask(run, approval.isPresent()), call, run)));
     };
   }
 

@@ -9,11 +9,13 @@ import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.jobs.PendingCallMarker;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.util.Optional;
@@ -145,12 +147,7 @@ final class PendingJobToolCall {
                           .orElse(previous))
               .orElseGet(() -> jobs.submit(call, request, ticket, remaining));
       accept(current);
-      current
-          .waitsFor()
-          .ifPresent(
-              it ->
-                  statusMessage =
-                      "It is waiting for %s %s.".formatted(it.kind(), it.id().orElse("")));
+      current.waitsFor().ifPresent(it -> statusMessage = describe(it));
     } catch (ProblemException | RefusalException e) {
       if (ProblemMapper.toProblem(e).status() != 503) {
         throw e;
@@ -158,6 +155,17 @@ final class PendingJobToolCall {
       statusMessage = "It is waiting: " + e.getMessage();
       Blocking.pause(Duration.ofMillis(200));
     }
+  }
+
+  /** A marker's status cannot hold a link, so it names the page. The metadata has the link. */
+  private static String describe(RunView.WaitingFor wait) {
+    return wait.id()
+        .flatMap(ConsentWait::parse)
+        .map(
+            it ->
+                "It is waiting until %s is connected on the Connections page of Signalbox."
+                    .formatted(it.server()))
+        .orElse("It is waiting for %s %s.".formatted(wait.kind(), wait.id().orElse("")));
   }
 
   private JsonNode pendingResult() {

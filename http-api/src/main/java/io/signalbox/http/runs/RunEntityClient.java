@@ -146,6 +146,13 @@ public final class RunEntityClient {
         .thenCompose(stored -> askApproval(run, replyTo -> command.apply(stored, replyTo)));
   }
 
+  /** Has the run check whether it can continue. */
+  public void wake(RunId run) {
+    ClusterSharding.get(system)
+        .entityRefFor(RunCommand.KEY, run.text())
+        .tell(new RunCommand.Wake(Long.MAX_VALUE));
+  }
+
   public CompletionStage<RunView> get(RunId run) {
     return ask(run, RunCommand.Get::new);
   }

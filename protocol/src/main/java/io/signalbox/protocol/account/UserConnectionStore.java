@@ -47,6 +47,9 @@ public interface UserConnectionStore {
 
   void recordUse(ConnectionKey key);
 
+  /** Returns the loans of these connections. */
+  ConnectionLoanStore loans();
+
   /**
    * Atomically changes an encrypted value that is not a token, and returns its earlier state.
    *

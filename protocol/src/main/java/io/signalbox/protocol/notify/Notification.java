@@ -6,7 +6,8 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** A node-local request to deliver one message from the outbox through a channel. */
-public sealed interface Notification permits NotificationRequest, BudgetNotification {
+public sealed interface Notification
+    permits NotificationRequest, BudgetNotification, ConsentNotification {
   /** Returns the message's id, which is the same for every attempt. */
   String id();
 

@@ -11,6 +11,7 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.EventFilter;
@@ -874,13 +875,15 @@ public sealed interface RunEvent {
   record RunThawed(String rule, Optional<Instant> since) implements RunEvent {}
 
   /**
-   * A call was not sent and waits for a freeze to end, for capacity under a limit or, if an earlier
-   * attempt may have taken effect, for the service to recover.
+   * A call was not sent and waits for a freeze to end, for consent, for capacity under a limit or,
+   * if an earlier attempt may have taken effect, for the service to recover.
    *
    * @param attempt the number of earlier dispatches
    * @param tool together with {@code onUnknownOutcome}, as in {@link CallDispatched}
-   * @param rule {@code freeze:ID}, {@code budget:NAME} or {@link #UNKNOWN_OUTCOME_RULE}
-   * @param until the time of the next try; absent if that does not depend on time
+   * @param rule {@code freeze:ID}, {@code budget:NAME}, that of a {@link ConsentWait} or {@link
+   *     #UNKNOWN_OUTCOME_RULE}
+   * @param until the time of the next try, or the end of a wait for consent; absent if that does
+   *     not depend on time
    * @param granted for a tool call that was never sent, the rules whose approval it already has
    * @param cleared as in {@link CallDispatched}
    */
@@ -908,6 +911,9 @@ public sealed interface RunEvent {
 
     /** Returns what a call held by this rule waits for, as a kind of {@link RunView.WaitingFor}. */
     public static String kind(String rule, Optional<Instant> until) {
+      if (ConsentWait.parse(rule).isPresent()) {
+        return ConsentWait.KIND;
+      }
       return rule.equals(UNKNOWN_OUTCOME_RULE) || rule.startsWith(JOB_RULE_PREFIX)
           ? "timer"
           : until.isPresent() ? "quota" : "freeze";

@@ -113,6 +113,25 @@ public record ToolDefinition(
         connector);
   }
 
+  /** Returns a copy with the given config. */
+  public ToolDefinition withConfig(JsonNode other) {
+    return new ToolDefinition(
+        name,
+        kind,
+        description,
+        parameters,
+        result,
+        risk,
+        onUnknownOutcome,
+        timeout,
+        approvers,
+        other,
+        approval,
+        taint,
+        fuse,
+        connector);
+  }
+
   /** Returns a copy without a connector. */
   public ToolDefinition withoutConnector() {
     return new ToolDefinition(

@@ -80,6 +80,7 @@ public record RunDiagnosis(
     APPROVAL_REJECTED,
     TOOL_CHANGED,
     MISSING_SECRET,
+    CONNECTION,
     INPUT,
     CHILD_RUN,
     UNKNOWN_OUTCOME,

@@ -5,6 +5,7 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.Stored;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.account.ConnectionKey;
+import io.signalbox.protocol.account.ConnectionLoanStore;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.account.UserConnection;
 import io.signalbox.protocol.account.UserConnectionStore;
@@ -163,6 +164,11 @@ public record JdbcUserConnectionStore(
     String sql =
         "update user_connection set missing_scopes = array(select distinct unnest(missing_scopes || ?::text[]) order by 1 limit 100) where ";
     update(sql + KEY, scopes, key.tenant(), key.principal(), key.server());
+  }
+
+  @Override
+  public ConnectionLoanStore loans() {
+    return new JdbcConnectionLoanStore(database);
   }
 
   @Override

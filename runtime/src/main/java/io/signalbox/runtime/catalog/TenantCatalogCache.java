@@ -21,6 +21,7 @@ import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.TeamBudgets;
 import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.account.JdbcConnectionLoanStore;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -163,6 +164,10 @@ final class TenantCatalogCache {
         .thenApply(fresh -> cache(tenant, fresh));
   }
 
+  CompletionStage<Long> latestRevision(String tenant) {
+    return database.call(it -> versions(it, List.of(tenant)).getOrDefault(tenant, 0L));
+  }
+
   /** Reloads the catalogs that other nodes have changed. */
   CompletionStage<Void> refresh() {
     if (snapshots.isEmpty()) {
@@ -290,7 +295,9 @@ final class TenantCatalogCache {
             guardrails,
             routes,
             new TenantConnections(
-                SecretTable.load(connection, keys, tenant, secretVersions), providers)),
+                SecretTable.load(connection, keys, tenant, secretVersions),
+                providers,
+                Optional.of(JdbcConnectionLoanStore.readAccounts(connection, tenant)))),
         WorkflowAuthorTable.withAuthors(connection, tenant, scheduled),
         server);
   }

@@ -66,6 +66,12 @@ public record TenantRules(
         connections);
   }
 
+  /** Returns a copy with different secrets, providers and accounts. */
+  public TenantRules with(TenantConnections other) {
+    return new TenantRules(
+        version, tools, agents, grants, taint, limits, accessRules, guardrails, modelRoutes, other);
+  }
+
   /** Returns the check of a workflow's calls against the permissions of its author. */
   public CallDelegationCheck delegationCheck(Permissions rights, WorkflowRef workflow) {
     return new CallDelegationCheck(rights, workflow, tools, agents.keySet(), modelRoutes.keySet());

@@ -57,4 +57,9 @@ public final class TenantRulesCache {
   public CompletionStage<TenantRules> load(String tenant, long minRevision) {
     return catalogs.load(tenant, minRevision).thenApply(TenantCatalogCache.Snapshot::rules);
   }
+
+  /** Loads rules that include every change that has been committed. */
+  public CompletionStage<TenantRules> loadLatest(String tenant) {
+    return catalogs.latestRevision(tenant).thenCompose(it -> load(tenant, it));
+  }
 }

@@ -77,6 +77,8 @@ final class DiagnosisMessages {
       case TOOL_CHANGED ->
           "Review the server's new definition of the tool, and accept it only if you trust it."
               + " Then retry.";
+      case CONNECTION ->
+          "Connect the account on the console's Connections page. A waiting run then continues, and a failed one can be retried.";
       case MISSING_SECRET -> "Configure the secret, then retry.";
       case INPUT -> "Start the workflow again with an input that contains the required values.";
       case CHILD_RUN -> "Find out why the child run failed, then retry this run.";

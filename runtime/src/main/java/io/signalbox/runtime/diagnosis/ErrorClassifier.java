@@ -67,6 +67,7 @@ final class ErrorClassifier {
     return switch (code) {
       case EGRESS_DENIED -> Kind.EGRESS;
       case MODEL_REFUSED -> Kind.MODEL_REFUSAL;
+      case CONNECTION_REQUIRED -> Kind.CONNECTION;
       case SECRET_MISSING -> Kind.MISSING_SECRET;
       case RESULT_INVALID -> Kind.RESULT;
       default -> Kind.OTHER;

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.diagnosis;
 
+import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.view.RunDiagnosis.Cause;
@@ -121,6 +122,8 @@ final class WaitAnalyzer {
     }
     return switch (RunEvent.CallHeld.kind(rule, held.event().until())) {
       case "freeze" -> stuck(it.task, held.seq(), Kind.FROZEN, held.event().why(), held.at());
+      case ConsentWait.KIND ->
+          stuck(it.task, held.seq(), Kind.CONNECTION, held.event().why(), held.at());
       case "quota" -> waiting(it.task, held.seq(), Kind.BUDGET, held.event().why(), held.at());
       default ->
           waiting(

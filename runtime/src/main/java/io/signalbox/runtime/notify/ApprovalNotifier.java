@@ -1,5 +1,6 @@
 package io.signalbox.runtime.notify;
 
+import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.notify.ApprovalLinkCommand;
 import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest.DeliveryResult;
@@ -171,7 +172,10 @@ public final class ApprovalNotifier {
         .warn(
             "{} for {} through {} (attempt {}): {}",
             exhausted ? "Giving up on the notification" : "Will retry the notification",
-            due.notice().map(it -> "budget " + it.budget()).orElse("approval " + due.approvalId()),
+            due.notice()
+                .map(it -> "budget " + it.budget())
+                .or(() -> due.consent().map(ConsentWait::rule))
+                .orElse("approval " + due.approvalId()),
             due.channelName(),
             due.attempts(),
             reason);

@@ -3,6 +3,7 @@ package io.signalbox.runtime.notify;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.approval.NotificationChannel;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.notify.NotificationRequest.Topic;
@@ -31,6 +32,7 @@ final class NotificationOutbox {
    *
    * @param what the topic, if the notification is about an approval
    * @param notice the notice, if it is about a budget
+   * @param consent the awaited consent, if it is about a connection
    */
   record Due(
       String tenant,
@@ -41,6 +43,7 @@ final class NotificationOutbox {
       String recipient,
       Optional<Topic> what,
       Optional<BudgetNotice> notice,
+      Optional<ConsentWait> consent,
       int attempts,
       Optional<ApprovalView> approval,
       Optional<NotificationChannel> channel,
@@ -151,7 +154,7 @@ final class NotificationOutbox {
                (tenant, id, kind, attempts, reason, run, target, source, event_id, body)
         select tenant, gen_random_uuid()::text, 'notification', attempts, reason, run, channel,
                'urn:signalbox:notification', id,
-               json_build_object(case what when 'budget' then 'notice' else 'approval' end,
+               json_build_object(case when notice is not null then 'notice' else 'approval' end,
                                  coalesce(notice, to_json(approval)), 'channel', channel,
                                  'recipient', recipient, 'what', what)
           from gone
@@ -186,6 +189,7 @@ final class NotificationOutbox {
   }
 
   private static Due readDue(ResultSet row) throws SQLException {
+    boolean isConsent = row.getString("what").equals(ConsentWait.KIND);
     return new Due(
         row.getString("tenant"),
         row.getString("id"),
@@ -194,9 +198,10 @@ final class NotificationOutbox {
         row.getString("channel"),
         row.getString("recipient"),
         Optional.of(row.getString("what"))
-            .filter(it -> !it.equals("budget"))
+            .filter(it -> !it.equals("budget") && !isConsent)
             .map(it -> Topic.valueOf(it.toUpperCase(Locale.ROOT))),
-        read(row.getString("notice"), BudgetNotice.class),
+        isConsent ? Optional.empty() : read(row.getString("notice"), BudgetNotice.class),
+        isConsent ? read(row.getString("notice"), ConsentWait.class) : Optional.empty(),
         row.getInt("attempts"),
         read(row.getString("approval_body"), ApprovalView.class),
         read(row.getString("channel_body"), NotificationChannel.class),

@@ -1,9 +1,11 @@
 package io.signalbox.runtime.notify;
 
+import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.approval.NotificationChannel;
 import io.signalbox.protocol.approval.NotificationChannel.Kind;
 import io.signalbox.protocol.approval.NotificationChannel.Person;
 import io.signalbox.protocol.notify.BudgetNotification;
+import io.signalbox.protocol.notify.ConsentNotification;
 import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest;
 import io.signalbox.protocol.notify.NotificationRequest.DeliveryResult;
@@ -69,6 +71,9 @@ final class NotificationPreparer {
                   reports))
           : Optional.empty();
     }
+    if (due.consent().isPresent()) {
+      return toConsentRequest(connection, due, due.consent().get(), now);
+    }
     if (due.approval().isEmpty()) {
       // Its run has been deleted.
       NotificationOutbox.markDone(connection, due.tenant(), due.id(), Optional.empty());
@@ -108,6 +113,25 @@ final class NotificationPreparer {
             due.asked(),
             now.plus(settings.lease()),
             reports));
+  }
+
+  private Optional<Notification> toConsentRequest(
+      Connection connection, NotificationOutbox.Due due, ConsentWait consent, Instant now)
+      throws SQLException {
+    NotificationChannel channel = due.channel().orElseThrow();
+    return hasRecipient(connection, due, channel)
+        ? Optional.of(
+            new ConsentNotification(
+                due.id(),
+                due.tenant(),
+                channel,
+                person(channel, due.recipient()),
+                consent,
+                due.run(),
+                consent.link(due.tenant(), settings.publicUrl()),
+                now.plus(settings.lease()),
+                reports))
+        : Optional.empty();
   }
 
   /**

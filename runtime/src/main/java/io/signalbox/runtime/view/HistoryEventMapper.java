@@ -2,6 +2,7 @@ package io.signalbox.runtime.view;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.job.JobRequest;
@@ -63,6 +64,9 @@ public final class HistoryEventMapper {
           .or(() -> call.tool().map(ToolDefinition::risk))
           .ifPresent(risk -> tool.put("risk", risk.text()));
       data.remove("risk");
+      call.tool()
+          .map(it -> it.config().get(ActingAccount.FIELD))
+          .ifPresent(it -> data.set(ActingAccount.FIELD, it));
     }
     if (event instanceof RunEvent.RunStarted started && started.inherited().isPresent()) {
       InheritedCalls inherited = started.inherited().get();

@@ -1,12 +1,15 @@
 package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.storage.BulkRows;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,6 +20,7 @@ import java.util.Optional;
 final class NotificationProjection {
   private final BulkRows due = new BulkRows(6);
   private final BulkRows closed = new BulkRows(2);
+  private final BulkRows consents = new BulkRows(5);
 
   /**
    * Applies one event batch of a run. The {@code before} and {@code after} arguments are the run's
@@ -39,6 +43,17 @@ final class NotificationProjection {
                     .orElse(List.of()),
                 "escalated",
                 it.step());
+        case RunEvent.CallHeld it
+            when after.row().filter(row -> waitsUnattended(row, it)).isPresent() ->
+            ConsentWait.parse(it.rule())
+                .ifPresent(
+                    wait ->
+                        consents.add(
+                            run.tenant(),
+                            run.id(),
+                            wait.server(),
+                            wait.principal(),
+                            LocalDate.ofInstant(batch.at(), ZoneOffset.UTC).toString()));
         default -> {} // Other events cause no notification.
       }
     }
@@ -49,6 +64,15 @@ final class NotificationProjection {
         closed.add(run.tenant(), view.id());
       }
     }
+  }
+
+  /** Returns whether the hold outlasted its batch, in a run whose caller is not told directly. */
+  private static boolean waitsUnattended(RunViewRow row, RunEvent.CallHeld held) {
+    return !ConsentWait.isDirectCall(row.workflow())
+        && Optional.ofNullable(row.open().get(held.id()))
+            .flatMap(RunViewRow.Open::hold)
+            .flatMap(RunViewRow.Hold::approval)
+            .equals(Optional.of(held.rule()));
   }
 
   private void add(RunId run, String approval, List<String> channels, String topic, int step) {
@@ -64,6 +88,24 @@ final class NotificationProjection {
         insert into notification (tenant, run, approval, channel, what, step)
         select tenant, run, approval, channel, what, cast(step as integer)
         from %s as row (tenant, run, approval, channel, what, step)
+        on conflict do nothing
+        """);
+    // However many runs wait for one consent, each channel that lists the person says so once a
+    // day.
+    consents.execute(
+        connection,
+        """
+        insert into notification (tenant, run, approval, channel, recipient, what, notice)
+        select w.tenant, w.run, concat_ws(' ', w.server, w.principal, w.day, extract(epoch from u.connected_at)),
+          c.name, person ->> 'address', 'connection',
+          json_build_object('server', w.server, 'principal', w.principal)
+        from %s as w (tenant, run, server, principal, day)
+        left join user_connection u using (tenant, principal, server)
+        cross join lateral (
+          select distinct on (name) name, body from resource r
+          where r.tenant = w.tenant and r.kind = 'channel' and r.deleted_at is null
+          order by name, ordinal desc) c
+        join json_array_elements(c.body -> 'people') person on person ->> 'principal' = w.principal
         on conflict do nothing
         """);
     closed.execute(

@@ -5,6 +5,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import java.time.Instant;
@@ -104,5 +105,11 @@ public record RunViewRow(
     return (run.id() + " " + workflow.namespace() + "/" + workflow.name() + " " + labelValues)
         .strip()
         .toLowerCase(Locale.ROOT);
+  }
+
+  boolean awaitsConsent() {
+    return open.values().stream()
+        .flatMap(it -> it.hold().stream())
+        .anyMatch(it -> it.kind().equals(ConsentWait.KIND));
   }
 }

@@ -187,7 +187,10 @@ final class ViewSlice {
   void store(Connection connection, ContentKeyStore keys) throws SQLException {
     subscriptions.store(connection);
     new RunViewTables(connection).store(runRows);
-    new WakeTableWriter(connection).store(wakes.values());
+    var wakeTable = new WakeTableWriter(connection);
+    wakeTable.store(wakes.values());
+    wakeTable.pingIfAwaitingConsent(
+        runs.values().stream().flatMap(it -> it.row().stream()).toList());
     failures.store(connection);
     spending.store(connection);
     lostCalls.store(connection, keys);

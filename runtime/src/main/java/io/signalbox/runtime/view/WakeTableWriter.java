@@ -1,10 +1,12 @@
 package io.signalbox.runtime.view;
 
 import io.signalbox.runtime.storage.BulkRows;
+import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.view.WakeProjection.Wake;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
+import java.util.List;
 
 /** Keeps the wake-up table in line with the journal. */
 final class WakeTableWriter {
@@ -39,5 +41,19 @@ final class WakeTableWriter {
         connection,
         "delete from wake where (kind, entity_id) in (select kind, entity_id from %s"
             + " as row (kind, entity_id))");
+  }
+
+  /**
+   * Pings the runs that wait for consent, because one that preceded this batch woke none of them.
+   */
+  void pingIfAwaitingConsent(Collection<RunViewRow> runs) throws SQLException {
+    List<String> ids =
+        runs.stream().filter(RunViewRow::awaitsConsent).map(it -> it.run().text()).toList();
+    if (!ids.isEmpty()) {
+      Sql.update(
+          connection,
+          "update wake set next_check = now() where kind = 'run' and entity_id = any (?)",
+          ids);
+    }
   }
 }

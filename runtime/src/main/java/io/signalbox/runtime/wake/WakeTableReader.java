@@ -11,11 +11,12 @@ import java.util.List;
 
 /** The wake-up service's queries on the wake-up table. */
 final class WakeTableReader {
+  // A run that waits for consent is also pinged before it is due, which must not delay its timers.
   private static final String POSTPONE =
       """
       update wake w set attempts = w.attempts + 1,
-        next_check = now() + make_interval(secs =>
-          least(?, ? * power(2, least(w.attempts, 30))) * (1 + random() / 5))
+        next_check = least(case when w.due > now() then w.due end, now() + make_interval(secs =>
+          least(?, ? * power(2, least(w.attempts, 30))) * (1 + random() / 5)))
       from due
       where w.kind = due.kind and w.entity_id = due.entity_id
       returning w.kind, w.entity_id, w.seen_at

@@ -12,6 +12,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.account.ConnectionKey;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.account.UserConnectionStore;
@@ -46,9 +47,24 @@ public final class UserCredentials {
   /** Returns the credential of a call, unless all callers of its tool share one. */
   public Optional<UserCredential> find(Perform call) throws CallException {
     Optional<ConnectionTarget> target = call.tool().flatMap(ConnectionTarget::of);
-    return target.isEmpty()
-        ? Optional.empty()
-        : Optional.of(find(call.run().tenant(), call.owner(), target.get()));
+    if (target.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<ActingAccount> acting = call.tool().flatMap(ActingAccount::of);
+    if (acting.isEmpty()) {
+      return Optional.of(find(call.run().tenant(), call.owner(), target.get()));
+    }
+    // The run selected the account from cached rules, and an approval may have named it.
+    var key = new ConnectionKey(call.run().tenant(), acting.get().principal(), target.get().name());
+    Stored stored = load(key, target.get());
+    if (acting
+        .get()
+        .consent()
+        .filter(it -> it.connection().equals(stored.connection().id()))
+        .isEmpty()) {
+      throw consentRequired(key, "has changed");
+    }
+    return Optional.of(use(stored, target.get()));
   }
 
   /** Returns the credential of a request that belongs to no run. */
@@ -75,13 +91,16 @@ public final class UserCredentials {
     if (!target.needsConnection()) {
       return open(new UserCredential.Account(key, owner, "", target), Optional.empty());
     }
-    Stored stored = load(key, target);
+    return use(load(key, target), target);
+  }
+
+  private UserCredential use(Stored stored, ConnectionTarget target) throws CallException {
     if (stored
         .connection()
         .lastUsedAt()
         .filter(Instant.now().minus(USE_PRECISION)::isBefore)
         .isEmpty()) {
-      update(it -> it.recordUse(key));
+      update(it -> it.recordUse(stored.connection().key()));
     }
     return open(stored, target);
   }

@@ -61,7 +61,7 @@ public record UserConnectionRoutes(
   }
 
   /** No role is needed, but a credential with scopes must include the permission. */
-  private static HttpEndpoint own(String action, HttpEndpoint endpoint) {
+  static HttpEndpoint own(String action, HttpEndpoint endpoint) {
     return endpoint.requiresPermission("connection:" + action).ownWithoutPermission();
   }
 
@@ -173,7 +173,7 @@ public record UserConnectionRoutes(
         connections.store().assertionKeys(call.query("tenant").orElse("default")));
   }
 
-  private static ConnectionKey keyOf(ApiCall call) {
+  static ConnectionKey keyOf(ApiCall call) {
     return new ConnectionKey(call.tenant(), call.caller().id(), call.path("server"));
   }
 

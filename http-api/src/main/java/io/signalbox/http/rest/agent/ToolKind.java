@@ -12,6 +12,7 @@ import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.catalog.CatalogCommand;
@@ -151,6 +152,9 @@ public record ToolKind(ToolSources sources, ToolHealth.Source health, SecretUseC
       if (configFields.any(field).isPresent()) {
         configFields.addError(field, "is not supported by tools; " + CREDENTIAL_REMEDY);
       }
+    }
+    if (isPersonal && configFields.any(ActingAccount.FIELD).isPresent()) {
+      configFields.addError(ActingAccount.FIELD, "is set by the gateway for each call; remove it");
     }
     validateCredential(configFields, kind);
     if (kind.equals("sql")) {

@@ -1,6 +1,7 @@
 package io.signalbox.http.rest.approval;
 
 import io.signalbox.http.core.ApiResponse;
+import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.notify.ApprovalLinkCommand.Reply;
 import io.signalbox.protocol.run.ApprovalText;
 import io.signalbox.protocol.run.ApprovalView;
@@ -44,6 +45,7 @@ public final class ApprovalLinkPage {
     view.tool().ifPresent(it -> appendEntry(body, "Tool", it));
     view.risk().ifPresent(it -> appendEntry(body, "Risk", it));
     appendEntry(body, "Requested by", view.requestedBy());
+    ActingAccount.of(view).ifPresent(it -> appendEntry(body, "Account", it.describe()));
     String agent = view.details().path("agent").asText("");
     if (!agent.isEmpty()) {
       appendEntry(body, "Agent", agent);

@@ -17,6 +17,7 @@ import io.signalbox.http.runs.RunIds;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.support.json.JsonFieldReader;
@@ -116,7 +117,8 @@ public final class RunRoutes {
     Optional<String> hidden = QueryParameters.choice(call, "hidden", List.of("true", "false"));
     Optional<String> trials = QueryParameters.choice(call, "trials", List.of("true", "false"));
     Optional<String> waitingFor =
-        QueryParameters.choice(call, "waitingFor", List.of("approval", "outcome"));
+        QueryParameters.choice(
+            call, "waitingFor", List.of("approval", "outcome", ConsentWait.KIND));
     Optional<Instant> from = QueryParameters.time(call, "from");
     Optional<Instant> to = QueryParameters.time(call, "to");
     Optional<String> label =

@@ -3,6 +3,7 @@ package io.signalbox.runtime.audit.entry;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.local.LocalCallFacts;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
@@ -237,6 +238,11 @@ public final class AuditEntryExtractor {
       if (event.path(inner).isObject()) {
         detail.set(inner, event.path(inner));
       }
+    }
+    JsonNode config = event.at("/tool/config");
+    if (config.has(ActingAccount.FIELD)) {
+      detail.set(ActingAccount.FIELD, config.get(ActingAccount.FIELD));
+      Optional.ofNullable(config.get("pin")).ifPresent(it -> detail.set("pin", it));
     }
     if (event.at("/outcome/detail").isTextual()) {
       detail.put("why", truncate(event.at("/outcome/detail").textValue()));

@@ -113,7 +113,13 @@ public final class RunEffectDeriver {
                               ? ModelCallHandler.executorArguments(dispatched, after, rules)
                               : AgentSearchArguments.of(dispatched, after),
                           dispatched.kind() == CallKind.TOOL
-                              ? Optional.ofNullable(after.tools().get(dispatched.target()))
+                              // Two calls of one tool in a batch can have different accounts.
+                              ? dispatched
+                                  .tool()
+                                  .or(
+                                      () ->
+                                          Optional.ofNullable(
+                                              after.tools().get(dispatched.target())))
                               : Optional.empty(),
                           dispatched.leaseUntil())
                       .withOwner(owner(after, dispatched.id()))

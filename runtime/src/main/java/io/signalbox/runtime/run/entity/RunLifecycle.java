@@ -8,10 +8,12 @@ import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.run.entity.RunEntity.PersistedRun;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.RunViews;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.persistence.typed.javadsl.EffectFactories;
 import org.apache.pekko.persistence.typed.javadsl.ReplyEffect;
@@ -26,6 +28,7 @@ final class RunLifecycle {
 
   private final RunId run;
   private final RunDependencies dependencies;
+  private final ActorContext<RunCommand> context;
   private final TimerScheduler<RunCommand> timers;
   private final EffectFactories<JournalRow<RunEventBatch>, PersistedRun> pekkoEffects;
   private final EffectDispatcher dispatcher;
@@ -43,6 +46,7 @@ final class RunLifecycle {
 
   RunLifecycle(RunEntityComponents components, BatchPipeline pipeline) {
     this.run = components.run;
+    this.context = components.context;
     this.dependencies = components.dependencies;
     this.timers = components.timers;
     this.pekkoEffects = components.pekkoEffects;
@@ -94,6 +98,13 @@ final class RunLifecycle {
         effectRepeater.repeatAll(dependencies.tenantRules().current(run.tenant()), state);
       }
       queue.add(new RunInput.Tick());
+      if (RunViews.awaitsConsent(state)) {
+        // This node's rules may not have the consent yet. A failed read is left to the next
+        // wake-up.
+        context.pipeToSelf(
+            dependencies.tenantRules().loadLatest(run.tenant()),
+            (_, _) -> new InternalRunCommand.TimerDue());
+      }
     }
   }
 

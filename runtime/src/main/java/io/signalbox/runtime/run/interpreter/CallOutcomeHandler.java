@@ -89,7 +89,8 @@ record CallOutcomeHandler(
       case Outcome.Failed failure
           when current
               && call.stage() == Stage.SENT
-              && recorder.holdIfLimited(execution, call, failure) -> {}
+              && (recorder.holdIfLimited(execution, call, failure)
+                  || recorder.consents().holdIfRejected(execution, call, failure)) -> {}
       case Outcome.Failed failure when current && call.stage() == Stage.SENT ->
           errorResponses.onFailure(execution, call, failure, "answer");
       case Outcome.Unknown unknown when current && call.stage() == Stage.SENT ->

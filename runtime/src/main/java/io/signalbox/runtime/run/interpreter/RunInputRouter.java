@@ -110,7 +110,14 @@ record RunInputRouter(
 
     var heldCalls =
         new HeldCallHandler(
-            context, policies, recorder, refuser, unknownOutcomes, toolCalls, jobToolCalls);
+            context,
+            policies,
+            recorder,
+            refuser,
+            settler,
+            unknownOutcomes,
+            toolCalls,
+            jobToolCalls);
     var guards =
         new GuardrailHoldHandler(
             context,

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.state;
 
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
@@ -220,6 +221,7 @@ public final class RunViews {
    */
   public static Optional<Instant> nextWakeUp(
       RunState state, Instant now, Duration recheckInterval) {
+
     Optional<Instant> nextTimer = DueTimes.nextDueTime(state);
     boolean expectsInput =
         status(state) == RunStatus.RUNNING
@@ -229,6 +231,17 @@ public final class RunViews {
     return expectsInput
         ? nextTimer.filter(at -> at.isBefore(later)).or(() -> Optional.of(later))
         : nextTimer;
+  }
+
+  /** Returns whether the run would continue if an account were connected. */
+  public static boolean awaitsConsent(RunState state) {
+    return state.phase() instanceof RunPhase.Running
+        && state.index().externalWaits() > 0
+        && state.index().runnable().stream()
+            .anyMatch(
+                id ->
+                    state.get(id).work() instanceof TaskState.Held held
+                        && ConsentWait.parse(held.rule()).isPresent());
   }
 
   public static Optional<ApprovalView> approval(RunId run, RunState state, String id) {

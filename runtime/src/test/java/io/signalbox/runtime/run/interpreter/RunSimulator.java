@@ -68,6 +68,7 @@ public final class RunSimulator {
   private final Map<String, ToolDefinition> tools = new HashMap<>();
   private final Map<String, AgentDefinition> agents = new HashMap<>();
   TenantLimits limits = TenantLimits.NONE;
+  TenantConnections connections = TenantConnections.NONE;
   int turnsPerInput = 100;
   private final Map<String, Guardrail> guardrails = new HashMap<>();
   private final Map<String, StandingGrant> grants = new HashMap<>();
@@ -266,7 +267,7 @@ public final class RunSimulator {
         authority,
         guardrails,
         Map.of(),
-        TenantConnections.NONE);
+        connections);
   }
 
   JsonNode source() {

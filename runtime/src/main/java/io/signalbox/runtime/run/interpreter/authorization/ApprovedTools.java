@@ -2,11 +2,14 @@ package io.signalbox.runtime.run.interpreter.authorization;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.ToolDigests;
 import io.signalbox.runtime.policy.PolicyDecision;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Binds an approval to what its tool did when the approval was requested, so that replacing the
@@ -18,9 +21,10 @@ public final class ApprovedTools {
 
   private ApprovedTools() {}
 
-  /** Records the tool in the details of an approval. */
+  /** Records the tool and its account in the details of an approval. */
   public static void recordIn(ObjectNode details, ToolDefinition tool) {
     details.put(DIGEST, ToolDigests.of(tool));
+    ActingAccount.of(tool).ifPresent(it -> details.set(ActingAccount.FIELD, Json.tree(it)));
   }
 
   /** Returns whether the approval was requested for a tool that did something else. */
@@ -41,5 +45,20 @@ public final class ApprovedTools {
             + tool
             + " changed while this call waited, so it was not sent; check the tool and request the call again",
         List.of());
+  }
+
+  /** Returns the refusal of a call whose approval named another account than the current one. */
+  public static Optional<PolicyDecision.Refused> checkAccount(
+      Optional<ActingAccount> approved, Optional<ActingAccount> current) {
+    return approved
+        .filter(it -> current.filter(now -> !now.continues(it)).isPresent())
+        .map(
+            it ->
+                new PolicyDecision.Refused(
+                    "account-changed",
+                    "the call was approved for "
+                        + it.describe()
+                        + ", but that connection has ended or changed, so it was not sent; request the call again",
+                    List.of()));
   }
 }

@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.interpreter.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.freeze.Freeze;
@@ -35,6 +36,11 @@ public record CallRecorder(DecisionContext context) {
   /** The interval at which a call checks whether a budget that never resets has been raised. */
   private static final Duration DEFAULT_DELAY = Duration.ofSeconds(60);
 
+  /** Returns the recorder of the waits for consent. */
+  public ConsentHoldRecorder consents() {
+    return new ConsentHoldRecorder(context);
+  }
+
   /** Sends the same call again under its key. */
   public void resend(TaskExecution execution, TaskState.Calling call, String reason) {
     resend(execution, call, reason, Optional.empty());
@@ -43,6 +49,9 @@ public record CallRecorder(DecisionContext context) {
   /** Sends the call again, and records the code of the reason. */
   public void resend(
       TaskExecution execution, TaskState.Calling call, String reason, Optional<String> code) {
+    if (consents().holdIfOutdated(execution, call)) {
+      return;
+    }
     context.record(
         new RunEvent.CallDispatched(
             execution.id(),
@@ -177,9 +186,12 @@ public record CallRecorder(DecisionContext context) {
     return freeze.scope() + " is frozen: " + freeze.reason();
   }
 
-  /** Omits a definition that the run has already recorded. */
+  /** Omits a definition that the run has already recorded, unless it names the call's account. */
   Optional<ToolDefinition> unlessRecorded(Optional<ToolDefinition> tool) {
-    return tool.filter(current -> !current.equals(context.state().tools().get(current.name())));
+    return tool.filter(
+        current ->
+            current.config().has(ActingAccount.FIELD)
+                || !current.equals(context.state().tools().get(current.name())));
   }
 
   /** Holds the same call in a fork of the run, under the given key. */

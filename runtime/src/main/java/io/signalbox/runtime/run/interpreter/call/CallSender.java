@@ -7,6 +7,7 @@ import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
 import io.signalbox.runtime.run.interpreter.agent.MemoryScopeResolver;
+import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -19,11 +20,13 @@ import java.util.Set;
  */
 public record CallSender(
     DecisionContext context, CallRecorder recorder, AbandonedCallResumer resumedCalls) {
-  /** Sends a tool call. If a freeze holds it, it keeps the approvals that it was granted. */
+  /** Sends a tool call. If it is held, it keeps the approvals that it was granted. */
   public void dispatchToExecutor(
-      TaskExecution execution, ToolDefinition tool, JsonNode arguments, Set<String> granted) {
+      TaskExecution execution, ToolDefinition defined, JsonNode arguments, Set<String> granted) {
+    ToolDefinition tool = new AccountSelector(context, execution).bind(defined);
     if (resumedCalls.tryResume(execution, CallKind.TOOL, tool.name(), arguments)
-        || recorder.holdIfFrozen(execution, tool, arguments, granted)) {
+        || recorder.holdIfFrozen(execution, tool, arguments, granted)
+        || recorder.consents().holdIfUnconnected(execution, tool, arguments, granted)) {
       return;
     }
     dispatch(

@@ -10,6 +10,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.CallEventApplier;
@@ -57,8 +58,14 @@ public record UnknownOutcomeHandler(
       Duration delay) {
     // Attempts that found the service unavailable had no effect and do not count.
     int attempts = reliesOnKey(call) ? call.doubts() + 1 : call.attempt();
+    // A probe under another account would not find the call's effect.
+    boolean cannotProbe =
+        call.onUnknownOutcome() == OnUnknownOutcome.PROBE
+            && call.tool().filter(new AccountSelector(context, execution)::hasChanged).isPresent();
     OnUnknownOutcome policy =
-        attempts < context.bounds().attempts() ? call.onUnknownOutcome() : OnUnknownOutcome.ASK;
+        attempts < context.bounds().attempts() && !cannotProbe
+            ? call.onUnknownOutcome()
+            : OnUnknownOutcome.ASK;
     context.record(
         new RunEvent.CallUnknown(
             execution.id(), execution.task(), call.key(), policy, reason, code.asField()));

@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.interpreter.hold;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Vote;
 import io.signalbox.runtime.definition.JsonHashes;
@@ -11,6 +12,7 @@ import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
 import io.signalbox.runtime.run.interpreter.authorization.LocalCallHandler;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.call.CallRefuser;
+import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
 import io.signalbox.runtime.run.interpreter.tool.ToolCallHandler;
@@ -62,6 +64,13 @@ public record ApprovalHandler(
 
   private void continueHeldCall(TaskExecution execution, ApprovalView approval) {
     Optional<GuardrailHold> hold = GuardrailHold.find(approval);
+    Optional<PolicyDecision.Refused> voided =
+        checkAccount(execution, approval)
+            .filter(_ -> hold.flatMap(GuardrailHold::result).isEmpty());
+    if (voided.isPresent() && approval.status().equals("approved")) {
+      refuser.refuse(execution, voided.get());
+      return;
+    }
     if (hold.isPresent() && approval.status().equals("approved")) {
       guards.release(execution, approval, hold.get());
       return;
@@ -90,5 +99,15 @@ public record ApprovalHandler(
           toolCalls.hold(execution, heldAgain, arguments, granted);
       case PolicyDecision.Refused refusal -> refuser.refuse(execution, refusal);
     }
+  }
+
+  private Optional<PolicyDecision.Refused> checkAccount(
+      TaskExecution execution, ApprovalView approval) {
+    return ApprovedTools.checkAccount(
+        ActingAccount.of(approval),
+        approval
+            .tool()
+            .flatMap(context.rules()::tool)
+            .flatMap(new AccountSelector(context, execution)::select));
   }
 }

@@ -23,6 +23,7 @@ import io.signalbox.runtime.run.interpreter.call.CallFinder;
 import io.signalbox.runtime.run.interpreter.call.CallRecorder;
 import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.call.CallSender;
+import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.interpreter.tool.BuiltInToolCalls;
@@ -157,7 +158,7 @@ public record GuardrailHoldHandler(
                     kind,
                     target,
                     it,
-                    tool,
+                    tool.map(new AccountSelector(context, execution)::bind),
                     held.onUnknownOutcome(),
                     Optional.of(approval.id())));
   }

@@ -1,14 +1,20 @@
 package io.signalbox.runtime.run.interpreter.hold;
 
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.account.ActingAccount;
+import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.call.CallRecorder;
 import io.signalbox.runtime.run.interpreter.call.CallRefuser;
+import io.signalbox.runtime.run.interpreter.call.CallSettler;
 import io.signalbox.runtime.run.interpreter.call.UnknownOutcomeHandler;
+import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.interpreter.tool.JobToolCallHandler;
@@ -20,12 +26,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Releases a held call when its freeze has ended or its limit has capacity. */
+/**
+ * Releases a held call when its freeze has ended, its limit has capacity or its account is
+ * connected.
+ */
 public record HeldCallHandler(
     DecisionContext context,
     ToolCallAuthorizer policies,
     CallRecorder recorder,
     CallRefuser refuser,
+    CallSettler settler,
     UnknownOutcomeHandler unknownOutcomes,
     ToolCallHandler toolCalls,
     JobToolCallHandler jobToolCalls) {
@@ -96,7 +106,14 @@ public record HeldCallHandler(
     }
     boolean early = call.until().map(at -> at.isAfter(context.now())).orElse(false);
     String agent = FreezeRules.requestingAgent(execution);
-    if (early) {
+    boolean awaitedConsent = ConsentWait.parse(call.rule()).isPresent();
+    if (awaitedConsent && stillAwaitsConsent(execution, call)) {
+      if (!early) {
+        giveUp(execution, call);
+      }
+      return;
+    }
+    if (early && !awaitedConsent) {
       return;
     }
     Optional<Freeze> freeze =
@@ -107,20 +124,68 @@ public record HeldCallHandler(
       }
       return;
     }
-    if (call.kind() == CallKind.TOOL && !stillAllowed(execution, call)) {
+    if (call.kind() == CallKind.TOOL
+        && !(mayUseAccount(execution, call) && stillAllowed(execution, call))) {
       return;
     }
     if (unknownOutcomes.applyPolicyToHeld(execution, call)) {
       return;
     }
-    // A changed tool is called with its new definition, unless the old one may have taken effect.
     Optional<ToolDefinition> tool =
-        call.doubts() > 0
-            ? call.tool()
-            : call.tool().map(it -> context.rules().tools().getOrDefault(it.name(), it));
+        toolToSend(call).map(new AccountSelector(context, execution)::bind);
     recorder.resend(
         execution,
         CallEventApplier.asCalling(call).withTool(tool),
         "it is no longer held by " + call.rule());
+  }
+
+  /** A changed tool is called with its new definition, unless the old one may have taken effect. */
+  private Optional<ToolDefinition> toolToSend(TaskState.Held call) {
+    return call.doubts() > 0
+        ? call.tool()
+        : call.tool().map(it -> context.rules().tools().getOrDefault(it.name(), it));
+  }
+
+  private Optional<ActingAccount> currentAccount(TaskExecution execution, TaskState.Held call) {
+    return toolToSend(call).flatMap(new AccountSelector(context, execution)::select);
+  }
+
+  /** A consent that the server rejected can still look valid, so only a newer one ends the wait. */
+  private boolean stillAwaitsConsent(TaskExecution execution, TaskState.Held call) {
+    Optional<ActingAccount> earlier = call.tool().flatMap(ActingAccount::of);
+    return currentAccount(execution, call)
+        .flatMap(
+            now ->
+                earlier
+                    .filter(now::hasSameConsent)
+                    .filter(it -> now.needsConsent() || !it.needsConsent()))
+        .isPresent();
+  }
+
+  private void giveUp(TaskExecution execution, TaskState.Held call) {
+    String reason = "the account was not connected in time; " + call.why();
+    if (call.doubts() > 0) {
+      recorder.referToPerson(execution, call.key(), CallRecorder.EARLIER_ATTEMPT_PREFIX + reason);
+    } else {
+      var failure = new Outcome.Failed("authentication", 401, reason, Optional.empty());
+      settler.settle(
+          execution, call.key(), failure.withCode(ErrorCode.CONNECTION_REQUIRED), "policy");
+    }
+  }
+
+  /** A call keeps its account once it is approved or may have taken effect. */
+  private boolean mayUseAccount(TaskExecution execution, TaskState.Held call) {
+    if (call.doubts() > 0
+        && call.tool().filter(new AccountSelector(context, execution)::hasChanged).isPresent()) {
+      recorder.referToPerson(
+          execution, call.key(), CallRecorder.EARLIER_ATTEMPT_PREFIX + "its account has changed");
+      return false;
+    }
+    Optional<PolicyDecision.Refused> refusal =
+        ApprovedTools.checkAccount(
+            call.tool().flatMap(ActingAccount::of).filter(it -> !it.approvedBy().isEmpty()),
+            currentAccount(execution, call));
+    refusal.ifPresent(it -> refuser.refuse(execution, it));
+    return refusal.isEmpty();
   }
 }

@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.interpreter.tool;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -16,6 +17,7 @@ import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.call.CallSender;
 import io.signalbox.runtime.run.interpreter.call.ChildRunHandler;
+import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.job.JobToolDetails;
 import io.signalbox.runtime.run.state.JobEventApplier;
@@ -95,6 +97,13 @@ public record ToolCallHandler(
       }
       return;
     }
+    ToolDefinition bound = new AccountSelector(context, execution).bind(tool);
+    // Consent comes first, so that the approval can name the account.
+    if (ActingAccount.of(bound).isPresent()
+        && isDecidedAlikeLater(execution, held, arguments, granted)
+        && calls.recorder().consents().holdIfUnconnected(execution, bound, arguments, granted)) {
+      return;
+    }
     List<PolicyCheckResult.RequireApproval> sameApprovers =
         held.approvals().stream().filter(it -> it.approvers().equals(first.approvers())).toList();
     ObjectNode details = Json.object();
@@ -102,7 +111,15 @@ public record ToolCallHandler(
         .findOutdated(agent, tool, arguments)
         .forEach(it -> details.withArrayProperty("outdatedGrants").add(it));
     approvalRequests.requestForCall(
-        execution, tool, arguments, agent, sameApprovers, granted, details);
+        execution, bound, arguments, agent, sameApprovers, granted, details);
+  }
+
+  /** A later decision does not know what an agent had read, so it could omit an approval. */
+  private boolean isDecidedAlikeLater(
+      TaskExecution execution, PolicyDecision.Held held, JsonNode arguments, Set<String> granted) {
+    return policies.decideAgain(execution, held.tool().name(), arguments, granted)
+            instanceof PolicyDecision.Held later
+        && later.approvals().equals(held.approvals());
   }
 
   /** Starts the child run that a job's call stands for, and returns whether there is one. */

@@ -1,0 +1,78 @@
+import { useSuspenseQuery } from '@tanstack/react-query'
+import { Suspense, useEffect } from 'react'
+import { gateway, read, unwrap } from '../api/gateway'
+import { PREFIX } from '../api/prefix'
+import { useViewer } from '../api/viewer'
+import { name } from '../pages/decision'
+import { ExternalLink } from '../ui/Button'
+import { DialogButton } from '../ui/DialogForm'
+import { FormDialog } from '../ui/Form'
+import { Notice } from '../ui/Notice'
+import { Page } from '../ui/Shell'
+import { StatusBadge } from '../ui/StatusBadge'
+import { Card } from '../ui/Table'
+import { timestamp } from '../ui/time'
+import { joinWords } from '../workflow/names'
+import { ConnectButton, needsConsent, type Connection } from './ConnectButton'
+import { parseContinuation } from './consent'
+import { LoanForm, LoanTable } from './Loans'
+import { WaitingRuns } from './WaitingRuns'
+
+const BADGES = {
+  missing: { state: 'ahead', word: 'Not connected' },
+  connected: { state: 'done', word: 'Connected' },
+  expired: { state: 'caution', word: 'Expired' },
+} as const
+
+export default function ConnectionsPage() {
+  const connections = useSuspenseQuery(read('/v1/me/connections')).data.items
+  const search = new URLSearchParams(location.search)
+  const continuation = parseContinuation(search.get('continue'))
+  if (continuation) return <Continuation {...continuation} />
+  const named = connections.find(({ server }) => server === (search.get('connect') ?? search.get('connected')))
+  return (
+    <Page title="Your connections" lead="Your clients, workflows and agents call these services under your own account.">
+      {named && !needsConsent(named) ? <Notice tone="success">You have connected {named.server}. Calls that waited for it continue by themselves.</Notice> : <WaitingRuns />}
+      {connections.length === 0 && <p className="quiet">No service asks for your own account. An administrator chooses that under “Authentication” when adding a server.</p>}
+      {connections.toSorted((a, b) => Number(b === named) - Number(a === named)).map((each) => <ConnectionCard key={each.server} connection={each} />)}
+    </Page>
+  )
+}
+
+/** Repeats a request from this site, so that it has the session's cookie. Only the viewer's own click starts a consent. */
+function Continuation({ path, server }: { path: string; server?: string }) {
+  const { principal } = useViewer()
+  useEffect(() => {
+    if (!server) location.replace(PREFIX + path)
+  }, [path, server])
+  return (
+    <Page title={server ? `Connect ${server}` : 'Finishing the connection …'} lead={`You are signed in as ${name(principal)}. Your clients, workflows and agents will use the account that you connect.`}>
+      {server && <><WaitingRuns /><div><ExternalLink look="main" href={PREFIX + path}>Continue</ExternalLink></div></>}
+    </Page>
+  )
+}
+
+function ConnectionCard({ connection }: { connection: Connection }) {
+  const { isPerson } = useViewer()
+  const { server, state, account, scopes = [], missingScopes = [], lastUsedAt } = connection
+  const exists = state !== 'missing'
+  const actions = (
+    <>
+      <ConnectButton connection={connection} />
+      {exists && isPerson && <DialogButton button="Lend …"><LoanForm server={server} /></DialogButton>}
+      {exists && (
+        <FormDialog button="Disconnect …" title={`Disconnect ${server}?`} act="Disconnect" stop fields={[]}
+          send={() => unwrap(gateway.DELETE('/v1/me/connections/{server}', { params: { path: { server } } }))}>
+          <p>The gateway destroys your token, and your loans of this connection end. Later calls wait until you connect again.</p>
+        </FormDialog>
+      )}
+    </>
+  )
+  return (
+    <Card title={server} lead={<StatusBadge {...BADGES[state]} />} actions={actions}>
+      {exists && <p>The account is <b>{account}</b>{scopes.length > 0 && `, with access to ${joinWords(scopes)}`}. {lastUsedAt ? `Last use: ${timestamp(lastUsedAt)}.` : 'It has not been used yet.'}</p>}
+      {missingScopes.length > 0 && <Notice>A tool also needs access to {joinWords(missingScopes)}. Connect again to grant it.</Notice>}
+      {exists && <Suspense><LoanTable server={server} /></Suspense>}
+    </Card>
+  )
+}

@@ -1,0 +1,49 @@
+import { useSuspenseQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import { gateway, read, unwrap } from '../api/gateway'
+import { useList } from '../api/lists'
+import { useNameChoices } from '../forms/useChoices'
+import { expiryAfter, LIFETIMES } from '../keys/lifetimes'
+import { sourceOf } from '../tools/toolSources'
+import { DialogForm } from '../ui/DialogForm'
+import { FormDialog } from '../ui/Form'
+import { MultiPicker, Picker } from '../ui/Picker'
+import { Table } from '../ui/Table'
+import { timestamp } from '../ui/time'
+
+/** Lends the viewer's connection to one agent. */
+export function LoanForm({ server }: { server: string }) {
+  const agents = useNameChoices('/v1/agents')
+  // A tool that another team shares does not name its server.
+  const offered = useList('/v1/tools', 'tool:read').filter((tool) => (sourceOf(tool).name || tool.name) === server || (!tool.config && tool.name.startsWith(server)))
+  const [agent, setAgent] = useState('')
+  const [tools, setTools] = useState<string[]>([])
+  const [days, setDays] = useState('30')
+  const lend = () => unwrap(gateway.POST('/v1/me/connections/{server}/grants', { params: { path: { server } }, body: { agent, tools, until: expiryAfter(days)! } }))
+  return (
+    <DialogForm title={`Lend ${server} to an agent`} act="Lend" send={lend}>
+      <p>The agent calls these tools under your account whenever it works for somebody who has no connection. Everybody who may use or edit the agent can make it do so.</p>
+      <Picker label="Agent" options={agents} allowCustom value={agent} onChange={setAgent} hint="For an external agent, type the principal of its key, such as service:support/bot." />
+      <MultiPicker label="Tools" options={offered.map(({ name }) => name)} allowCustom values={tools} onChange={setTools} />
+      <Picker label="Ends" options={LIFETIMES.filter(({ value }) => value !== 'never')} value={days} onChange={(next) => setDays(next || days)} />
+    </DialogForm>
+  )
+}
+
+/** Lists the loans of one connection, if it has any. */
+export function LoanTable({ server }: { server: string }) {
+  const loans = useSuspenseQuery(read('/v1/me/connections/{server}/grants', { path: { server } })).data.items
+  return loans.length > 0 && (
+    <Table label={`Loans of ${server}`} rows={loans} of={({ id }) => id} empty="" columns={[
+      { name: 'Lent to', wraps: true, show: ({ agent }) => agent },
+      { name: 'Tools', wraps: true, show: ({ tools }) => tools.join(', ') },
+      { name: 'Until', show: ({ until }) => timestamp(until) },
+      { name: 'Actions', acts: true, show: ({ id, agent }) => (
+        <FormDialog button="End …" title={`End the loan to ${agent}?`} act="End loan" stop fields={[]}
+          send={() => unwrap(gateway.DELETE('/v1/me/connections/{server}/grants/{id}', { params: { path: { server, id } } }))}>
+          <p>Its next call waits until the owner of its run connects an account.</p>
+        </FormDialog>
+      ) },
+    ]} />
+  )
+}

@@ -1,0 +1,13 @@
+import { expect, test } from 'vitest'
+import { parseConsentWait, parseContinuation } from './consent'
+
+test('a wait names its server and its principal', () => {
+  expect(parseConsentWait('connection:tracker/service:ops/bot')).toEqual({ server: 'tracker', principal: 'service:ops/bot' })
+  expect(parseConsentWait('budget:ops/daily')).toBeUndefined()
+})
+
+test('only the steps of a consent are continued', () => {
+  expect(parseContinuation('/connect/tracker?for=1')?.server).toBe('tracker')
+  expect(parseContinuation('/v1/connections/return?code=1')).toEqual({ path: '/v1/connections/return?code=1' })
+  for (const path of [null, '//example.com/connect/a', '/connect/../keys', '/connect/a/../../keys']) expect(parseContinuation(path)).toBeUndefined()
+})

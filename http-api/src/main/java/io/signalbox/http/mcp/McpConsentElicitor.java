@@ -1,0 +1,132 @@
+package io.signalbox.http.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.runs.RunEntityClient;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.account.ConsentWait;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+
+/**
+ * Sends the user of an MCP client to the page at which they connect an account. The call's run
+ * keeps waiting, and the repeated request gets its result, so the call is sent once.
+ */
+record McpConsentElicitor(RunEntityClient runs, Function<HttpRequest, String> publicUrl) {
+  private static final int URL_ELICITATION_REQUIRED = -32042;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  /** The time for a run to notice a consent that has been given already. */
+  private static final Duration WAKE_TIMEOUT = Duration.ofSeconds(3);
+
+  /**
+   * A client repeats its request as soon as it has opened the link, and gives up after a minute.
+   */
+  private static final Duration CONSENT_TIMEOUT = Duration.ofSeconds(45);
+
+  /**
+   * Returns the response for a run that waits for consent, in the best form that the client knows.
+   */
+  Optional<JsonNode> respond(McpCall request, RunView run) {
+    return ConsentWait.of(run)
+        .map(it -> canElicit(request, it) ? elicitation(request, run, it) : text(request, run, it));
+  }
+
+  /**
+   * Gives the run of a repeated request time to continue, or cancels it if the user declined. It
+   * blocks.
+   */
+  void onRepeated(McpCall request, RunView run) {
+    Optional<ConsentWait> wait = ConsentWait.of(run);
+    if (wait.isEmpty()) {
+      return;
+    }
+    RunId id = request.runId(run.id());
+    if (action(request).equals("decline")) {
+      Blocking.join(
+          runs.cancel(
+              id, request.call().caller().id(), "The user declined to connect an account."));
+      return;
+    }
+    runs.wake(id);
+    Duration timeout = action(request).equals("accept") ? CONSENT_TIMEOUT : WAKE_TIMEOUT;
+    long deadline = Math.min(request.deadline(), System.nanoTime() + timeout.toNanos());
+    while (System.nanoTime() < deadline
+        && ConsentWait.of(Blocking.join(runs.get(id))).equals(wait)) {
+      Blocking.pause(POLL_INTERVAL);
+    }
+  }
+
+  /** Puts the link into the status of a task whose run waits for consent. */
+  ObjectNode withLink(ObjectNode task, ApiCall call, RunView run) {
+    ConsentWait.of(run).ifPresent(it -> task.put("statusMessage", remedy(call, it)));
+    return task;
+  }
+
+  /** Returns whether a single call ended unsent, so that repeating it must start a new one. */
+  static boolean hasGivenUp(RunView run) {
+    return ConsentWait.isDirectCall(run.workflow())
+        && run.error().filter(it -> it.errorCode() == ErrorCode.CONNECTION_REQUIRED).isPresent();
+  }
+
+  private static String action(McpCall request) {
+    return request.params().path("inputResponses").path(ConsentWait.KIND).path("action").asText();
+  }
+
+  /** A borrowed connection needs its lender's consent, which the client's user cannot give. */
+  private static boolean canElicit(McpCall request, ConsentWait wait) {
+    Owner caller = request.call().caller().owner();
+    return request.begun().capabilities().path("elicitation").has("url")
+        && caller.isPerson()
+        && caller.principal().equals(wait.principal())
+        && !action(request).equals("cancel");
+  }
+
+  private JsonNode elicitation(McpCall request, RunView run, ConsentWait wait) {
+    ApiCall call = request.call();
+    ObjectNode params =
+        Json.object()
+            .put("mode", "url")
+            .put("message", "Connect your account of " + wait.server() + " to continue.")
+            .put("url", wait.link(call.tenant(), publicUrl.apply(call.request())));
+    if (request.isStateless()) {
+      return McpJsonRpc.result(
+          request.id(),
+          McpStatelessProtocol.inputRequired(
+              run.id(), ConsentWait.KIND, "elicitation/create", params));
+    }
+    ObjectNode error = McpJsonRpc.error(request.id(), URL_ELICITATION_REQUIRED, remedy(call, wait));
+    error
+        .withObjectProperty("error")
+        .withObjectProperty("data")
+        .putArray("elicitations")
+        .add(params.put("elicitationId", run.id()));
+    return error;
+  }
+
+  private JsonNode text(McpCall request, RunView run, ConsentWait wait) {
+    String text =
+        "Not done yet: "
+            + remedy(request.call(), wait)
+            + "\nThe call is run "
+            + run.id()
+            + " and is then sent once. To get its result, make the same call again.";
+    if (!request.expectsToolResult()) {
+      return new McpRequestException(McpJsonRpc.INTERNAL_ERROR, text).toRpcError(request.id());
+    }
+    JsonNode result = McpResults.failureWithCode(text, ErrorCode.CONNECTION_REQUIRED.id());
+    return McpRunProgress.withRelatedTask(McpJsonRpc.result(request.id(), result), run);
+  }
+
+  private String remedy(ApiCall call, ConsentWait wait) {
+    return wait.remedy(call.tenant(), publicUrl.apply(call.request()));
+  }
+}

@@ -1,0 +1,124 @@
+package io.signalbox.http.rest.account;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.account.ConnectionKey;
+import io.signalbox.protocol.account.ConnectionLoan;
+import io.signalbox.protocol.account.ConnectionService;
+import io.signalbox.protocol.account.ConnectionTarget;
+import io.signalbox.protocol.catalog.CatalogCommand;
+import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Pattern;
+
+/**
+ * The routes with which people lend their connections. A person lends only tools that they may
+ * call.
+ */
+public record ConnectionLoanRoutes(
+    ModuleClients modules, ConnectionService connections, InstantSource clock) {
+  private static final String PATH = "/v1/me/connections/{server}/grants";
+  private static final int MAX_TOOLS = 100;
+  private static final Pattern AGENT = Pattern.compile("\\S{1,200}");
+
+  public List<HttpEndpoint> endpoints() {
+    return List.of(
+        UserConnectionRoutes.own("read", HttpEndpoint.get(PATH, HttpEndpoint.blocking(this::list))),
+        UserConnectionRoutes.own(
+            "write", HttpEndpoint.post(PATH, HttpEndpoint.blocking(this::lend))),
+        UserConnectionRoutes.own(
+            "write", HttpEndpoint.delete(PATH + "/{id}", HttpEndpoint.blocking(this::end))));
+  }
+
+  private ApiResponse list(ApiCall call) {
+    return ApiResponse.ok(
+        Json.object()
+            .set(
+                "items",
+                Json.tree(connections.store().loans().list(UserConnectionRoutes.keyOf(call)))));
+  }
+
+  private ApiResponse lend(ApiCall call) {
+    if (!call.caller().owner().isPerson()) {
+      throw notAllowed(
+          "Only a person can lend a connection, and " + call.caller().id() + " is none.");
+    }
+    ConnectionLoan loan = parse(call);
+    if (!loan.agent().startsWith(ConnectionLoan.SERVICE_PREFIX)) {
+      find(call, "agent", loan.agent());
+    }
+    loan.tools().forEach(it -> requireLendable(call, loan.server(), it));
+    connections.store().loans().add(call.tenant(), loan);
+    return ApiResponse.created(
+        PATH.replace("{server}", loan.server()) + "/" + loan.id(), Json.tree(loan));
+  }
+
+  private ConnectionLoan parse(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    String agent = fields.requiredText("agent");
+    fields.matching("agent", AGENT, "must be the name of an agent or a service: principal");
+    List<String> tools = fields.texts("tools").stream().distinct().toList();
+    if (tools.isEmpty() || tools.size() > MAX_TOOLS) {
+      fields.addError("tools", "must name from 1 to " + MAX_TOOLS + " tools");
+    }
+    Optional<Instant> until = fields.time("until").filter(clock.instant()::isBefore);
+    if (until.isEmpty()) {
+      fields.addError("until", "must be a time in the future");
+    }
+    fields.validate();
+    ConnectionKey key = UserConnectionRoutes.keyOf(call);
+    return new ConnectionLoan(
+        UUID.randomUUID().toString(),
+        key.principal(),
+        key.server(),
+        agent,
+        tools,
+        until.orElseThrow());
+  }
+
+  private void requireLendable(ApiCall call, String server, String name) {
+    ToolDefinition tool = Json.fromTree(find(call, "tool", name).body(), ToolDefinition.class);
+    if (!call.caller().rights().allowsInAnyNamespace("tool:" + name + ":call")) {
+      throw notAllowed("You cannot lend the tool " + name + ", because you may not call it.");
+    }
+    if (ConnectionTarget.of(tool).filter(it -> it.name().equals(server)).isEmpty()) {
+      throw ProblemException.invalid(
+          "The tool " + name + " does not use the connection to " + server + ".");
+    }
+  }
+
+  private CatalogResource find(ApiCall call, String kind, String name) {
+    return Blocking.await(
+            modules
+                .catalogFor(call)
+                .ask(
+                    CatalogReply.Found.class,
+                    to -> new CatalogCommand.Get(call.tenant(), kind, name, to)))
+        .resource();
+  }
+
+  private ApiResponse end(ApiCall call) {
+    if (!connections.store().loans().delete(UserConnectionRoutes.keyOf(call), call.path("id"))) {
+      throw ProblemException.notFound(
+          "You have no loan " + call.path("id") + " of this connection.");
+    }
+    return ApiResponse.noContent();
+  }
+
+  private static ProblemException notAllowed(String detail) {
+    return ProblemException.of(403, "not-allowed", detail).withCode(ErrorCode.PERMISSION_DENIED);
+  }
+}

@@ -1,0 +1,122 @@
+package io.signalbox.runtime.account;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.account.ConnectedAccounts;
+import io.signalbox.protocol.account.ConnectionKey;
+import io.signalbox.protocol.account.ConnectionLoan;
+import io.signalbox.protocol.account.ConnectionLoanStore;
+import io.signalbox.protocol.account.UserConnection;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Keeps loans in {@code connection_loan}. A trigger announces each change to the runs. */
+public record JdbcConnectionLoanStore(Database database) implements ConnectionLoanStore {
+  private static final int MAX_LOANS = 50;
+  private static final String OF_CONNECTION = "tenant = ? and principal = ? and server = ?";
+
+  /** A new agent does not inherit the loans of a deleted one that had its name. */
+  private static final String IS_VALID =
+      """
+      (until > now() and (starts_with(agent, 'service:') or exists (
+        select 1 from resource r where r.tenant = l.tenant and r.kind = 'agent' and r.namespace = ''
+          and r.name = l.agent and r.deleted_at is null and r.created_at <= l.created_at)))
+      """;
+
+  /** Reads the connections and loans from which the tenant's runs select accounts. */
+  public static ConnectedAccounts readAccounts(Connection connection, String tenant)
+      throws SQLException {
+    List<UserConnection> all =
+        Sql.query(
+            connection,
+            "select * from user_connection where tenant = ?",
+            UserConnectionTable::read,
+            tenant);
+    return new ConnectedAccounts(
+        all.stream().collect(Collectors.toMap(UserConnection::key, it -> it)),
+        all.isEmpty() ? List.of() : query(connection, "tenant = ?", tenant));
+  }
+
+  @Override
+  public List<ConnectionLoan> list(ConnectionKey key) {
+    return database.callOrRefuse(
+        it -> query(it, OF_CONNECTION, key.tenant(), key.principal(), key.server()));
+  }
+
+  @Override
+  public void add(String tenant, ConnectionLoan loan) {
+    database
+        .callOrRefuse(it -> insert(it, tenant, loan))
+        .ifPresent(
+            it -> {
+              throw new RefusalException(it);
+            });
+  }
+
+  @Override
+  public boolean delete(ConnectionKey key, String id) {
+    String sql = "delete from connection_loan where id = ? and " + OF_CONNECTION;
+    return database.callOrRefuse(
+        it -> Sql.update(it, sql, id, key.tenant(), key.principal(), key.server()) > 0);
+  }
+
+  private static Optional<Refusal> insert(Connection connection, String tenant, ConnectionLoan loan)
+      throws SQLException {
+    Object[] key = {tenant, loan.lender(), loan.server()};
+    if (!Sql.exists(
+        connection, "select 1 from user_connection where " + OF_CONNECTION + " for update", key)) {
+      return Optional.of(
+          new Refusal.NotFound(
+              "You have no connection to " + loan.server() + ". Connect it before you lend it."));
+    }
+    Sql.update(
+        connection,
+        "delete from connection_loan l where " + OF_CONNECTION + " and not " + IS_VALID,
+        key);
+    if (query(connection, OF_CONNECTION, key).size() >= MAX_LOANS) {
+      return Optional.of(
+          new Refusal.Conflict(
+                  "This connection has "
+                      + MAX_LOANS
+                      + " loans, which is the limit. End one of them first.")
+              .withCode(ErrorCode.LIMIT_EXCEEDED));
+    }
+    Sql.update(
+        connection,
+        "insert into connection_loan (id, tenant, principal, server, agent, tools, until) values (?, ?, ?, ?, ?, ?, ?)",
+        loan.id(),
+        tenant,
+        loan.lender(),
+        loan.server(),
+        loan.agent(),
+        loan.tools(),
+        loan.until());
+    return Optional.empty();
+  }
+
+  private static List<ConnectionLoan> query(
+      Connection connection, String condition, Object... parameters) throws SQLException {
+    return Sql.query(
+        connection,
+        "select * from connection_loan l where "
+            + condition
+            + " and "
+            + IS_VALID
+            + " order by created_at, id",
+        row ->
+            new ConnectionLoan(
+                row.getString("id"),
+                row.getString("principal"),
+                row.getString("server"),
+                row.getString("agent"),
+                Sql.texts(row, "tools"),
+                Sql.instant(row, "until")),
+        parameters);
+  }
+}
