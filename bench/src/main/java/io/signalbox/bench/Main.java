@@ -1,5 +1,6 @@
 package io.signalbox.bench;
 
+import io.signalbox.bench.tools.ToolsBenchmark;
 import io.signalbox.bench.crash.CrashBenchmark;
 import io.signalbox.bench.crews.AgentsBenchmark;
 import io.signalbox.bench.crews.CrewsBenchmark;
@@ -63,7 +64,7 @@ public final class Main {
               Map.entry("steps", new StepsBenchmark()),
               Map.entry("streams", new RollingStreamsBenchmark()),
               Map.entry("suites", new SuitesBenchmark()),
-              Map.entry("transcript", new TranscriptBenchmark()),
+              Map.entry("tools", new ToolsBenchmark()),Map.entry("transcript", new TranscriptBenchmark()),
               Map.entry("usage", new UsageBenchmark())));
 
   private Main() {}

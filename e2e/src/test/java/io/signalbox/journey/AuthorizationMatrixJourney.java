@@ -165,7 +165,7 @@ class AuthorizationMatrixJourney {
             && !route.open()
             && !route.pattern().equals("/v1/me/authorization")
             && !OPERATORS.contains(route.toString())
-            && !Set.of("/mcp", "/v1/me/logins/{code}").contains(route.pattern())) {
+            && !route.pattern().startsWith("/mcp") && !route.pattern().equals("/v1/me/logins/{code}")) {
           soft.assertThat(ask(owner, route, seeds).status())
               .as("%s is there as before", route)
               .isEqualTo(route.readStatus());
@@ -352,7 +352,7 @@ class AuthorizationMatrixJourney {
       }
       // A model is shown only to a caller that may also call it.
       if (route.method().equals("GET")
-          && !route.pattern().equals("/mcp")
+          && !route.pattern().startsWith("/mcp")
           && !route.pattern().endsWith("{model}")
           && !route.isPersonal()) {
         soft.assertThat(reply.status())

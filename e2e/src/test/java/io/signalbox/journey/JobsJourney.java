@@ -349,20 +349,15 @@ class JobsJourney {
   }
 
   @Test
-  void aBuiltInToolWithoutCredentialsIsListedAsNotSetUp() throws Exception {
+  void aBuiltInToolWithoutCredentialsIsNotListed() throws Exception {
     crews.put("roles/" + name, "permissions: ['tool:slack.*:call', 'tool:echo:call']");
     JsonNode tools =
         ExternalAgentSession.begin(client.keyFor("service:" + name, name), name, "Post")
             .post("/mcp", "{jsonrpc: '2.0', id: 1, method: tools/list}")
             .json()
             .at("/result/tools");
-    assertThat(tools.size()).isGreaterThan(1);
-    for (JsonNode it : tools) {
-      assertThat(it.path("description").asText().startsWith("Not set up"))
-          .as(it.toString())
-          .isEqualTo(it.path("name").asText().startsWith("slack"));
-    }
-  }
+assertThat(tools.findValuesAsText("name")).containsExactly("echo");
+}
 
   @Test
   void aKeyForOneToolListsOnlyThatToolAndReceivesProgress() throws Exception {

@@ -16,21 +16,27 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** A minimal session-based client of {@code /mcp} that lets a test see every message. */
-record McpClient(Client http, String session) {
+record McpClient(Client http, String path, String session) {
   private static final String ACCEPT = "application/json, text/event-stream";
+
+McpClient(Client http, String session) { this(http, "/mcp", session); }
 
   /** Shakes hands; the client says it can do this. */
   static McpClient open(Client http, String version, String capabilities) throws Exception {
+return open(http, "/mcp", version, capabilities);
+}
+
+static McpClient open(Client http, String path, String version, String capabilities) throws Exception {
     ObjectNode params = Json.object().put("protocolVersion", version);
     params.set("capabilities", Json.MAPPER.readTree(capabilities));
     params.putObject("clientInfo").put("name", "journey").put("version", "1");
     Client.Reply hello =
-        http.send("POST", "/mcp", message("1", "initialize", params), headers("")).expect(200);
+        http.send("POST", path, message("1", "initialize", params), headers("")).expect(200);
     assertThat(hello.json().at("/result/protocolVersion").asText()).isEqualTo(version);
-    McpClient client = new McpClient(http, hello.header("Mcp-Session-Id"));
+    McpClient client = new McpClient(http, path, hello.header("Mcp-Session-Id"));
     ObjectNode ready = Json.object().put("jsonrpc", "2.0");
     ready.put("method", "notifications/initialized");
-    http.send("POST", "/mcp", ready.toString(), headers(client.session)).expect(202);
+    http.send("POST", path, ready.toString(), headers(client.session)).expect(202);
     return client;
   }
 
@@ -54,7 +60,7 @@ record McpClient(Client http, String session) {
 
   JsonNode ask(String method, JsonNode params) throws Exception {
     Client.Reply reply =
-        http.send("POST", "/mcp", message("7", method, params), headers(session)).expect(200);
+        http.send("POST", path, message("7", method, params), headers(session)).expect(200);
     return messages(reply).stream()
         .filter(it -> it.path("id").asText().equals("7") && !it.has("method"))
         .findFirst()
@@ -65,7 +71,7 @@ record McpClient(Client http, String session) {
   JsonNode converse(String method, String params, UnaryOperator<JsonNode> answers)
       throws Exception {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(http.gateway() + "/mcp"))
+        HttpRequest.newBuilder(URI.create(http.gateway() + path))
             .timeout(Duration.ofSeconds(90))
             .POST(HttpRequest.BodyPublishers.ofString(message("8", method, Client.yaml(params))))
             .setHeader("Authorization", "Bearer " + http.key());
@@ -87,7 +93,7 @@ record McpClient(Client http, String session) {
           ObjectNode answer = Json.object().put("jsonrpc", "2.0");
           answer.set("id", said.path("id"));
           answer.set("result", answers.apply(said));
-          http.send("POST", "/mcp", answer.toString(), headers).expect(202);
+          http.send("POST", path, answer.toString(), headers).expect(202);
         }
       }
     }

@@ -82,6 +82,10 @@ name: careful
 spec:
   rules: [{effect: ask, tools: [lookup], approvers: ['role:support']}]
 ---
+kind: toolset
+name: support
+spec: {tools: [lookup], search: true}
+---
 kind: taint-rule
 name: strict
 spec: {onSteered: block}

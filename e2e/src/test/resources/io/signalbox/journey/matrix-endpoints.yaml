@@ -2,6 +2,8 @@
 
 # These endpoints have no row of their own, because they continue or feed work that the rows of the named entrance cover.
 continues:
+  POST /mcp/{server}: MCP
+  POST /mcp/toolsets/{toolset}: MCP
   POST /v1/runs/{id}/resume: RETRY
   POST /v1/runs/{id}/resolve: RETRY
   POST /v1/links/{token}: APPROVAL
@@ -78,6 +80,8 @@ unrelated:
     /v1/responses: GET
     /v1/memory: GET
     /mcp: GET DELETE
+    /mcp/{server}: GET DELETE
+    /mcp/toolsets/{toolset}: GET DELETE
     /jobs/{job}: GET DELETE
     /jobs/{job}/recording: GET
     /jobs/{job}/comparison: GET
@@ -121,6 +125,8 @@ unrelated:
     /v1/schedules: GET
     /v1/tools: GET
     /v1/tools/{name}: GET PUT DELETE
+    /v1/toolsets: GET
+    /v1/toolsets/{name}: GET PUT DELETE
     /v1/openapi-services: GET
     /v1/openapi-services/preview: POST
     /v1/openapi-services/{name}: GET PUT DELETE

@@ -1561,6 +1561,81 @@ paths:
       responses:
         "200": {description: The changes were accepted., content: {application/json: {schema: {$ref: "#/components/schemas/McpServer"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/toolsets:
+    get:
+      operationId: listToolsets
+      summary: List toolsets
+      description: A toolset is a named selection of tools with an MCP address of its own.
+      tags: [mcp]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200": {description: A page of toolsets., content: {application/json: {schema: {$ref: "#/components/schemas/ToolsetPage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/toolsets/{name}:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    get:
+      operationId: getToolset
+      summary: Get a toolset
+      description: Returns the current version of the toolset.
+      tags: [mcp]
+      responses:
+        "200": {description: The toolset., content: {application/json: {schema: {$ref: "#/components/schemas/Toolset"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: putToolset
+      summary: Create or update a toolset
+      description: Defines the tools that `/mcp/toolsets/NAME` offers. A toolset grants no permission.
+      tags: [mcp]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ToolsetDefinition"}}}}
+      responses:
+        "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/Toolset"}}}}
+        "200": {description: An identical definition already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Toolset"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete: {operationId: deleteToolset, summary: Delete a toolset, description: Removes the address. The tools remain., tags: [mcp], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
+  /mcp/{server}:
+    parameters: [{name: server, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: mcpServer
+      summary: Send an MCP message for one server
+      description: Works like `/mcp`, but offers only the tools, prompts and resources of one server, under that server's own names.
+      tags: [mcp]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}, {$ref: "#/components/parameters/ToolSearch"}]
+      requestBody: {required: true, content: {application/json: {schema: {type: object}}}}
+      responses:
+        "200": {description: The JSON-RPC response., content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        "202": {description: The notification or response was accepted.}
+        default: {$ref: "#/components/responses/McpProblem"}
+    get:
+      operationId: mcpServerStream
+      summary: Open the MCP event stream for one server
+      description: Streams server messages and the changes of this address's lists.
+      tags: [mcp]
+      responses:
+        "200": {description: The events., content: {text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/McpProblem"}
+    delete: {operationId: endMcpServerSession, summary: End an MCP session for one server, description: Ends the session that the request's session header names., tags: [mcp], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/McpProblem"}}}
+  /mcp/toolsets/{toolset}:
+    parameters: [{name: toolset, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: mcpToolset
+      summary: Send an MCP message for one toolset
+      description: Works like `/mcp`, but offers only the tools of one toolset.
+      tags: [mcp]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}, {$ref: "#/components/parameters/ToolSearch"}]
+      requestBody: {required: true, content: {application/json: {schema: {type: object}}}}
+      responses:
+        "200": {description: The JSON-RPC response., content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
+        "202": {description: The notification or response was accepted.}
+        default: {$ref: "#/components/responses/McpProblem"}
+    get:
+      operationId: mcpToolsetStream
+      summary: Open the MCP event stream for one toolset
+      description: Streams server messages and the changes of this address's lists.
+      tags: [mcp]
+      responses:
+        "200": {description: The events., content: {text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/McpProblem"}
+    delete: {operationId: endMcpToolsetSession, summary: End an MCP session for one toolset, description: Ends the session that the request's session header names., tags: [mcp], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/McpProblem"}}}
   /mcp:
     post:
       operationId: mcp
@@ -1572,7 +1647,7 @@ paths:
         be a task. If a call needs approval, the response describes the approval, or the client is asked to prompt a user who may
         decide it. Responses are JSON or, for calls, an event stream.
       tags: [mcp]
-      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}, {$ref: "#/components/parameters/ToolSearch"}]
       requestBody: {required: true, content: {application/json: {schema: {type: object}}}}
       responses:
         "200": {description: The JSON-RPC response., content: {application/json: {schema: {type: object}}, text/event-stream: {schema: {type: string}}}}
@@ -3889,6 +3964,7 @@ components:
   securitySchemes:
     bearer: {type: http, scheme: bearer, description: An API key.}
   parameters:
+    ToolSearch: {name: search, in: query, description: Whether to list only `find_tools` and `call_tool` instead of all tools., schema: {type: boolean}}
     ModelName: {name: model, in: path, required: true, description: The name of a model or route. It may contain slashes., schema: {type: string}}
     CallTeam: {name: team, in: query, description: "The team that pays.", schema: {type: string}}
     CallPerson: {name: person, in: query, description: "A person, with or without `user:`.", schema: {type: string}}
@@ -5242,6 +5318,19 @@ components:
             type: object
             properties: {item: {type: string}, kind: {enum: [added, changed, removed]}, accepted: {}, offered: {}}
         leftOut: {type: object, description: "Accepted tools that the gateway does not expose, keyed by the server's tool names, with the reason for each. Returned only when a single server is requested.", additionalProperties: {type: string}}
+    ToolsetDefinition:
+      type: object
+      required: [tools]
+      properties:
+        description: {type: string}
+        tools: {type: array, minItems: 1, maxItems: 500, items: {type: string}, description: "Names such as `crm.lookup` or `agent.support`, in which `*` stands for any text."}
+        search: {type: boolean, description: Whether clients get `find_tools` and `call_tool` instead of the list.}
+    Toolset:
+      allOf: [{$ref: "#/components/schemas/Stamp"}, {$ref: "#/components/schemas/ToolsetDefinition"}]
+    ToolsetPage:
+      type: object
+      required: [items]
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Toolset"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
     McpServerPage:
       type: object
       required: [items]

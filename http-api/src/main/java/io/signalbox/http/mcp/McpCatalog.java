@@ -1,5 +1,7 @@
 package io.signalbox.http.mcp;
 
+import org.apache.pekko.http.javadsl.model.AttributeKey;
+import io.signalbox.http.core.ModuleClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -23,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import com.google.common.collect.Sets;
 /**
  * Lists the tools, agents, workflows, prompts and resources that an MCP caller may use, so that
  * each role sees its own view of the server.
@@ -31,10 +34,7 @@ final class McpCatalog {
   static final String AGENT_PREFIX = "agent.";
   static final String WORKFLOW_PREFIX = "workflow.";
 
-  private static final String INTERNAL_NAMESPACE = MessageOrigin.SYSTEM_NAMESPACE;
-
-  private static final String UNCONFIGURED =
-      "Not set up: this gateway has no credentials for the tool's service. ";
+  private static final AttributeKey<McpCatalogView> VIEW = AttributeKey.create("mcp-view", McpCatalogView.class);
 
   private final ModuleClients modules;
   private final Set<String> unconfiguredTools;
@@ -44,22 +44,39 @@ final class McpCatalog {
     this.unconfiguredTools = Set.copyOf(unconfiguredTools);
   }
 
+  CompletionStage<McpCatalogView> view(ApiCall call) {
+    return call.request().getAttribute(VIEW).map(CompletableFuture::completedStage)
+        .orElseGet(() -> read(modules.catalogFor(call), call).thenApply(it -> McpCatalogView.of(call, it)));
+  }
+
+  /** Returns the request with its view, so that all its steps share one look at the catalog. */
+  CompletionStage<ApiCall> withView(ApiCall call) {
+    return view(call).thenApply(it -> call.withAttribute(VIEW, it));
+  }
+
+  /** Returns whether a request from {@link #withView} calls the given one of the search tools. */
+  static boolean callsSearchTool(ApiCall call, String method, JsonNode params, String tool) {
+    return method.equals("tools/call") && params.path("name").asText().equals(tool)
+        && call.request().getAttribute(VIEW).filter(McpCatalogView::searches).isPresent();
+  }
+
+  /** Returns a listing that may be a second old, and costs no query while nothing changes. */
+  CompletionStage<CatalogReply.McpListing> recentListing(ApiCall call) {
+    return read(modules.catalog(), call);
+  }
+
+  private static CompletionStage<CatalogReply.McpListing> read(ModuleClient<CatalogCommand, CatalogReply> catalog, ApiCall call) {
+    return catalog.ask(CatalogReply.McpListing.class, to -> new CatalogCommand.GetMcpListing(call.tenant(), to));
+  }
+
   CompletionStage<McpFederatedOffers> offers(ApiCall call) {
-    return modules
-        .catalog()
-        .ask(
-            CatalogReply.McpStatuses.class,
-            replyTo ->
-                new CatalogCommand.GetMcpStatus(
-                    Optional.of(call.tenant()), Optional.empty(), replyTo))
-        .thenApply(
-            it -> new McpFederatedOffers(it.standings(), McpVisibility.of(call)::canCallTool));
+    return view(call).thenApply(McpCatalogView::offers);
   }
 
   /** Returns the accepted instructions of the federated servers. */
-  Optional<String> instructions(McpFederatedOffers offers) {
+  Optional<String> instructions(McpCatalogView view) {
     String all =
-        offers.visibleServers().stream()
+        view.visibleServers().stream()
             .flatMap(it -> acceptedInstructions(it).stream())
             .collect(Collectors.joining("\n\n"));
     return Optional.of(all).filter(it -> !it.isEmpty());
@@ -73,143 +90,55 @@ final class McpCatalog {
         .map(text -> it.server().name() + ": " + text.asText());
   }
 
-  /** Finds a registered tool by name. */
-  CompletionStage<CatalogResource> tool(ApiCall call, String name) {
-    return modules
-        .catalogFor(call)
-        .ask(
-            CatalogReply.Found.class,
-            replyTo -> new CatalogCommand.Get(call.tenant(), "tool", name, replyTo))
-        .thenApply(CatalogReply.Found::resource);
+  /** Returns the result of {@code tools/list} for a client with these capabilities. */
+  CompletionStage<ArrayNode> listedTools(McpCatalogView view, JsonNode capabilities) {
+    return view.searches() ? CompletableFuture.completedStage(McpToolSearch.definitions()) : tools(view, capabilities);
   }
 
-  /** Lists all tools that the caller may call, under names that every model accepts. */
-  CompletionStage<ArrayNode> tools(ApiCall call) {
-    return offers(call)
-        .thenCompose(
-            offers ->
-                visibleResources(call)
-                    .thenCompose(all -> withoutDeniedTools(call, all))
-                    .thenApply(
-                        all -> {
-                          Set<String> names = new HashSet<>();
-                          all.forEach(it -> names.add(toolName(it)));
-                          ArrayNode items = Json.object().putArray("tools");
-                          for (CatalogResource it : all) {
-                            toMcpTool(offers, it)
-                                .ifPresent(
-                                    tool -> {
-                                      tool.put(
-                                          "name",
-                                          PortableToolNames.encode(toolName(it), names::contains));
-                                      tool.putObject("execution").put("taskSupport", "optional");
-                                      items.add(tool);
-                                    });
-                          }
-                          return items;
-                        }));
+  /** Lists the tools that the caller may call, without those that policies deny for any arguments. */
+  CompletionStage<ArrayNode> tools(McpCatalogView view, JsonNode capabilities) {
+    List<CatalogResource> all = view.definitions();
+    List<String> tools = all.stream().filter(it -> it.kind().equals("tool")).map(CatalogResource::name).toList();
+    return modules.access().policies()
+        .findDeniedTools(view.caller().tenant(), view.caller().caller(), tools)
+        .thenApply(denied -> render(view, all, Sets.union(denied, unconfiguredTools), capabilities));
   }
 
-  /** Returns the tools, agents and workflows that the caller may see. */
-  private CompletionStage<List<CatalogResource>> visibleResources(ApiCall call) {
-    McpVisibility visibility = McpVisibility.of(call);
-    return listAll(call, "tool")
-        .thenCombine(
-            listAll(call, "agent").thenCombine(listAll(call, "workflow"), List::of),
-            (tools, others) ->
-                Stream.of(tools, others.get(0), others.get(1))
-                    .flatMap(List::stream)
-                    .filter(
-                        it ->
-                            !it.namespace().equals(INTERNAL_NAMESPACE)
-                                && visibility.isVisible(toolName(it)))
-                    .toList());
-  }
-
-  /** Removes the tools that policies deny to the caller for any arguments. */
-  private CompletionStage<List<CatalogResource>> withoutDeniedTools(
-      ApiCall call, List<CatalogResource> all) {
-    List<String> tools =
-        all.stream().filter(it -> it.kind().equals("tool")).map(CatalogResource::name).toList();
-    return modules
-        .access()
-        .policies()
-        .findDeniedTools(call.tenant(), call.caller().caller(), tools)
-        .thenApply(
-            denied ->
-                all.stream()
-                    .filter(it -> !it.kind().equals("tool") || !denied.contains(it.name()))
-                    .toList());
-  }
-
-  private static String toolName(CatalogResource it) {
-    return switch (it.kind()) {
-      case "agent" -> AGENT_PREFIX + it.name();
-      case "workflow" -> WORKFLOW_PREFIX + it.namespace() + "." + it.name();
-      default -> it.name();
-    };
+  private static ArrayNode render(McpCatalogView view, List<CatalogResource> all, Set<String> omitted, JsonNode capabilities) {
+    Set<String> names = all.stream().map(McpCatalogView::canonicalName).collect(Collectors.toSet());
+    McpFederatedOffers offers = view.offers();
+    ArrayNode items = Json.MAPPER.createArrayNode();
+    for (CatalogResource it : all) {
+      String name = McpCatalogView.canonicalName(it);
+      Optional<ObjectNode> tool = omitted.contains(name) ? Optional.empty() : toMcpTool(offers, it, capabilities);
+      if (tool.isPresent()) {
+        if (view.server().isEmpty()) {
+          tool.get().put("name", PortableToolNames.encode(name, names::contains));
+        }
+        tool.get().putObject("execution").put("taskSupport", "optional");
+        items.add(tool.get());
+      }
+    }
+    return items;
   }
 
   /**
    * Returns the parameters with the tool's canonical name, whichever of its names the client used.
+   * A call through the search becomes a direct call, so the same rules apply to both.
    */
   CompletionStage<JsonNode> resolveToolName(ApiCall call, String method, JsonNode params) {
-    String name = params.path("name").asText();
-    if (!method.equals("tools/call") || !PortableToolNames.mayBeEncoded(name)) {
+    if (!method.equals("tools/call") || !(params instanceof ObjectNode sent)) {
       return CompletableFuture.completedStage(params);
     }
-    return exists(call, name)
-        .thenCompose(
-            resolved -> {
-              String decodedName = PortableToolNames.decode(name);
-              return resolved
-                  ? CompletableFuture.completedStage(name)
-                  : exists(call, decodedName)
-                      .thenCompose(
-                          found ->
-                              found
-                                  ? CompletableFuture.completedStage(decodedName)
-                                  : PortableToolNames.mayHaveHashSuffix(name)
-                                      ? visibleResources(call)
-                                          .thenApply(all -> findByHashedName(all, name))
-                                      : CompletableFuture.completedStage(name));
-            })
-        .thenApply(resolved -> ((ObjectNode) params.deepCopy()).put("name", resolved));
+    ObjectNode direct = callsSearchTool(call, method, params, McpToolSearch.CALL) ? McpToolSearch.unwrap(sent) : Json.object().setAll(sent);
+    return view(call).thenApply(it -> direct.put("name", it.resolve(direct.path("name").asText())));
   }
 
-  private static String findByHashedName(List<CatalogResource> all, String portableName) {
-    return all.stream()
-        .map(McpCatalog::toolName)
-        .filter(it -> PortableToolNames.withHashSuffix(it).equals(portableName))
-        .findFirst()
-        .orElse(portableName);
-  }
-
-  /**
-   * Returns whether the tool exists. A tool that the caller may not see does not exist under any
-   * name.
-   */
-  private CompletionStage<Boolean> exists(ApiCall call, String name) {
-    if (!McpVisibility.of(call).isVisible(name)) {
-      return CompletableFuture.completedStage(false);
-    }
-    if (name.startsWith(AGENT_PREFIX) || name.startsWith(WORKFLOW_PREFIX)) {
-      return CompletableFuture.completedStage(true);
-    }
-    return tool(call, name)
-        .thenApply(_ -> true)
-        .exceptionallyCompose(
-            failure ->
-                ProblemException.hasStatus(404, failure)
-                    ? CompletableFuture.completedStage(false)
-                    : CompletableFuture.failedStage(failure));
-  }
-
-  private Optional<ObjectNode> toMcpTool(McpFederatedOffers offers, CatalogResource it) {
+  private static Optional<ObjectNode> toMcpTool(McpFederatedOffers offers, CatalogResource it, JsonNode capabilities) {
     return switch (it.kind()) {
       case "agent" -> Optional.of(agent(it));
       case "workflow" -> Optional.of(workflow(it));
-      default -> tool(offers, it);
+      default -> tool(offers, it, capabilities);
     };
   }
 
@@ -217,15 +146,14 @@ final class McpCatalog {
    * Converts a registered tool. For a federated server only the accepted definition is shown, and
    * nothing if that definition has changed.
    */
-  private Optional<ObjectNode> tool(McpFederatedOffers offers, CatalogResource it) {
+  private static Optional<ObjectNode> tool(McpFederatedOffers offers, CatalogResource it, JsonNode capabilities) {
     JsonNode body = it.body();
     JsonNode config = body.path("config");
     if (body.path("kind").asText().equals("mcp")) {
-      return config.has("does") ? Optional.empty() : offers.tool(config, it.name());
+      return config.has("does") ? Optional.empty() : offers.tool(config, capabilities);
     }
     ObjectNode tool = Json.object().put("name", it.name());
-    String notice = unconfiguredTools.contains(it.name()) ? UNCONFIGURED : "";
-    tool.put("description", notice + body.path("description").asText());
+    tool.put("description", body.path("description").asText());
     tool.set("inputSchema", objectSchema(body.path("parameters")));
     ObjectNode hints = tool.putObject("annotations");
     String risk = body.path("risk").asText();
@@ -266,7 +194,4 @@ final class McpCatalog {
         : Json.object().put("type", "object");
   }
 
-  private CompletionStage<List<CatalogResource>> listAll(ApiCall call, String kind) {
-    return new CatalogLister(modules, call).listAll(kind);
-  }
 }

@@ -104,6 +104,11 @@ final class McpEventChannel {
     }
   }
 
+  /** Returns whether an event ID belongs to the stream of one request. */
+  static boolean isOfCall(String event) {
+    return event.startsWith("c");
+  }
+
   /** Returns the stream part of an event ID. */
   static String streamIdOf(String event) {
     int dash = event.lastIndexOf('-');

@@ -1,5 +1,6 @@
 package io.signalbox.http.mcp;
 
+import io.signalbox.protocol.mcp.McpToolMetadata;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -55,14 +56,30 @@ public record McpFederatedOffers(List<McpServerStatus> serverStatuses, Predicate
   /** An item of a federated server, with the name or URI that the server uses for it. */
   public record Found(McpServerStatus serverStatus, String serverSideName) {}
 
-  /** Returns the accepted definition behind a gateway tool, under its name at the gateway. */
-  public Optional<ObjectNode> tool(JsonNode config, String name) {
-    String server = config.path("server").asText();
+  /** Returns the accepted definition behind a gateway tool, if such a client can use it. */
+  public Optional<ObjectNode> tool(JsonNode config, JsonNode capabilities) {
+    String name = config.path("tool").asText();
     return serverStatuses.stream()
-        .filter(it -> it.server().name().equals(server))
-        .flatMap(it -> accepted(it, "tools/" + config.path("tool").asText()).stream())
+        .filter(it -> it.server().name().equals(config.path("server").asText()))
         .findFirst()
-        .map(item -> item.deepCopy().put("name", name));
+        .filter(it -> McpToolMetadata.suits(it.offered().orElseGet(Json::object), name, capabilities))
+        .flatMap(it -> accepted(it, "tools/" + name).map(item -> withMetadata(it, "tools", item)));
+  }
+
+  /** Returns a copy of an accepted item with its current metadata, whose links lead to the gateway. */
+  private static ObjectNode withMetadata(McpServerStatus server, String kind, ObjectNode item) {
+    ObjectNode copy = Json.object().setAll(item);
+    JsonNode metadata = McpToolMetadata.find(server.offered().orElseGet(Json::object), kind, item.path("name").asText()).deepCopy();
+    rewriteUri(server, metadata.path("ui"), "resourceUri");
+    rewriteUri(server, metadata, "ui/resourceUri");
+    rewriteUri(server, metadata, "openai/outputTemplate");
+    return metadata.isObject() ? copy.set("_meta", metadata) : copy;
+  }
+
+  private static void rewriteUri(McpServerStatus server, JsonNode parent, String field) {
+    if (parent instanceof ObjectNode it && it.path(field).isTextual()) {
+      it.put(field, gatewayUri(server, it.path(field).asText()));
+    }
   }
 
   /** Returns all accepted and unchanged prompts that the caller may get. */
@@ -79,7 +96,7 @@ public record McpFederatedOffers(List<McpServerStatus> serverStatuses, Predicate
                     && !changed.contains(item.getKey())
                     && item.getValue() instanceof ObjectNode prompt) {
                   String name = it.server().prefix() + prompt.path("name").asText();
-                  items.add(prompt.deepCopy().put("name", name));
+                  items.add(withMetadata(it, "prompts", prompt).put("name", name));
                 }
               });
     }

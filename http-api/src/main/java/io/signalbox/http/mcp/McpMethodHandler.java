@@ -41,16 +41,11 @@ final class McpMethodHandler {
   /** Returns the gateway's capabilities and server information. */
   CompletionStage<JsonNode> initializeResult(ApiCall call, String version) {
     return catalog
-        .offers(call)
-        .thenApply(
-            offers -> {
+        .view(call).thenApply(view -> {
               ObjectNode description = Json.object().put("protocolVersion", version);
-              ObjectNode capabilities = description.putObject("capabilities");
-              capabilities.putObject("tools").put("listChanged", false);
-              capabilities.putObject("prompts").put("listChanged", false);
-              capabilities.putObject("resources").put("subscribe", true).put("listChanged", false);
-              capabilities.putObject("logging");
-              capabilities.putObject("completions");
+ObjectNode capabilities = declareCapabilities(description);
+capabilities.withObjectProperty("resources").put("subscribe", true);
+capabilities.putObject("logging");
               if (version.equals(McpJsonRpc.TASKS_VERSION)) {
                 ObjectNode tasks = capabilities.putObject("tasks");
                 tasks.putObject("list");
@@ -59,7 +54,7 @@ final class McpMethodHandler {
               }
               description.set("serverInfo", McpJsonRpc.serverInfo());
               McpVersionAdapter.adaptItem(version, description.path("serverInfo"));
-              catalog.instructions(offers).ifPresent(it -> description.put("instructions", it));
+              catalog.instructions(view).ifPresent(it -> description.put("instructions", it));
               return description;
             });
   }
@@ -67,28 +62,30 @@ final class McpMethodHandler {
   /** Returns the same information for {@code server/discover} of the stateless revision. */
   CompletionStage<JsonNode> discoverResult(ApiCall call) {
     return catalog
-        .offers(call)
-        .thenApply(
-            offers -> {
+        .view(call).thenApply(view -> {
               ObjectNode description = Json.object();
               description.set(
                   "supportedVersions", Json.tree(McpStatelessProtocol.supportedVersions()));
-              ObjectNode capabilities = description.putObject("capabilities");
-              for (String it : List.of("tools", "prompts", "resources", "completions")) {
-                capabilities.putObject(it);
-              }
-              McpStatelessProtocol.declareTasks(capabilities);
+McpStatelessProtocol.declareTasks(declareCapabilities(description));
               description.set("serverInfo", McpJsonRpc.serverInfo());
-              catalog.instructions(offers).ifPresent(it -> description.put("instructions", it));
+              catalog.instructions(view).ifPresent(it -> description.put("instructions", it));
               return description;
             });
   }
 
-  CompletionStage<JsonNode> handle(ApiCall call, String session, String method, JsonNode params) {
+  private static ObjectNode declareCapabilities(ObjectNode description) {
+    ObjectNode capabilities = description.putObject("capabilities");
+    McpListChanges.LISTS.forEach(it -> capabilities.putObject(it).put("listChanged", true));
+    capabilities.putObject("completions");
+    return capabilities;
+  }
+
+  CompletionStage<JsonNode> handle(ApiCall call, String session, JsonNode capabilities, String method, JsonNode params) {
     return switch (method) {
       case "ping" -> completed(Json.object());
       case "logging/setLevel" -> setLogLevel(call, session, params.path("level").asText());
-      case "tools/list" -> catalog.tools(call).thenApply(it -> listResult("tools", it));
+      case "tools/list" -> catalog.view(call).thenCompose(it -> catalog.listedTools(it, capabilities)).thenApply(it -> listResult("tools", it));
+case "tools/call" -> catalog.view(call).thenCompose(it -> catalog.tools(it, capabilities)).thenApply(it -> McpToolSearch.answer(params, it));
       case "prompts/list" ->
           catalog.offers(call).thenApply(it -> listResult("prompts", it.prompts()));
       case "resources/list" ->

@@ -3,6 +3,7 @@ package io.signalbox.http.mcp;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -16,6 +17,7 @@ import io.signalbox.protocol.support.json.UntrustedJson;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -23,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 final class McpRoutes {
   private static final String SESSION_HEADER = "Mcp-Session-Id";
   private static final String VERSION_HEADER = "MCP-Protocol-Version";
+private static final Set<String> NEED_VIEW = Set.of("initialize", "server/discover", "tools/call");
 
   private final McpHttpSettings settings;
   private final McpOriginPolicy originPolicy;
@@ -59,7 +62,13 @@ final class McpRoutes {
     return List.of(
         HttpEndpoint.post("/mcp", this::post),
         HttpEndpoint.get("/mcp", this::listen),
-        HttpEndpoint.delete("/mcp", this::closeSession));
+        HttpEndpoint.delete("/mcp", this::closeSession),
+HttpEndpoint.post("/mcp/{server}", this::post),
+HttpEndpoint.get("/mcp/{server}", this::listen),
+HttpEndpoint.delete("/mcp/{server}", this::closeSession),
+HttpEndpoint.post("/mcp/toolsets/{toolset}", this::post).requiresPermission("mcp:write"),
+HttpEndpoint.get("/mcp/toolsets/{toolset}", this::listen),
+HttpEndpoint.delete("/mcp/toolsets/{toolset}", this::closeSession));
   }
 
   private CompletionStage<ApiResponse> post(ApiCall call) {
@@ -111,6 +120,10 @@ final class McpRoutes {
   }
 
   private CompletionStage<ApiResponse> handleMessage(ApiCall call, JsonNode message) {
+    return NEED_VIEW.contains(message.path("method").asText()) ? catalog.withView(call).thenCompose(it -> dispatch(it, message)) : dispatch(call, message);
+  }
+
+  private CompletionStage<ApiResponse> dispatch(ApiCall call, JsonNode message) {
     JsonNode id = message.path("id");
     if (!message.path("jsonrpc").asText().equals("2.0")) {
       return McpResponse.error(
@@ -201,7 +214,7 @@ final class McpRoutes {
       ApiCall call, String session, JsonNode id, JsonNode message) {
     String method = message.path("method").asText();
     JsonNode params = message.path("params").isObject() ? message.path("params") : Json.object();
-    if (calls.handles(method)) {
+    if (calls.handles(method) && !McpToolSearch.answers(call, method, params)) {
       return streamLimiter.withStream(
           call.tenant(),
           () ->
@@ -213,14 +226,17 @@ final class McpRoutes {
         call,
         session,
         reply ->
-            (tasks.handles(method) && reply instanceof Reply.There(_, JsonNode capabilities, _)
-                    ? tasks.handle(call, capabilities, method, params)
+            (tasks.handles(method) ? tasks.handle(call, capabilities(reply), method, params)
                     : methods
-                        .handle(call, session, method, params)
+                        .handle(call, session, capabilities(reply), method, params)
                         .thenApply(it -> McpVersionAdapter.adaptList(version(reply), it)))
                 .thenApply(result -> McpJsonRpc.result(id, result))
                 .exceptionally(failure -> McpRequestException.of(failure).toRpcError(id))
                 .thenApply(body -> McpResponse.negotiated(call, body)));
+  }
+
+  private static JsonNode capabilities(Reply reply) {
+    return reply instanceof Reply.There(_, JsonNode capabilities, _) ? capabilities : Json.object();
   }
 
   private static String version(Reply reply) {
@@ -242,11 +258,19 @@ final class McpRoutes {
           McpJsonRpc.INVALID_REQUEST,
           "The Accept header must include text/event-stream.");
     }
-    return streamLimiter.withStream(
-        call.tenant(),
-        () ->
-            sessions.listen(
-                call, call.header(SESSION_HEADER).orElse(""), call.header("Last-Event-ID")));
+    String session = call.header(SESSION_HEADER).orElse("");
+return streamLimiter.withStream(call.tenant(), () -> withSession(call, session, it -> openStream(call, session, capabilities(it))));
+}
+
+private CompletionStage<ApiResponse> openStream(ApiCall call, String session, JsonNode capabilities) {
+  Optional<String> after = call.header("Last-Event-ID");
+  if (after.filter(McpEventChannel::isOfCall).isPresent()) {
+    return sessions.listen(call, session, after);
+  }
+  McpListChanges changes = new McpListChanges(catalog, call, capabilities);
+  return changes.current()
+      .thenApply(now -> after.isPresent() ? McpListChanges.State.UNKNOWN : now)
+      .thenCompose(since -> sessions.listen(call, session, after).thenApply(it -> changes.addTo(it, since, McpListChanges.LISTS, Json.object())));
   }
 
   private CompletionStage<ApiResponse> closeSession(ApiCall call) {

@@ -58,11 +58,12 @@ record McpRunPlanner(McpCatalog catalog, ApiCall call, String run) {
    * Fails in the same way for a tool that does not exist and for one that the caller may not see.
    */
   RunPlan planTool(String name, JsonNode arguments) {
-    if (!McpVisibility.of(call).isVisible(name)) {
+    McpCatalogView view = join(catalog.view(call));
+if (!view.includes(name)) {
       throw invalid("Unknown tool: " + name);
     }
     Optional<CatalogResource> tool =
-        join(ProblemException.emptyIfNotFound(catalog.tool(call, name)));
+        view.tool(name);
     boolean raw = tool.filter(it -> it.body().path("kind").asText().equals("mcp")).isPresent();
     Map<String, String> labels = McpTasks.labels(call, name, raw);
     return new RunPlan(

@@ -71,8 +71,7 @@ record McpServerResponses(ModuleClients modules, McpCatalog catalog) {
     }
     McpFederatedOffers offers = join(catalog.offers(call));
     String server =
-        join(ProblemException.emptyIfNotFound(
-                catalog.tool(call, run.input().path("tool").asText())))
+        join(catalog.view(call)).tool(run.input().path("tool").asText())
             .map(it -> it.body().at("/config/server").asText())
             .orElse("");
     links.forEach(

@@ -1,5 +1,6 @@
 package io.signalbox.http.mcp;
 
+import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -68,17 +69,18 @@ final class McpStatelessHandler {
     String method = message.path("method").asText();
     JsonNode params = message.path("params");
     if (method.equals(LISTEN)) {
-      return CompletableFuture.completedStage(
-          sessions.openEndedResponse(subscriptionAcknowledgement(id)));
+      return listen(call, id, params);
     }
-    if (CALL_METHODS.contains(method)) {
+    if (CALL_METHODS.contains(method) && !McpToolSearch.answers(call, method, params)) {
+// A client mirrors headers only for the tools in its list.
+boolean isListed = !McpCatalog.callsSearchTool(call, method, params, McpToolSearch.CALL);
       return catalog
           .resolveToolName(call, method, params)
           .thenCompose(
               it ->
                   it.path("requestState").isTextual()
                       ? resumeCall(call, id, method, it)
-                      : validateAndStart(call, id, method, it));
+                      : isListed ? validateAndStart(call, id, method, it) : startCall(call, id, method, it));
     }
     if (McpStatelessTasks.handles(method)
         && !McpStatelessProtocol.supportsTasks(McpStatelessProtocol.capabilities(params))) {
@@ -99,24 +101,26 @@ final class McpStatelessHandler {
     if (McpStatelessTasks.handles(method)) {
       return tasks.handle(call, method, params);
     }
-    return IMMEDIATE_METHODS.contains(method)
+    return IMMEDIATE_METHODS.contains(method) || McpToolSearch.answers(call, method, params)
         ? methods
-            .handle(call, "", method, params)
+            .handle(call, "", McpStatelessProtocol.capabilities(params), method, params)
             .thenApply(it -> McpVersionAdapter.adaptList(McpStatelessProtocol.VERSION, it))
         : CompletableFuture.failedStage(
             new McpRequestException(
                 McpJsonRpc.METHOD_NOT_FOUND, "There is no method " + method + "."));
   }
 
-  /**
-   * Acknowledges a subscription to no notifications. Lists are cacheable for only seconds, so none
-   * are sent.
-   */
-  private static ObjectNode subscriptionAcknowledgement(JsonNode id) {
-    ObjectNode params = Json.object();
-    params.putObject("_meta").set("io.modelcontextprotocol/subscriptionId", id);
-    params.putObject("notifications");
-    return McpJsonRpc.notification("notifications/subscriptions/acknowledged", params);
+  /** Acknowledges the list changes among the requested notifications, and then sends them. */
+  private CompletionStage<ApiResponse> listen(ApiCall call, JsonNode id, JsonNode params) {
+    List<String> lists = McpListChanges.LISTS.stream().filter(it -> params.path("notifications").path(it + "ListChanged").asBoolean()).toList();
+    ObjectNode tag = Json.object();
+    tag.putObject("_meta").set("io.modelcontextprotocol/subscriptionId", id);
+    ObjectNode granted = tag.deepCopy();
+    ObjectNode filter = granted.putObject("notifications");
+    lists.forEach(it -> filter.put(it + "ListChanged", true));
+    JsonNode first = McpJsonRpc.notification("notifications/subscriptions/acknowledged", granted);
+    McpListChanges changes = new McpListChanges(catalog, call, McpStatelessProtocol.capabilities(params));
+    return changes.current().thenApply(now -> changes.addTo(sessions.openEndedResponse(first), now, lists, tag));
   }
 
   private CompletionStage<ApiResponse> validateAndStart(
@@ -174,19 +178,10 @@ final class McpStatelessHandler {
   private CompletionStage<Optional<McpStatelessProtocol.Rejection>> validateMirroredHeaders(
       ApiCall call, JsonNode id, String method, JsonNode params) {
     String name = params.path("name").asText();
-    if (!method.equals("tools/call") || !McpVisibility.of(call).isVisible(name)) {
+    if (!method.equals("tools/call")) {
       return CompletableFuture.completedStage(Optional.empty());
     }
-    return catalog
-        .tool(call, name)
-        .thenApply(
-            tool ->
-                McpStatelessProtocol.validateMirroredHeaders(
-                    id, tool.body().path("parameters"), params.path("arguments"), call::header))
-        .exceptionallyCompose(
-            failure ->
-                ProblemException.hasStatus(404, failure)
-                    ? CompletableFuture.completedStage(Optional.empty())
-                    : CompletableFuture.failedStage(failure));
+    return catalog.view(call).thenApply(view -> view.tool(name).filter(_ -> view.includes(name))
+        .flatMap(tool -> McpStatelessProtocol.validateMirroredHeaders(id, tool.body().path("parameters"), params.path("arguments"), call::header)));
   }
 }

@@ -1,5 +1,6 @@
 package io.signalbox.http.rest;
 
+import io.signalbox.http.rest.agent.ToolsetKind;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.rest.access.RoleKind;
 import io.signalbox.http.rest.access.TeamKind;
@@ -85,7 +86,7 @@ public final class ResourceKindRegistry {
         .with(new StandingGrantKind(InstantSource.system()))
         .with(new TaintRuleKind())
         .with(new TeamKind())
-        .with(new ToolKind(toolSources, toolHealth, secrets));
+        .with(new ToolKind(toolSources, toolHealth, secrets)).with(new ToolsetKind());
   }
 
   /**

@@ -20,7 +20,7 @@ public record PermissionKinds(Set<String> names) {
                       + " memory metric model model-call model-route"
                       + " openapi-service people policy provider provider-tool"
                       + " revocation role run schedule scim searche secret suite summary taint-rule team thread tool"
-                      + " usage workflow")
+                      + " toolset usage workflow")
                   .split(" ")));
 
   public PermissionKinds {

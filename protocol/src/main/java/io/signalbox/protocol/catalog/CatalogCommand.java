@@ -305,6 +305,12 @@ public sealed interface CatalogCommand {
   record DeleteMcpServer(String tenant, String server, ActorRef<CatalogReply> replyTo)
       implements McpCommand {}
 
+  /**
+   * Gets a {@link CatalogReply.McpListing} from this node's memory. It is current within {@link As},
+   * and otherwise about a second old.
+   */
+  record GetMcpListing(String tenant, ActorRef<CatalogReply> replyTo) implements CatalogCommand {}
+
   /** Gets the status of one server, of a tenant's servers or of all servers. */
   record GetMcpStatus(
       Optional<String> tenant, Optional<String> server, ActorRef<CatalogReply> replyTo)

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.catalog;
 
+import com.google.common.collect.ImmutableMap;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
@@ -131,6 +132,19 @@ public sealed interface CatalogReply {
   record Page(List<CatalogResource> items, Optional<String> nextCursor) implements CatalogReply {
     public Page {
       items = List.copyOf(items);
+    }
+  }
+
+  /**
+   * Everything that a tenant offers over MCP, before it is filtered for a caller. Requests share its
+   * JSON trees, so they must not be changed.
+   *
+   * @param definitions the tools, agents, workflows and toolsets, in the order of their lists
+   */
+  record McpListing(long revision, List<McpServerStatus> servers, Map<ResourceId, CatalogResource> definitions, DefinitionOwners owners) implements CatalogReply {
+    public McpListing {
+      servers = List.copyOf(servers);
+      definitions = ImmutableMap.copyOf(definitions);
     }
   }
 

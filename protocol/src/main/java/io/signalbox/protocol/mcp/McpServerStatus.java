@@ -1,5 +1,7 @@
 package io.signalbox.protocol.mcp;
 
+import io.signalbox.protocol.Json;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.util.List;
@@ -35,6 +37,12 @@ public record McpServerStatus(
   public McpServerStatus {
     changes = List.copyOf(changes);
     leftOut = leftOut.map(Map::copyOf);
+  }
+
+  /** Returns a copy whose items keep the server's own names. */
+  public McpServerStatus withoutPrefix() {
+    ObjectNode definition = ((ObjectNode) Json.tree(server)).put("prefix", "");
+    return new McpServerStatus(tenant, Json.fromTree(definition, McpServerDefinition.class), digest, health, trouble, since, seenAt, offered, accepted, changes, leftOut);
   }
 
   /** Returns a copy that lists the tools that are left out. */

@@ -42,6 +42,11 @@ final class AccessLimiter {
     return submit(() -> database.call(work));
   }
 
+  /** Runs a single query within both limits. */
+  <T> CompletionStage<T> read(Database.Work<T> query) {
+    return submit(() -> database.read(query));
+  }
+
   /** Runs work within both limits. */
   <T> CompletionStage<T> submit(Supplier<CompletionStage<T>> work) {
     return withTimeout(admit(work));

@@ -20,7 +20,7 @@ record JdbcPendingResultStore(AccessLimiter limiter) implements PendingResultSto
   @Override
   public CompletionStage<Optional<String>> find(String tenant, String call) {
     String sql = "select run from owed_answer where tenant = ? and call = ?";
-    return limiter.call(it -> Sql.first(it, sql, row -> row.getString("run"), tenant, call));
+    return limiter.read(it -> Sql.first(it, sql, row -> row.getString("run"), tenant, call));
   }
 
   @Override

@@ -40,6 +40,10 @@ final class CatalogPager {
             .toList();
   }
 
+  List<CatalogResource> builtinTools() {
+ return builtinTools;
+}
+
   Optional<CatalogResource> builtinTool(String name) {
     return builtinTools.stream().filter(it -> it.name().equals(name)).findFirst();
   }

@@ -237,7 +237,7 @@ final class McpServerRepository {
     return select(connection, Optional.of(tenant), Optional.of(server)).stream().findFirst();
   }
 
-  private static List<McpServerStatus> select(
+  static List<McpServerStatus> select(
       Connection connection, Optional<String> tenant, Optional<String> server) throws SQLException {
     List<McpServerStatus> found = new ArrayList<>();
     Sql.forEach(

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.protocol.mcp.McpToolMetadata;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -37,8 +38,11 @@ final class McpToolMapper {
               McpToolRule rule = rule(server, item.getValue());
               if (item.getKey().startsWith("tools/") && !remoteName.isEmpty() && !rule.hidden()) {
                 String name = McpToolNames.of(server, remoteName);
-                tools.add(
-                    tool(server, name, item.getValue(), rule, quarantined.contains(item.getKey())));
+                ToolDefinition tool = tool(server, name, item.getValue(), rule, quarantined.contains(item.getKey()));
+if (McpToolMetadata.isAppOnly(McpToolMetadata.find(offer, "tools", remoteName))) {
+((ObjectNode) tool.config()).put(McpToolMetadata.APP_ONLY, true);
+}
+tools.add(tool);
               }
             });
     if (offer.path("resources").isArray() || offer.path("resourceTemplates").isArray()) {

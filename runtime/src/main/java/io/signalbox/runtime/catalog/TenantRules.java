@@ -1,5 +1,6 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.protocol.mcp.McpToolMetadata;
 import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.GlobPattern;
@@ -117,14 +118,14 @@ public record TenantRules(
 
   /**
    * Returns the tools that an agent's definition names, in that order. A pattern matches only the
-   * tenant's tools.
+   * tenant's tools that are meant for models.
    */
   public List<ToolDefinition> toolsOf(AgentDefinition agent) {
     return agent.tools().stream()
         .flatMap(
             it ->
                 it.contains("*")
-                    ? tools.keySet().stream().filter(name -> GlobPattern.matches(it, name)).sorted()
+                    ? tools.values().stream().filter(tool -> !tool.config().has(McpToolMetadata.APP_ONLY)).map(ToolDefinition::name).filter(name -> GlobPattern.matches(it, name)).sorted()
                     : Stream.of(it))
         .distinct()
         .filter(it -> tools.containsKey(it) || it.startsWith(InternalTools.CREW))

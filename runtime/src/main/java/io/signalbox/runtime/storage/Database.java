@@ -66,6 +66,17 @@ public record Database(
         threads);
   }
 
+  /** Runs a single query asynchronously, and saves the two statements of a transaction. */
+  public <T> CompletionStage<T> read(Work<T> query) {
+    return CompletableFuture.supplyAsync(() -> {
+      try (Connection connection = pool.getConnection()) {
+        return query.execute(connection);
+      } catch (SQLException e) {
+        throw new CompletionException(e);
+      }
+    }, threads);
+  }
+
   /** Runs the work on the calling thread, which must be allowed to block. */
   public <T> T callBlocking(Work<T> work) throws SQLException {
     try (Connection connection = pool.getConnection()) {

@@ -1,5 +1,6 @@
 package io.signalbox.knowledge.memory;
 
+import io.signalbox.text.search.Bm25;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

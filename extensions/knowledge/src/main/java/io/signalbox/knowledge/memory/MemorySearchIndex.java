@@ -1,5 +1,6 @@
 package io.signalbox.knowledge.memory;
 
+import io.signalbox.text.search.Bm25;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.collect.Lists;

@@ -1,0 +1,20 @@
+package io.signalbox.bench.tools;
+
+import org.junit.jupiter.api.Test;
+import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.BenchmarkResults;
+import java.util.Map;
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Tag;
+/** A short form of {@code ./signalbox bench tools}. */
+@Tag("long")
+class ToolsBenchJourney {
+  @Test
+  void aLargeCatalogIsCheapToListToKeepAndToCall() throws Exception {
+    BenchmarkResults results = ToolsBenchmark.measure(500);
+    results.print(new BenchmarkOptions(true, false, Map.of()));
+    assertThat(results.get("listBytes")).isGreaterThan(600_000);
+    assertThat(results.get("listBytesWithSearch")).isBetween(100L, 5_000L);
+    assertThat(results.get("catalogReadsWhileIdle")).isZero();
+  }
+}

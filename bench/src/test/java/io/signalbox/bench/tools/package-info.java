@@ -1,0 +1,4 @@
+@NullMarked
+package io.signalbox.bench.tools;
+
+import org.jspecify.annotations.NullMarked;

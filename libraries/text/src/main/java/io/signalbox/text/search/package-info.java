@@ -1,0 +1,5 @@
+/** The ranking of texts by their words. */
+@NullMarked
+package io.signalbox.text.search;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,41 @@
+package io.signalbox.protocol.mcp;
+
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.function.Predicate;
+import com.fasterxml.jackson.databind.JsonNode;
+/** Reads the parts of a server's offer that decide which clients can use a tool. It is pure. */
+public final class McpToolMetadata {
+  /** The client extension for MCP Apps. */
+  public static final String APPS = "io.modelcontextprotocol/ui";
+
+  /** The field of an offer that names, by tool, the capabilities that a client needs. */
+  public static final String NEEDS = "needs";
+
+  /** The field of a tool's config that marks it as meant only for the page of an MCP App. */
+  public static final String APP_ONLY = "appOnly";
+
+  private McpToolMetadata() {}
+
+  /** Returns the current {@code _meta} of a tool or prompt. No model reads it, so it has no pin. */
+  public static JsonNode find(JsonNode offer, String kind, String name) {
+    for (JsonNode item : offer.path(kind)) {
+      if (item.path("name").asText().equals(name)) {
+        return item.path("_meta");
+      }
+    }
+    return MissingNode.getInstance();
+  }
+
+  /** Returns whether a tool with this {@code _meta} must not be offered to a model. */
+  public static boolean isAppOnly(JsonNode metadata) {
+    JsonNode visibility = metadata.path("ui").path("visibility");
+    return visibility.isArray() && visibility.valueStream().noneMatch(it -> it.asText().equals("model"));
+  }
+
+  /** Returns whether a client with these capabilities can use the tool. */
+  public static boolean suits(JsonNode offer, String tool, JsonNode capabilities) {
+    Predicate<String> declared = it -> capabilities.has(it) || capabilities.path("extensions").has(it);
+    return offer.path(NEEDS).path(tool).valueStream().map(JsonNode::asText).allMatch(declared)
+        && (declared.test(APPS) || !isAppOnly(find(offer, "tools", tool)));
+  }
+}
