@@ -1,6 +1,5 @@
 package io.signalbox.bench;
 
-import io.signalbox.bench.tools.ToolsBenchmark;
 import io.signalbox.bench.crash.CrashBenchmark;
 import io.signalbox.bench.crews.AgentsBenchmark;
 import io.signalbox.bench.crews.CrewsBenchmark;
@@ -25,6 +24,7 @@ import io.signalbox.bench.scale.ScaleBench;
 import io.signalbox.bench.soak.SoakBenchmark;
 import io.signalbox.bench.steps.StepsBenchmark;
 import io.signalbox.bench.suites.SuitesBenchmark;
+import io.signalbox.bench.tools.ToolsBenchmark;
 import io.signalbox.bench.transcript.TranscriptBenchmark;
 import io.signalbox.bench.usage.UsageBenchmark;
 import java.io.IOException;
@@ -64,7 +64,8 @@ public final class Main {
               Map.entry("steps", new StepsBenchmark()),
               Map.entry("streams", new RollingStreamsBenchmark()),
               Map.entry("suites", new SuitesBenchmark()),
-              Map.entry("tools", new ToolsBenchmark()),Map.entry("transcript", new TranscriptBenchmark()),
+              Map.entry("tools", new ToolsBenchmark()),
+              Map.entry("transcript", new TranscriptBenchmark()),
               Map.entry("usage", new UsageBenchmark())));
 
   private Main() {}

@@ -165,7 +165,8 @@ class AuthorizationMatrixJourney {
             && !route.open()
             && !route.pattern().equals("/v1/me/authorization")
             && !OPERATORS.contains(route.toString())
-            && !route.pattern().startsWith("/mcp") && !route.pattern().equals("/v1/me/logins/{code}")) {
+            && !route.pattern().startsWith("/mcp")
+            && !route.pattern().equals("/v1/me/logins/{code}")) {
           soft.assertThat(ask(owner, route, seeds).status())
               .as("%s is there as before", route)
               .isEqualTo(route.readStatus());

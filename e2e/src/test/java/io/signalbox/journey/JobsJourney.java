@@ -356,8 +356,8 @@ class JobsJourney {
             .post("/mcp", "{jsonrpc: '2.0', id: 1, method: tools/list}")
             .json()
             .at("/result/tools");
-assertThat(tools.findValuesAsText("name")).containsExactly("echo");
-}
+    assertThat(tools.findValuesAsText("name")).containsExactly("echo");
+  }
 
   @Test
   void aKeyForOneToolListsOnlyThatToolAndReceivesProgress() throws Exception {

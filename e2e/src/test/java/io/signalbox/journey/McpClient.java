@@ -19,14 +19,17 @@ import java.util.function.UnaryOperator;
 record McpClient(Client http, String path, String session) {
   private static final String ACCEPT = "application/json, text/event-stream";
 
-McpClient(Client http, String session) { this(http, "/mcp", session); }
+  McpClient(Client http, String session) {
+    this(http, "/mcp", session);
+  }
 
   /** Shakes hands; the client says it can do this. */
   static McpClient open(Client http, String version, String capabilities) throws Exception {
-return open(http, "/mcp", version, capabilities);
-}
+    return open(http, "/mcp", version, capabilities);
+  }
 
-static McpClient open(Client http, String path, String version, String capabilities) throws Exception {
+  static McpClient open(Client http, String path, String version, String capabilities)
+      throws Exception {
     ObjectNode params = Json.object().put("protocolVersion", version);
     params.set("capabilities", Json.MAPPER.readTree(capabilities));
     params.putObject("clientInfo").put("name", "journey").put("version", "1");

@@ -111,7 +111,7 @@ final class TenantSeedData {
             + MARKER
             + "], 'on': [result], action: flag}]");
     put(admin, "openapi-services", "api", it.body("PUT", "/v1/openapi-services/{name}"));
-put(admin, "toolsets", "set", "tools: [echo]");
+    put(admin, "toolsets", "set", "tools: [echo]");
     put(admin, "mcp-servers", "server", "transport: http\nurl: '" + outside.url() + "/mcp'");
     JsonNode run =
         admin
@@ -250,9 +250,9 @@ put(admin, "toolsets", "set", "tools: [echo]");
     it.values.put("me/server", MARKER + "-personal");
     it.values.put("connect/server", MARKER + "-personal");
     it.values.put("openapi-services/name", MARKER + "-api");
-it.values.put("toolsets/name", MARKER + "-set");
-it.values.put("mcp/toolset", MARKER + "-set");
-it.values.put("mcp/server", MARKER + "-server");
+    it.values.put("toolsets/name", MARKER + "-set");
+    it.values.put("mcp/toolset", MARKER + "-set");
+    it.values.put("mcp/server", MARKER + "-server");
     it.values.put("teams/name", MARKER + "-team");
     it.values.put("people/id", "user:" + MARKER + "-person");
     it.values.put("me/id", key);
@@ -469,7 +469,11 @@ it.values.put("mcp/server", MARKER + "-server");
           case "POST /a2a", "POST /a2a/{skill}" ->
               "{jsonrpc: '2.0', id: 1, method: GetExtendedAgentCard}";
           case "PUT /v1/toolsets/{name}" -> "{tools: [echo]}";
-case "POST /mcp", "POST /mcp/{server}", "POST /mcp/toolsets/{toolset}", "POST /jobs/{job}/mcp" -> "{jsonrpc: '2.0', id: 1, method: tools/list}";
+          case "POST /mcp",
+              "POST /mcp/{server}",
+              "POST /mcp/toolsets/{toolset}",
+              "POST /jobs/{job}/mcp" ->
+              "{jsonrpc: '2.0', id: 1, method: tools/list}";
           case "PUT /v1/crews/{name}/draft" ->
               "{process: swarm, members: [" + values.get("agents/name") + "]}";
           case "PUT /v1/agents/{name}", "PUT /v1/agents/{name}/draft" ->

@@ -150,7 +150,8 @@ final class Fakes {
               world,
               it.tenant(),
               FakeBackendState.resource(it.kind(), "", it.name(), "1", it.body(), ""));
-      case CatalogCommand.GetMcpListing _ -> new CatalogReply.McpListing(0, List.of(), Map.of(), DefinitionOwners.NONE);
+      case CatalogCommand.GetMcpListing _ ->
+          new CatalogReply.McpListing(0, List.of(), Map.of(), DefinitionOwners.NONE);
       case CatalogCommand.HasTool it ->
           switch (find(world, key(it.tenant(), "tool", it.tool()))) {
             case CatalogReply.Found _ -> new CatalogReply.Exists();

@@ -1,26 +1,27 @@
 package io.signalbox.bench.tools;
 
-import io.signalbox.protocol.support.crypto.EntityKeyExchange;
-import java.util.List;
-import java.util.TreeMap;
-import io.signalbox.protocol.Json;
-import io.signalbox.bench.kit.BenchmarkOptions;
-import java.io.IOException;
-import io.signalbox.bench.kit.ProgressLog;
-import io.signalbox.bench.kit.GatewayProcess;
-import java.time.Duration;
-import java.util.Set;
-import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.bench.Benchmark;
-import java.sql.SQLException;
-import java.util.Map;
-import io.signalbox.bench.kit.BenchmarkResults;
-import java.nio.file.Path;
-import io.signalbox.runtime.storage.Sql;
 import io.signalbox.bench.kit.BenchHttpConnection;
 import io.signalbox.bench.kit.BenchPostgres;
+import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.BenchmarkResults;
+import io.signalbox.bench.kit.GatewayProcess;
+import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.kit.ScratchDirectory;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.crypto.EntityKeyExchange;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.Sql;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
 /**
  * Measures a gateway with 600 MCP tools: the size of its lists, its queries while idle, and the
  * statements and bytes of an allowed read. Calls are made one at a time, with encryption at rest.
@@ -53,19 +54,28 @@ public final class ToolsBenchmark implements Benchmark {
   }
 
   static BenchmarkResults measure(int calls) throws IOException, InterruptedException {
-    Map<String, String> settings = Map.of("shared_preload_libraries", "pg_stat_statements", "autovacuum", "off");
+    Map<String, String> settings =
+        Map.of("shared_preload_libraries", "pg_stat_statements", "autovacuum", "off");
     try (ScratchDirectory scratch = ScratchDirectory.create();
-        BenchPostgres postgres = BenchPostgres.start(scratch.folder().resolve("postgres"), settings);
+        BenchPostgres postgres =
+            BenchPostgres.start(scratch.folder().resolve("postgres"), settings);
         StandInMcpServer upstream = new StandInMcpServer()) {
       BenchPostgres.DatabaseHandle database = postgres.createDatabase("tools");
       Path key = scratch.folder().resolve("master.key");
       ContentKeyStore.createKeyFile(key);
       List<String> flags = List.of("-D" + EntityKeyExchange.KEY_FILE + "=" + key);
-      try (GatewayProcess gateway = GatewayProcess.start(scratch.folder().resolve("data"), database, flags);
+      try (GatewayProcess gateway =
+              GatewayProcess.start(scratch.folder().resolve("data"), database, flags);
           BenchHttpConnection http = gateway.connect()) {
         database.execute("create extension pg_stat_statements");
         for (int i = 0; i < SERVERS; i++) {
-          http.put("/v1/mcp-servers/s" + i, Json.object().put("transport", "http").put("url", upstream.url()).put("risk", "read").toString());
+          http.put(
+              "/v1/mcp-servers/s" + i,
+              Json.object()
+                  .put("transport", "http")
+                  .put("url", upstream.url())
+                  .put("risk", "read")
+                  .toString());
         }
         await(database, "select count(*) from mcp_server where health = 'up'", SERVERS);
         BenchmarkResults results = new BenchmarkResults();
@@ -73,7 +83,6 @@ public final class ToolsBenchmark implements Benchmark {
         results.count("listBytesWithSearch", send(http, "/mcp?search=true", "tools/list").length());
         call(http, database, calls);
         measureCalls(http, database, calls, results);
-System.out.println(read(database, "select encode(event_payload,'escape') as name, pg_column_size(event_payload) as amount from event_journal_live where persistence_id like 'run|%' order by ordering desc limit 2")); //TMP
         long reads = database.queryLongs(CATALOG_READS)[0];
         Thread.sleep(Duration.ofSeconds(20));
         results.count("catalogReadsWhileIdle", database.queryLongs(CATALOG_READS)[0] - reads);
@@ -82,14 +91,21 @@ System.out.println(read(database, "select encode(event_payload,'escape') as name
     }
   }
 
-  private static void measureCalls(BenchHttpConnection http, BenchPostgres.DatabaseHandle database, int calls, BenchmarkResults results) throws IOException, InterruptedException {
+  private static void measureCalls(
+      BenchHttpConnection http,
+      BenchPostgres.DatabaseHandle database,
+      int calls,
+      BenchmarkResults results)
+      throws IOException, InterruptedException {
     Map<String, Long> sizes = read(database, SIZES);
     Map<String, Long> statements = read(database, STATEMENTS);
     long start = System.nanoTime();
     call(http, database, calls);
     results.put("millisPerCall", (System.nanoTime() - start) / 1e6 / calls);
     results.put("statementsPerCall", growth(statements, read(database, STATEMENTS), calls));
-    results.put("bytesPerCallBesideContent", growth(sizes, read(database, SIZES), calls) - StandInMcpServer.RESULT_BYTES);
+    results.put(
+        "bytesPerCallBesideContent",
+        growth(sizes, read(database, SIZES), calls) - StandInMcpServer.RESULT_BYTES);
   }
 
   /** Returns the sum of the differences per call, and logs its parts. */
@@ -105,22 +121,34 @@ System.out.println(read(database, "select encode(event_payload,'escape') as name
     return sum;
   }
 
-  private static void call(BenchHttpConnection http, BenchPostgres.DatabaseHandle database, int calls) throws IOException, InterruptedException {
+  private static void call(
+      BenchHttpConnection http, BenchPostgres.DatabaseHandle database, int calls)
+      throws IOException, InterruptedException {
     for (int i = 0; i < calls; i++) {
       send(http, "/mcp", "tools/call");
     }
     await(database, UNREAD_ROWS, 0);
   }
 
-  private static String send(BenchHttpConnection http, String path, String method) throws IOException {
-    String body = http.post(path, REQUEST.formatted(method), "application/json", "MCP-Protocol-Version: 2026-07-28", "Mcp-Method: " + method, "Mcp-Name: s0_read0").body();
+  private static String send(BenchHttpConnection http, String path, String method)
+      throws IOException {
+    String body =
+        http.post(
+                path,
+                REQUEST.formatted(method),
+                "application/json",
+                "MCP-Protocol-Version: 2026-07-28",
+                "Mcp-Method: " + method,
+                "Mcp-Name: s0_read0")
+            .body();
     if (!body.contains("\"result\"") || body.contains("\"isError\":true")) {
       throw new IOException(method + " failed: " + body);
     }
     return body;
   }
 
-  private static void await(BenchPostgres.DatabaseHandle database, String sql, long expected) throws IOException, InterruptedException {
+  private static void await(BenchPostgres.DatabaseHandle database, String sql, long expected)
+      throws IOException, InterruptedException {
     for (int i = 0; database.queryLongs(sql)[0] != expected; i++) {
       if (i == 600) {
         throw new IOException("This query did not reach " + expected + " in two minutes: " + sql);
@@ -129,10 +157,14 @@ System.out.println(read(database, "select encode(event_payload,'escape') as name
     }
   }
 
-  private static Map<String, Long> read(BenchPostgres.DatabaseHandle database, String sql) throws IOException {
+  private static Map<String, Long> read(BenchPostgres.DatabaseHandle database, String sql)
+      throws IOException {
     Map<String, Long> amounts = new TreeMap<>();
     try (Connection connection = database.connect()) {
-      Sql.forEach(connection, sql, row -> amounts.merge(row.getString("name"), row.getLong("amount"), Long::sum));
+      Sql.forEach(
+          connection,
+          sql,
+          row -> amounts.merge(row.getString("name"), row.getLong("amount"), Long::sum));
       return amounts;
     } catch (SQLException e) {
       throw new IOException("The statistics cannot be read: " + e.getMessage(), e);

@@ -1,11 +1,13 @@
 package io.signalbox.bench.tools;
 
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.signalbox.bench.kit.BenchmarkOptions;
 import io.signalbox.bench.kit.BenchmarkResults;
 import java.util.Map;
-import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 /** A short form of {@code ./signalbox bench tools}. */
 @Tag("long")
 class ToolsBenchJourney {

@@ -55,7 +55,8 @@ public final class JobToolService {
   private record Target(String name, Optional<JsonNode> child, boolean raw) {}
 
   ArrayNode list(ApiCall call) {
-    ArrayNode tools = Blocking.await(catalog.view(call).thenCompose(it -> catalog.tools(it, Json.object())));
+    ArrayNode tools =
+        Blocking.await(catalog.view(call).thenCompose(it -> catalog.tools(it, Json.object())));
     Set<String> listed =
         tools.valueStream().map(it -> it.path("name").asText()).collect(Collectors.toSet());
     for (Recording.Tool it : jobs.findRecording(call).map(Recording::tools).orElse(List.of())) {

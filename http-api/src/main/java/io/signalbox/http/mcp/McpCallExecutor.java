@@ -62,6 +62,10 @@ record McpCallExecutor(
       return McpJsonRpc.result(
           request.id(), Json.object().set("task", McpTasks.toTask(run, false)));
     }
+    if (request.isStateless()) {
+      // No client knows this ID yet, so the run need not look for a journal.
+      var _ = runs.newRunId(() -> id, false);
+    }
     join(starter.startUnlessFrozen(call, plan.startRequest()));
     if (!request.mayBecomeTask()) {
       return respond(request, awaitProgress(request, id), plan.result());
@@ -77,7 +81,10 @@ record McpCallExecutor(
 
   /** Finds the run of the same call, if its caller was asked to come back for the result. */
   private Optional<RunView> findEarlierRun(McpCall request) {
-    if (!request.isToolCall() || request.isTaskRequest()) {
+    if (!request.isToolCall()
+        || request.isTaskRequest()
+        || !join(catalog.view(request.call()))
+            .addressCovers(request.params().path("name").asText())) {
       return Optional.empty();
     }
     Optional<String> pending = join(pendingResults.find(request.call(), request.params()));

@@ -1,31 +1,26 @@
 package io.signalbox.http.mcp;
 
-import org.apache.pekko.http.javadsl.model.AttributeKey;
-import io.signalbox.http.core.ModuleClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
 import io.signalbox.http.core.ApiCall;
-import io.signalbox.http.core.ProblemException;
-import io.signalbox.http.runs.CatalogLister;
+import io.signalbox.http.core.ModuleClient;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.tool.InternalTools;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
 
-import com.google.common.collect.Sets;
 /**
  * Lists the tools, agents, workflows, prompts and resources that an MCP caller may use, so that
  * each role sees its own view of the server.
@@ -34,19 +29,26 @@ final class McpCatalog {
   static final String AGENT_PREFIX = "agent.";
   static final String WORKFLOW_PREFIX = "workflow.";
 
-  private static final AttributeKey<McpCatalogView> VIEW = AttributeKey.create("mcp-view", McpCatalogView.class);
+  private static final AttributeKey<McpCatalogView> VIEW =
+      AttributeKey.create("mcp-view", McpCatalogView.class);
 
   private final ModuleClients modules;
+  private final McpAccountTools accounts;
   private final Set<String> unconfiguredTools;
 
-  McpCatalog(ModuleClients modules, Set<String> unconfiguredTools) {
+  McpCatalog(ModuleClients modules, McpAccountTools accounts, Set<String> unconfiguredTools) {
+    this.accounts = accounts;
     this.modules = modules;
     this.unconfiguredTools = Set.copyOf(unconfiguredTools);
   }
 
   CompletionStage<McpCatalogView> view(ApiCall call) {
-    return call.request().getAttribute(VIEW).map(CompletableFuture::completedStage)
-        .orElseGet(() -> read(modules.catalogFor(call), call).thenApply(it -> McpCatalogView.of(call, it)));
+    return call.request()
+        .getAttribute(VIEW)
+        .map(CompletableFuture::completedStage)
+        .orElseGet(
+            () ->
+                read(modules.catalogFor(call), call).thenApply(it -> McpCatalogView.of(call, it)));
   }
 
   /** Returns the request with its view, so that all its steps share one look at the catalog. */
@@ -56,7 +58,8 @@ final class McpCatalog {
 
   /** Returns whether a request from {@link #withView} calls the given one of the search tools. */
   static boolean callsSearchTool(ApiCall call, String method, JsonNode params, String tool) {
-    return method.equals("tools/call") && params.path("name").asText().equals(tool)
+    return method.equals("tools/call")
+        && params.path("name").asText().equals(tool)
         && call.request().getAttribute(VIEW).filter(McpCatalogView::searches).isPresent();
   }
 
@@ -65,8 +68,10 @@ final class McpCatalog {
     return read(modules.catalog(), call);
   }
 
-  private static CompletionStage<CatalogReply.McpListing> read(ModuleClient<CatalogCommand, CatalogReply> catalog, ApiCall call) {
-    return catalog.ask(CatalogReply.McpListing.class, to -> new CatalogCommand.GetMcpListing(call.tenant(), to));
+  private static CompletionStage<CatalogReply.McpListing> read(
+      ModuleClient<CatalogCommand, CatalogReply> catalog, ApiCall call) {
+    return catalog.ask(
+        CatalogReply.McpListing.class, to -> new CatalogCommand.GetMcpListing(call.tenant(), to));
   }
 
   CompletionStage<McpFederatedOffers> offers(ApiCall call) {
@@ -92,25 +97,44 @@ final class McpCatalog {
 
   /** Returns the result of {@code tools/list} for a client with these capabilities. */
   CompletionStage<ArrayNode> listedTools(McpCatalogView view, JsonNode capabilities) {
-    return view.searches() ? CompletableFuture.completedStage(McpToolSearch.definitions()) : tools(view, capabilities);
+    return view.searches()
+        ? CompletableFuture.completedStage(McpToolSearch.definitions())
+        : tools(view, capabilities);
   }
 
-  /** Lists the tools that the caller may call, without those that policies deny for any arguments. */
+  /** Lists the tools that the caller may call, and that its own accounts offer. */
   CompletionStage<ArrayNode> tools(McpCatalogView view, JsonNode capabilities) {
-    List<CatalogResource> all = view.definitions();
-    List<String> tools = all.stream().filter(it -> it.kind().equals("tool")).map(CatalogResource::name).toList();
-    return modules.access().policies()
-        .findDeniedTools(view.caller().tenant(), view.caller().caller(), tools)
-        .thenApply(denied -> render(view, all, Sets.union(denied, unconfiguredTools), capabilities));
+    return accounts.findWithheld(view).thenCompose(it -> toolsExcept(it, view, capabilities));
   }
 
-  private static ArrayNode render(McpCatalogView view, List<CatalogResource> all, Set<String> omitted, JsonNode capabilities) {
+  /** Lists tools without asking a server. It omits those that policies deny for any arguments. */
+  CompletionStage<ArrayNode> toolsExcept(
+      Set<String> withheld, McpCatalogView view, JsonNode capabilities) {
+    List<CatalogResource> all = view.definitions();
+    List<String> tools =
+        all.stream().filter(it -> it.kind().equals("tool")).map(CatalogResource::name).toList();
+    return modules
+        .access()
+        .policies()
+        .findDeniedTools(view.caller().tenant(), view.caller().caller(), tools)
+        .thenApply(
+            denied ->
+                render(
+                    view,
+                    all,
+                    Sets.union(denied, Sets.union(withheld, unconfiguredTools)),
+                    capabilities));
+  }
+
+  private static ArrayNode render(
+      McpCatalogView view, List<CatalogResource> all, Set<String> omitted, JsonNode capabilities) {
     Set<String> names = all.stream().map(McpCatalogView::canonicalName).collect(Collectors.toSet());
     McpFederatedOffers offers = view.offers();
     ArrayNode items = Json.MAPPER.createArrayNode();
     for (CatalogResource it : all) {
       String name = McpCatalogView.canonicalName(it);
-      Optional<ObjectNode> tool = omitted.contains(name) ? Optional.empty() : toMcpTool(offers, it, capabilities);
+      Optional<ObjectNode> tool =
+          omitted.contains(name) ? Optional.empty() : toMcpTool(offers, it, capabilities);
       if (tool.isPresent()) {
         if (view.server().isEmpty()) {
           tool.get().put("name", PortableToolNames.encode(name, names::contains));
@@ -130,11 +154,15 @@ final class McpCatalog {
     if (!method.equals("tools/call") || !(params instanceof ObjectNode sent)) {
       return CompletableFuture.completedStage(params);
     }
-    ObjectNode direct = callsSearchTool(call, method, params, McpToolSearch.CALL) ? McpToolSearch.unwrap(sent) : Json.object().setAll(sent);
+    ObjectNode direct =
+        callsSearchTool(call, method, params, McpToolSearch.CALL)
+            ? McpToolSearch.unwrap(sent)
+            : Json.object().setAll(sent);
     return view(call).thenApply(it -> direct.put("name", it.resolve(direct.path("name").asText())));
   }
 
-  private static Optional<ObjectNode> toMcpTool(McpFederatedOffers offers, CatalogResource it, JsonNode capabilities) {
+  private static Optional<ObjectNode> toMcpTool(
+      McpFederatedOffers offers, CatalogResource it, JsonNode capabilities) {
     return switch (it.kind()) {
       case "agent" -> Optional.of(agent(it));
       case "workflow" -> Optional.of(workflow(it));
@@ -146,7 +174,8 @@ final class McpCatalog {
    * Converts a registered tool. For a federated server only the accepted definition is shown, and
    * nothing if that definition has changed.
    */
-  private static Optional<ObjectNode> tool(McpFederatedOffers offers, CatalogResource it, JsonNode capabilities) {
+  private static Optional<ObjectNode> tool(
+      McpFederatedOffers offers, CatalogResource it, JsonNode capabilities) {
     JsonNode body = it.body();
     JsonNode config = body.path("config");
     if (body.path("kind").asText().equals("mcp")) {
@@ -193,5 +222,4 @@ final class McpCatalog {
         ? schema
         : Json.object().put("type", "object");
   }
-
 }

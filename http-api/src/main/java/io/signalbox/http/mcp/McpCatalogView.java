@@ -1,36 +1,44 @@
 package io.signalbox.http.mcp;
 
-import java.util.List;
-import io.signalbox.protocol.access.Visibility;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Principal;
-import io.signalbox.protocol.mcp.McpToolset;
-import java.util.function.Predicate;
-import io.signalbox.http.core.ApiCall;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.catalog.CatalogReply;
-import java.util.Optional;
-import io.signalbox.protocol.mcp.McpToolNames;
-import java.util.Map;
 import io.signalbox.protocol.catalog.CatalogResource;
-import io.signalbox.protocol.reference.ResourceId;
-import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.mcp.McpServerStatus;
+import io.signalbox.protocol.mcp.McpToolNames;
+import io.signalbox.protocol.mcp.McpToolset;
+import io.signalbox.protocol.reference.ResourceId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
 /**
  * The part of a tenant's catalog that one caller sees at one address: {@code /mcp}, a server's or a
  * toolset's. An address only narrows the caller's permissions. All methods are pure.
  *
  * @param server present at a server's address, where its items keep their own names
  */
-record McpCatalogView(CatalogReply.McpListing listing, Principal caller, Optional<String> server, Optional<McpToolset> toolset, boolean searches) {
+record McpCatalogView(
+    CatalogReply.McpListing listing,
+    Principal caller,
+    Optional<String> server,
+    Optional<McpToolset> toolset,
+    boolean searches) {
   /** Returns the view at the request's address, or fails with 404. */
   static McpCatalogView of(ApiCall call, CatalogReply.McpListing listing) {
     Optional<String> server = Optional.ofNullable(call.path().get("server"));
-    Optional<McpToolset> toolset = Optional.ofNullable(call.path().get("toolset")).map(it -> findToolset(listing, it));
+    Optional<McpToolset> toolset =
+        Optional.ofNullable(call.path().get("toolset")).map(it -> findToolset(listing, it));
     Optional<String> search = call.query("search");
     if (search.filter(it -> !it.matches("true|false")).isPresent()) {
       throw ProblemException.malformed("The query parameter search must be true or false.");
     }
-    boolean searches = search.map(Boolean::parseBoolean).or(() -> toolset.map(McpToolset::search)).orElse(false);
+    boolean searches =
+        search.map(Boolean::parseBoolean).or(() -> toolset.map(McpToolset::search)).orElse(false);
     McpCatalogView view = new McpCatalogView(listing, call.caller(), server, toolset, searches);
     boolean knowsAll = call.caller().rights().allowsInAnyNamespace("mcp-server:read");
     if (server.isPresent() && (knowsAll ? view.servers() : view.visibleServers()).isEmpty()) {
@@ -49,15 +57,19 @@ record McpCatalogView(CatalogReply.McpListing listing, Principal caller, Optiona
 
   /** Returns whether the address and the caller's permissions cover this canonical name. */
   boolean includes(String name) {
-    return new McpVisibility(caller.rights()).isVisible(name)
-        && toolset.map(it -> it.includes(name)).orElse(true)
+    return new McpVisibility(caller.rights()).isVisible(name) && addressCovers(name);
+  }
+
+  boolean addressCovers(String name) {
+    return toolset.map(it -> it.includes(name)).orElse(true)
         && (server.isEmpty() || tool(name).flatMap(McpCatalogView::serverOf).equals(server));
   }
 
   /** Finds a registered tool, unless it belongs to another team. */
   Optional<CatalogResource> tool(String name) {
     ResourceId id = new ResourceId(ResourceId.TOOL, name);
-    return Optional.ofNullable(listing.definitions().get(id)).filter(_ -> listing.owners().allowsUse(Visibility.of(caller), id));
+    return Optional.ofNullable(listing.definitions().get(id))
+        .filter(_ -> listing.owners().allowsUse(Visibility.of(caller), id));
   }
 
   /** Returns the tools, agents and workflows that the caller may see. */
@@ -71,7 +83,9 @@ record McpCatalogView(CatalogReply.McpListing listing, Principal caller, Optiona
   }
 
   McpFederatedOffers offers() {
-    return new McpFederatedOffers(servers().stream().map(it -> server.isPresent() ? it.withoutPrefix() : it).toList(), this::includes);
+    return new McpFederatedOffers(
+        servers().stream().map(it -> server.isPresent() ? it.withoutPrefix() : it).toList(),
+        this::includes);
   }
 
   List<McpServerStatus> visibleServers() {
@@ -79,7 +93,9 @@ record McpCatalogView(CatalogReply.McpListing listing, Principal caller, Optiona
   }
 
   private List<McpServerStatus> servers() {
-    return listing.servers().stream().filter(it -> server.map(it.server().name()::equals).orElse(true)).toList();
+    return listing.servers().stream()
+        .filter(it -> server.map(it.server().name()::equals).orElse(true))
+        .toList();
   }
 
   /** Returns the name by which permissions, policies and toolsets refer to a definition. */
@@ -92,12 +108,15 @@ record McpCatalogView(CatalogReply.McpListing listing, Principal caller, Optiona
   }
 
   static Optional<String> serverOf(CatalogResource it) {
-    return it.kind().equals(ResourceId.TOOL) && it.body().path("kind").asText().equals("mcp") ? Optional.of(it.body().at("/config/server").asText()) : Optional.empty();
+    return it.kind().equals(ResourceId.TOOL) && it.body().path("kind").asText().equals("mcp")
+        ? Optional.of(it.body().at("/config/server").asText())
+        : Optional.empty();
   }
 
   /** Returns the canonical name for any name of a tool. An unknown name is returned unchanged. */
   String resolve(String name) {
-    return server.flatMap(_ -> findByOwnName(name, _ -> true))
+    return server
+        .flatMap(_ -> findByOwnName(name, _ -> true))
         .or(() -> Optional.of(name).filter(this::exists))
         .or(() -> Optional.of(name).filter(PortableToolNames::mayBeEncoded).flatMap(this::decode))
         // The page of an MCP App knows only its server's own names.
@@ -109,22 +128,38 @@ record McpCatalogView(CatalogReply.McpListing listing, Principal caller, Optiona
     Optional<String> decoded = Optional.of(PortableToolNames.decode(portable)).filter(this::exists);
     return decoded.isPresent() || !PortableToolNames.mayHaveHashSuffix(portable)
         ? decoded
-        : definitions().stream().map(McpCatalogView::canonicalName).filter(it -> PortableToolNames.withHashSuffix(it).equals(portable)).findFirst();
+        : definitions().stream()
+            .map(McpCatalogView::canonicalName)
+            .filter(it -> PortableToolNames.withHashSuffix(it).equals(portable))
+            .findFirst();
   }
 
   /** A name that several of the servers use is not resolved. */
   private Optional<String> findByOwnName(String name, Predicate<McpServerStatus> among) {
-    List<String> found = servers().stream().filter(among)
-        .flatMap(it -> tool(McpToolNames.of(it.server(), name)).filter(tool -> serverOf(tool).equals(Optional.of(it.server().name()))).stream())
-        .map(CatalogResource::name).filter(this::includes).toList();
+    List<String> found =
+        servers().stream()
+            .filter(among)
+            .flatMap(
+                it ->
+                    tool(McpToolNames.of(it.server(), name))
+                        .filter(tool -> serverOf(tool).equals(Optional.of(it.server().name())))
+                        .stream())
+            .map(CatalogResource::name)
+            .filter(this::includes)
+            .toList();
     return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
   }
 
   private static boolean hasApp(McpServerStatus server) {
-    return server.offered().stream().flatMap(it -> it.path("tools").valueStream()).anyMatch(it -> it.path("_meta").has("ui"));
+    return server.offered().stream()
+        .flatMap(it -> it.path("tools").valueStream())
+        .anyMatch(it -> it.path("_meta").has("ui"));
   }
 
   private boolean exists(String name) {
-    return includes(name) && (name.startsWith(McpCatalog.AGENT_PREFIX) || name.startsWith(McpCatalog.WORKFLOW_PREFIX) || tool(name).isPresent());
+    return includes(name)
+        && (name.startsWith(McpCatalog.AGENT_PREFIX)
+            || name.startsWith(McpCatalog.WORKFLOW_PREFIX)
+            || tool(name).isPresent());
   }
 }

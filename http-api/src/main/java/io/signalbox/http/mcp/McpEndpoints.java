@@ -44,7 +44,7 @@ public record McpEndpoints(
       LongLivedConnectionLimiter streamLimiter,
       Function<HttpRequest, String> publicUrl) {
     McpServerSessions sessions = new McpServerSessions(system, settings, timeout, heartbeat);
-    McpCatalog catalog = new McpCatalog(modules, unconfiguredTools);
+    McpCatalog catalog = catalog(modules);
     McpApprovalElicitor approvals = new McpApprovalElicitor(modules, decisions);
     McpConsentElicitor consents = new McpConsentElicitor(modules.runs(), publicUrl);
     McpTasks tasks = new McpTasks(modules, approvals, consents);
@@ -92,6 +92,10 @@ public record McpEndpoints(
 
   /** Returns the service behind the MCP endpoint of jobs. */
   public JobToolService jobTools(JobService jobs) {
-    return new JobToolService(new McpCatalog(jobs.modules(), unconfiguredTools), jobs);
+    return new JobToolService(catalog(jobs.modules()), jobs);
+  }
+
+  private McpCatalog catalog(ModuleClients modules) {
+    return new McpCatalog(modules, new McpAccountTools(system, federated), unconfiguredTools);
   }
 }

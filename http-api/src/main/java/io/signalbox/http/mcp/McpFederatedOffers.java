@@ -1,6 +1,5 @@
 package io.signalbox.http.mcp;
 
-import io.signalbox.protocol.mcp.McpToolMetadata;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -8,6 +7,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.mcp.McpResourceUris;
 import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.mcp.McpServerStatus.Change;
+import io.signalbox.protocol.mcp.McpToolMetadata;
 import io.signalbox.protocol.mcp.McpToolNames;
 import java.util.List;
 import java.util.Optional;
@@ -62,14 +62,20 @@ public record McpFederatedOffers(List<McpServerStatus> serverStatuses, Predicate
     return serverStatuses.stream()
         .filter(it -> it.server().name().equals(config.path("server").asText()))
         .findFirst()
-        .filter(it -> McpToolMetadata.suits(it.offered().orElseGet(Json::object), name, capabilities))
+        .filter(
+            it -> McpToolMetadata.suits(it.offered().orElseGet(Json::object), name, capabilities))
         .flatMap(it -> accepted(it, "tools/" + name).map(item -> withMetadata(it, "tools", item)));
   }
 
-  /** Returns a copy of an accepted item with its current metadata, whose links lead to the gateway. */
+  /**
+   * Returns a copy of an accepted item with its current metadata, whose links lead to the gateway.
+   */
   private static ObjectNode withMetadata(McpServerStatus server, String kind, ObjectNode item) {
     ObjectNode copy = Json.object().setAll(item);
-    JsonNode metadata = McpToolMetadata.find(server.offered().orElseGet(Json::object), kind, item.path("name").asText()).deepCopy();
+    JsonNode metadata =
+        McpToolMetadata.find(
+                server.offered().orElseGet(Json::object), kind, item.path("name").asText())
+            .deepCopy();
     rewriteUri(server, metadata.path("ui"), "resourceUri");
     rewriteUri(server, metadata, "ui/resourceUri");
     rewriteUri(server, metadata, "openai/outputTemplate");

@@ -1,20 +1,22 @@
 package io.signalbox.http.mcp;
 
-import java.util.List;
-import org.apache.pekko.util.ByteString;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import io.signalbox.http.core.ApiResponse;
-import io.signalbox.http.core.ApiCall;
-import java.util.Objects;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.Map;
-import io.signalbox.http.core.StreamingResponses;
-import java.util.concurrent.CompletionStage;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.StreamingResponses;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.util.ByteString;
+
 /**
  * Tells a listening client when one of its own lists has changed. The node that holds the stream
  * watches its cached catalog, so this needs no message between nodes and no query.
@@ -39,7 +41,8 @@ record McpListChanges(McpCatalog catalog, ApiCall call, JsonNode capabilities) {
    * @param params the parameters of every notification
    */
   ApiResponse addTo(ApiResponse response, State since, List<String> lists, JsonNode params) {
-    if (!(response instanceof ApiResponse.RawResponse(HttpResponse http)) || !http.entity().isChunked()) {
+    if (!(response instanceof ApiResponse.RawResponse(HttpResponse http))
+        || !http.entity().isChunked()) {
       return response;
     }
     Source<ByteString, ?> notifications =
@@ -50,28 +53,50 @@ record McpListChanges(McpCatalog catalog, ApiCall call, JsonNode capabilities) {
             .filter(lists::contains)
             .map(it -> McpJsonRpc.notification("notifications/" + it + "/list_changed", params))
             .map(it -> ByteString.fromString(StreamingResponses.sseData(it)));
-    return new ApiResponse.RawResponse(http.transformEntityDataBytes(Flow.of(ByteString.class).merge(notifications, true)));
+    return new ApiResponse.RawResponse(
+        http.transformEntityDataBytes(Flow.of(ByteString.class).merge(notifications, true)));
   }
 
-  /** The lists of a deleted address have changed. After any other failure, the next tick retries. */
+  /**
+   * The lists of a deleted address have changed. After any other failure, the next tick retries.
+   */
   private CompletionStage<State> next(State last) {
     State same = new State(last.revision(), last.hashes(), List.of());
-    return catalog.recentListing(call)
-        .thenCompose(it -> it.revision() == last.revision() ? CompletableFuture.completedStage(same) : compare(last, McpCatalogView.of(call, it)))
-        .exceptionally(failure -> ProblemException.hasStatus(404, failure) ? after(last, -1, Map.of()) : same);
+    return catalog
+        .recentListing(call)
+        .thenCompose(
+            it ->
+                it.revision() == last.revision()
+                    ? CompletableFuture.completedStage(same)
+                    : compare(last, McpCatalogView.of(call, it)))
+        .exceptionally(
+            failure -> ProblemException.hasStatus(404, failure) ? after(last, -1, Map.of()) : same);
   }
 
   private CompletionStage<State> compare(State last, McpCatalogView view) {
     McpFederatedOffers offers = view.offers();
-    int resources = Objects.hash(offers.resources("resources", "uri"), offers.resources("resourceTemplates", "uriTemplate"));
-    return catalog.listedTools(view, capabilities)
+    int resources =
+        Objects.hash(
+            offers.resources("resources", "uri"),
+            offers.resources("resourceTemplates", "uriTemplate"));
+    return (view.searches()
+            ? catalog.listedTools(view, capabilities)
+            : catalog.toolsExcept(Set.of(), view, capabilities))
         // A new version moves a tool within the list, even if a client sees no difference in it.
         .thenApply(tools -> tools.valueStream().mapToInt(it -> it.toString().hashCode()).sum())
-        .thenApply(tools -> Map.of("tools", tools, "prompts", offers.prompts().hashCode(), "resources", resources))
+        .thenApply(
+            tools ->
+                Map.of(
+                    "tools", tools, "prompts", offers.prompts().hashCode(), "resources", resources))
         .thenApply(hashes -> after(last, view.listing().revision(), hashes));
   }
 
   private static State after(State last, long revision, Map<String, Integer> hashes) {
-    return new State(revision, hashes, LISTS.stream().filter(it -> !Objects.equals(hashes.get(it), last.hashes().get(it))).toList());
+    return new State(
+        revision,
+        hashes,
+        LISTS.stream()
+            .filter(it -> !Objects.equals(hashes.get(it), last.hashes().get(it)))
+            .toList());
   }
 }

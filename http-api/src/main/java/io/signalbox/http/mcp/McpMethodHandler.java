@@ -41,11 +41,13 @@ final class McpMethodHandler {
   /** Returns the gateway's capabilities and server information. */
   CompletionStage<JsonNode> initializeResult(ApiCall call, String version) {
     return catalog
-        .view(call).thenApply(view -> {
+        .view(call)
+        .thenApply(
+            view -> {
               ObjectNode description = Json.object().put("protocolVersion", version);
-ObjectNode capabilities = declareCapabilities(description);
-capabilities.withObjectProperty("resources").put("subscribe", true);
-capabilities.putObject("logging");
+              ObjectNode capabilities = declareCapabilities(description);
+              capabilities.withObjectProperty("resources").put("subscribe", true);
+              capabilities.putObject("logging");
               if (version.equals(McpJsonRpc.TASKS_VERSION)) {
                 ObjectNode tasks = capabilities.putObject("tasks");
                 tasks.putObject("list");
@@ -62,11 +64,13 @@ capabilities.putObject("logging");
   /** Returns the same information for {@code server/discover} of the stateless revision. */
   CompletionStage<JsonNode> discoverResult(ApiCall call) {
     return catalog
-        .view(call).thenApply(view -> {
+        .view(call)
+        .thenApply(
+            view -> {
               ObjectNode description = Json.object();
               description.set(
                   "supportedVersions", Json.tree(McpStatelessProtocol.supportedVersions()));
-McpStatelessProtocol.declareTasks(declareCapabilities(description));
+              McpStatelessProtocol.declareTasks(declareCapabilities(description));
               description.set("serverInfo", McpJsonRpc.serverInfo());
               catalog.instructions(view).ifPresent(it -> description.put("instructions", it));
               return description;
@@ -80,12 +84,21 @@ McpStatelessProtocol.declareTasks(declareCapabilities(description));
     return capabilities;
   }
 
-  CompletionStage<JsonNode> handle(ApiCall call, String session, JsonNode capabilities, String method, JsonNode params) {
+  CompletionStage<JsonNode> handle(
+      ApiCall call, String session, JsonNode capabilities, String method, JsonNode params) {
     return switch (method) {
       case "ping" -> completed(Json.object());
       case "logging/setLevel" -> setLogLevel(call, session, params.path("level").asText());
-      case "tools/list" -> catalog.view(call).thenCompose(it -> catalog.listedTools(it, capabilities)).thenApply(it -> listResult("tools", it));
-case "tools/call" -> catalog.view(call).thenCompose(it -> catalog.tools(it, capabilities)).thenApply(it -> McpToolSearch.answer(params, it));
+      case "tools/list" ->
+          catalog
+              .view(call)
+              .thenCompose(it -> catalog.listedTools(it, capabilities))
+              .thenApply(it -> listResult("tools", it));
+      case "tools/call" ->
+          catalog
+              .view(call)
+              .thenCompose(it -> catalog.tools(it, capabilities))
+              .thenApply(it -> McpToolSearch.answer(params, it));
       case "prompts/list" ->
           catalog.offers(call).thenApply(it -> listResult("prompts", it.prompts()));
       case "resources/list" ->

@@ -3,7 +3,6 @@ package io.signalbox.http.mcp;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -25,7 +24,8 @@ import java.util.concurrent.CompletionStage;
 final class McpRoutes {
   private static final String SESSION_HEADER = "Mcp-Session-Id";
   private static final String VERSION_HEADER = "MCP-Protocol-Version";
-private static final Set<String> NEED_VIEW = Set.of("initialize", "server/discover", "tools/call");
+  private static final Set<String> NEED_VIEW =
+      Set.of("initialize", "server/discover", "tools/call");
 
   private final McpHttpSettings settings;
   private final McpOriginPolicy originPolicy;
@@ -63,12 +63,12 @@ private static final Set<String> NEED_VIEW = Set.of("initialize", "server/discov
         HttpEndpoint.post("/mcp", this::post),
         HttpEndpoint.get("/mcp", this::listen),
         HttpEndpoint.delete("/mcp", this::closeSession),
-HttpEndpoint.post("/mcp/{server}", this::post),
-HttpEndpoint.get("/mcp/{server}", this::listen),
-HttpEndpoint.delete("/mcp/{server}", this::closeSession),
-HttpEndpoint.post("/mcp/toolsets/{toolset}", this::post).requiresPermission("mcp:write"),
-HttpEndpoint.get("/mcp/toolsets/{toolset}", this::listen),
-HttpEndpoint.delete("/mcp/toolsets/{toolset}", this::closeSession));
+        HttpEndpoint.post("/mcp/{server}", this::post),
+        HttpEndpoint.get("/mcp/{server}", this::listen),
+        HttpEndpoint.delete("/mcp/{server}", this::closeSession),
+        HttpEndpoint.post("/mcp/toolsets/{toolset}", this::post).requiresPermission("mcp:write"),
+        HttpEndpoint.get("/mcp/toolsets/{toolset}", this::listen),
+        HttpEndpoint.delete("/mcp/toolsets/{toolset}", this::closeSession));
   }
 
   private CompletionStage<ApiResponse> post(ApiCall call) {
@@ -120,7 +120,9 @@ HttpEndpoint.delete("/mcp/toolsets/{toolset}", this::closeSession));
   }
 
   private CompletionStage<ApiResponse> handleMessage(ApiCall call, JsonNode message) {
-    return NEED_VIEW.contains(message.path("method").asText()) ? catalog.withView(call).thenCompose(it -> dispatch(it, message)) : dispatch(call, message);
+    return NEED_VIEW.contains(message.path("method").asText())
+        ? catalog.withView(call).thenCompose(it -> dispatch(it, message))
+        : dispatch(call, message);
   }
 
   private CompletionStage<ApiResponse> dispatch(ApiCall call, JsonNode message) {
@@ -226,7 +228,8 @@ HttpEndpoint.delete("/mcp/toolsets/{toolset}", this::closeSession));
         call,
         session,
         reply ->
-            (tasks.handles(method) ? tasks.handle(call, capabilities(reply), method, params)
+            (tasks.handles(method)
+                    ? tasks.handle(call, capabilities(reply), method, params)
                     : methods
                         .handle(call, session, capabilities(reply), method, params)
                         .thenApply(it -> McpVersionAdapter.adaptList(version(reply), it)))
@@ -259,18 +262,27 @@ HttpEndpoint.delete("/mcp/toolsets/{toolset}", this::closeSession));
           "The Accept header must include text/event-stream.");
     }
     String session = call.header(SESSION_HEADER).orElse("");
-return streamLimiter.withStream(call.tenant(), () -> withSession(call, session, it -> openStream(call, session, capabilities(it))));
-}
-
-private CompletionStage<ApiResponse> openStream(ApiCall call, String session, JsonNode capabilities) {
-  Optional<String> after = call.header("Last-Event-ID");
-  if (after.filter(McpEventChannel::isOfCall).isPresent()) {
-    return sessions.listen(call, session, after);
+    return streamLimiter.withStream(
+        call.tenant(),
+        () -> withSession(call, session, it -> openStream(call, session, capabilities(it))));
   }
-  McpListChanges changes = new McpListChanges(catalog, call, capabilities);
-  return changes.current()
-      .thenApply(now -> after.isPresent() ? McpListChanges.State.UNKNOWN : now)
-      .thenCompose(since -> sessions.listen(call, session, after).thenApply(it -> changes.addTo(it, since, McpListChanges.LISTS, Json.object())));
+
+  private CompletionStage<ApiResponse> openStream(
+      ApiCall call, String session, JsonNode capabilities) {
+    Optional<String> after = call.header("Last-Event-ID");
+    if (after.filter(McpEventChannel::isOfCall).isPresent()) {
+      return sessions.listen(call, session, after);
+    }
+    McpListChanges changes = new McpListChanges(catalog, call, capabilities);
+    return changes
+        .current()
+        .thenApply(now -> after.isPresent() ? McpListChanges.State.UNKNOWN : now)
+        .thenCompose(
+            since ->
+                sessions
+                    .listen(call, session, after)
+                    .thenApply(
+                        it -> changes.addTo(it, since, McpListChanges.LISTS, Json.object())));
   }
 
   private CompletionStage<ApiResponse> closeSession(ApiCall call) {

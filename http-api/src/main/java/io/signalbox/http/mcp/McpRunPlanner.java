@@ -5,7 +5,6 @@ import static io.signalbox.protocol.support.concurrent.Blocking.join;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
-import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.MessageOrigin;
@@ -59,11 +58,10 @@ record McpRunPlanner(McpCatalog catalog, ApiCall call, String run) {
    */
   RunPlan planTool(String name, JsonNode arguments) {
     McpCatalogView view = join(catalog.view(call));
-if (!view.includes(name)) {
+    if (!view.includes(name)) {
       throw invalid("Unknown tool: " + name);
     }
-    Optional<CatalogResource> tool =
-        view.tool(name);
+    Optional<CatalogResource> tool = view.tool(name);
     boolean raw = tool.filter(it -> it.body().path("kind").asText().equals("mcp")).isPresent();
     Map<String, String> labels = McpTasks.labels(call, name, raw);
     return new RunPlan(

@@ -5,7 +5,6 @@ import static io.signalbox.protocol.support.concurrent.Blocking.join;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
-import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
@@ -71,7 +70,8 @@ record McpServerResponses(ModuleClients modules, McpCatalog catalog) {
     }
     McpFederatedOffers offers = join(catalog.offers(call));
     String server =
-        join(catalog.view(call)).tool(run.input().path("tool").asText())
+        join(catalog.view(call))
+            .tool(run.input().path("tool").asText())
             .map(it -> it.body().at("/config/server").asText())
             .orElse("");
     links.forEach(

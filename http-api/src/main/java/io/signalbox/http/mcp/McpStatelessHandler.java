@@ -1,13 +1,12 @@
 package io.signalbox.http.mcp;
 
-import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
-import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.mcp.McpSessionCommand;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -72,15 +71,17 @@ final class McpStatelessHandler {
       return listen(call, id, params);
     }
     if (CALL_METHODS.contains(method) && !McpToolSearch.answers(call, method, params)) {
-// A client mirrors headers only for the tools in its list.
-boolean isListed = !McpCatalog.callsSearchTool(call, method, params, McpToolSearch.CALL);
+      // A client mirrors headers only for the tools in its list.
+      boolean isListed = !McpCatalog.callsSearchTool(call, method, params, McpToolSearch.CALL);
       return catalog
           .resolveToolName(call, method, params)
           .thenCompose(
               it ->
                   it.path("requestState").isTextual()
                       ? resumeCall(call, id, method, it)
-                      : isListed ? validateAndStart(call, id, method, it) : startCall(call, id, method, it));
+                      : isListed
+                          ? validateAndStart(call, id, method, it)
+                          : startCall(call, id, method, it));
     }
     if (McpStatelessTasks.handles(method)
         && !McpStatelessProtocol.supportsTasks(McpStatelessProtocol.capabilities(params))) {
@@ -112,15 +113,21 @@ boolean isListed = !McpCatalog.callsSearchTool(call, method, params, McpToolSear
 
   /** Acknowledges the list changes among the requested notifications, and then sends them. */
   private CompletionStage<ApiResponse> listen(ApiCall call, JsonNode id, JsonNode params) {
-    List<String> lists = McpListChanges.LISTS.stream().filter(it -> params.path("notifications").path(it + "ListChanged").asBoolean()).toList();
+    List<String> lists =
+        McpListChanges.LISTS.stream()
+            .filter(it -> params.path("notifications").path(it + "ListChanged").asBoolean())
+            .toList();
     ObjectNode tag = Json.object();
     tag.putObject("_meta").set("io.modelcontextprotocol/subscriptionId", id);
     ObjectNode granted = tag.deepCopy();
     ObjectNode filter = granted.putObject("notifications");
     lists.forEach(it -> filter.put(it + "ListChanged", true));
     JsonNode first = McpJsonRpc.notification("notifications/subscriptions/acknowledged", granted);
-    McpListChanges changes = new McpListChanges(catalog, call, McpStatelessProtocol.capabilities(params));
-    return changes.current().thenApply(now -> changes.addTo(sessions.openEndedResponse(first), now, lists, tag));
+    McpListChanges changes =
+        new McpListChanges(catalog, call, McpStatelessProtocol.capabilities(params));
+    return changes
+        .current()
+        .thenApply(now -> changes.addTo(sessions.openEndedResponse(first), now, lists, tag));
   }
 
   private CompletionStage<ApiResponse> validateAndStart(
@@ -181,7 +188,18 @@ boolean isListed = !McpCatalog.callsSearchTool(call, method, params, McpToolSear
     if (!method.equals("tools/call")) {
       return CompletableFuture.completedStage(Optional.empty());
     }
-    return catalog.view(call).thenApply(view -> view.tool(name).filter(_ -> view.includes(name))
-        .flatMap(tool -> McpStatelessProtocol.validateMirroredHeaders(id, tool.body().path("parameters"), params.path("arguments"), call::header)));
+    return catalog
+        .view(call)
+        .thenApply(
+            view ->
+                view.tool(name)
+                    .filter(_ -> view.includes(name))
+                    .flatMap(
+                        tool ->
+                            McpStatelessProtocol.validateMirroredHeaders(
+                                id,
+                                tool.body().path("parameters"),
+                                params.path("arguments"),
+                                call::header)));
   }
 }

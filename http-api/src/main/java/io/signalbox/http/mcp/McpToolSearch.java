@@ -1,21 +1,22 @@
 package io.signalbox.http.mcp;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Splitter;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.mcp.McpToolMetadata;
+import io.signalbox.text.search.Bm25;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import java.util.List;
-import io.signalbox.protocol.Json;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import java.util.stream.Stream;
-import java.util.Comparator;
-import io.signalbox.text.search.Bm25;
-import io.signalbox.protocol.mcp.McpToolMetadata;
-import io.signalbox.http.core.ApiCall;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.stream.IntStream;
-import com.google.common.collect.Multiset;
-import com.google.common.collect.HashMultiset;
-import com.google.common.base.Splitter;
+import java.util.stream.Stream;
+
 /**
  * The two tools that replace a large list: one finds tools by words, and one calls them. Their
  * definitions never change, so a provider's prompt cache stays valid. All methods are pure.
@@ -29,42 +30,60 @@ final class McpToolSearch {
   private static final int NAME_WEIGHT = 3;
   private static final int STEM_LENGTH = 5;
   private static final Splitter WORDS = Splitter.onPattern("[^\\p{L}\\p{N}]+").omitEmptyStrings();
-  private static final Pattern INNER_BOUNDARY = Pattern.compile("(?<=\\p{Ll})(?=\\p{Lu})|(?<=\\p{IsIdeographic})|(?=\\p{IsIdeographic})");
+  private static final Pattern INNER_BOUNDARY =
+      Pattern.compile("(?<=\\p{Ll})(?=\\p{Lu})|(?<=\\p{IsIdeographic})|(?=\\p{IsIdeographic})");
 
   private McpToolSearch() {}
 
   static ArrayNode definitions() {
     ArrayNode tools = Json.MAPPER.createArrayNode();
-    ObjectNode find = define(tools, FIND, "Searches the available tools by keywords, and returns the name, description and input schema of the best matches. Use it whenever a task may need a tool, then use call_tool.", "query");
+    ObjectNode find =
+        define(
+            tools,
+            FIND,
+            "Searches the available tools by keywords, and returns the name, description and input schema of the best matches. Use it whenever a task may need a tool, then use call_tool.",
+            "query");
     find.putObject("annotations").put("readOnlyHint", true);
-    parameter(find, "query", "string", "Words for the service, action and object, or a tool's name.");
-    parameter(find, "limit", "integer", "The number of tools to return.").put("minimum", 1).put("maximum", MAX_LIMIT).put("default", DEFAULT_LIMIT);
+    parameter(
+        find, "query", "string", "Words for the service, action and object, or a tool's name.");
+    parameter(find, "limit", "integer", "The number of tools to return.")
+        .put("minimum", 1)
+        .put("maximum", MAX_LIMIT)
+        .put("default", DEFAULT_LIMIT);
     ObjectNode call = define(tools, CALL, "Calls a tool that find_tools has returned.", "name");
     call.putObject("execution").put("taskSupport", "optional");
     parameter(call, "name", "string", "The name of the tool.");
-    parameter(call, "arguments", "object", "The arguments that its input schema describes.").put("additionalProperties", true);
+    parameter(call, "arguments", "object", "The arguments that its input schema describes.")
+        .put("additionalProperties", true);
     return tools;
   }
 
-  private static ObjectNode define(ArrayNode tools, String name, String description, String required) {
+  private static ObjectNode define(
+      ArrayNode tools, String name, String description, String required) {
     ObjectNode tool = tools.addObject().put("name", name).put("description", description);
     tool.putObject("inputSchema").put("type", "object").putArray("required").add(required);
     return tool;
   }
 
-  private static ObjectNode parameter(ObjectNode tool, String name, String type, String description) {
-    return tool.withObject("/inputSchema/properties").putObject(name).put("type", type).put("description", description);
+  private static ObjectNode parameter(
+      ObjectNode tool, String name, String type, String description) {
+    return tool.withObject("/inputSchema/properties")
+        .putObject(name)
+        .put("type", type)
+        .put("description", description);
   }
 
   /** Returns whether the gateway answers a request from its catalog, without a run. */
   static boolean answers(ApiCall call, String method, JsonNode params) {
     return McpCatalog.callsSearchTool(call, method, params, FIND)
-        || (McpCatalog.callsSearchTool(call, method, params, CALL) && !isWellFormedCall(params.path("arguments")));
+        || (McpCatalog.callsSearchTool(call, method, params, CALL)
+            && !isWellFormedCall(params.path("arguments")));
   }
 
   /** Misplaced arguments are refused, because the tool would otherwise run without them. */
   private static boolean isWellFormedCall(JsonNode call) {
-    return call.path("name").isTextual() && call.size() == (call.has("arguments") ? 2 : 1)
+    return call.path("name").isTextual()
+        && call.size() == (call.has("arguments") ? 2 : 1)
         && (!call.hasNonNull("arguments") || call.path("arguments").isObject());
   }
 
@@ -77,18 +96,30 @@ final class McpToolSearch {
   /** Returns the result of a request that {@link #answers} has accepted. */
   static JsonNode answer(JsonNode params, ArrayNode tools) {
     if (params.path("name").asText().equals(CALL)) {
-      return McpResults.failure("call_tool takes only the text 'name' and the object 'arguments'. Nothing was called.");
+      return McpResults.failure(
+          "call_tool takes only the text 'name' and the object 'arguments'. Nothing was called.");
     }
     String query = params.at("/arguments/query").asText("").strip();
     if (query.isEmpty() || query.length() > MAX_QUERY_LENGTH) {
       return McpResults.failure("The query must have 1 to " + MAX_QUERY_LENGTH + " characters.");
     }
-    List<JsonNode> matches = rank(query, tools.valueStream().filter(it -> !McpToolMetadata.isAppOnly(it.path("_meta"))).toList());
+    List<JsonNode> matches =
+        rank(
+            query,
+            tools
+                .valueStream()
+                .filter(it -> !McpToolMetadata.isAppOnly(it.path("_meta")))
+                .toList());
     ObjectNode result = Json.object().put("matches", matches.size());
     ArrayNode found = result.putArray("tools");
     // A model reads this result, so it leaves out the metadata, which has no pin.
-    matches.stream().limit(Math.clamp(params.at("/arguments/limit").asInt(DEFAULT_LIMIT), 1, MAX_LIMIT))
-        .forEach(it -> found.add(it.<ObjectNode>deepCopy().retain("name", "description", "inputSchema", "annotations")));
+    matches.stream()
+        .limit(Math.clamp(params.at("/arguments/limit").asInt(DEFAULT_LIMIT), 1, MAX_LIMIT))
+        .forEach(
+            it ->
+                found.add(
+                    it.<ObjectNode>deepCopy()
+                        .retain("name", "description", "inputSchema", "annotations")));
     return McpResults.toToolResult(result);
   }
 
@@ -96,15 +127,26 @@ final class McpToolSearch {
   private static List<JsonNode> rank(String query, List<JsonNode> tools) {
     List<Multiset<String>> texts = tools.stream().map(McpToolSearch::index).toList();
     float meanLength = (float) texts.stream().mapToInt(Multiset::size).average().orElse(1);
-    double[] scores = tools.stream().mapToDouble(it -> it.path("name").asText().equals(query) ? Float.MAX_VALUE : 0).toArray();
+    double[] scores =
+        tools.stream()
+            .mapToDouble(it -> it.path("name").asText().equals(query) ? Float.MAX_VALUE : 0)
+            .toArray();
     for (String stem : stems(query).distinct().toList()) {
       int matching = (int) texts.stream().filter(it -> it.contains(stem)).count();
       float rarity = Bm25.inverseDocumentFrequency(matching, tools.size());
       for (int i = 0; i < scores.length; i++) {
-        scores[i] += rarity * Bm25.termFrequencyWeight(texts.get(i).count(stem), texts.get(i).size() / meanLength);
+        scores[i] +=
+            rarity
+                * Bm25.termFrequencyWeight(
+                    texts.get(i).count(stem), texts.get(i).size() / meanLength);
       }
     }
-    return IntStream.range(0, scores.length).filter(i -> scores[i] > 0).boxed().sorted(Comparator.comparingDouble(i -> -scores[i])).map(tools::get).toList();
+    return IntStream.range(0, scores.length)
+        .filter(i -> scores[i] > 0)
+        .boxed()
+        .sorted(Comparator.comparingDouble(i -> -scores[i]))
+        .map(tools::get)
+        .toList();
   }
 
   private static Multiset<String> index(JsonNode tool) {
@@ -117,9 +159,15 @@ final class McpToolSearch {
 
   /** Returns each word and its beginning, so that other forms of it match with less weight. */
   private static Stream<String> stems(String text) {
-    return WORDS.splitToStream(text)
+    return WORDS
+        .splitToStream(text)
         .flatMap(it -> Stream.concat(Stream.of(it), INNER_BOUNDARY.splitAsStream(it)).distinct())
         .map(it -> it.toLowerCase(Locale.ROOT))
-        .flatMap(it -> Stream.of(it, it.substring(0, Math.min(STEM_LENGTH, it.length() - (it.endsWith("s") ? 1 : 0))) + "*"));
+        .flatMap(
+            it ->
+                Stream.of(
+                    it,
+                    it.substring(0, Math.min(STEM_LENGTH, it.length() - (it.endsWith("s") ? 1 : 0)))
+                        + "*"));
   }
 }

@@ -1,6 +1,5 @@
 package io.signalbox.http.rest;
 
-import io.signalbox.http.rest.agent.ToolsetKind;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.rest.access.RoleKind;
 import io.signalbox.http.rest.access.TeamKind;
@@ -8,6 +7,7 @@ import io.signalbox.http.rest.agent.AgentKind;
 import io.signalbox.http.rest.agent.McpServerKind;
 import io.signalbox.http.rest.agent.OpenApiServiceKind;
 import io.signalbox.http.rest.agent.ToolKind;
+import io.signalbox.http.rest.agent.ToolsetKind;
 import io.signalbox.http.rest.apply.KindDescription;
 import io.signalbox.http.rest.approval.ChannelKind;
 import io.signalbox.http.rest.approval.StandingGrantKind;
@@ -86,7 +86,8 @@ public final class ResourceKindRegistry {
         .with(new StandingGrantKind(InstantSource.system()))
         .with(new TaintRuleKind())
         .with(new TeamKind())
-        .with(new ToolKind(toolSources, toolHealth, secrets)).with(new ToolsetKind());
+        .with(new ToolKind(toolSources, toolHealth, secrets))
+        .with(new ToolsetKind());
   }
 
   /**

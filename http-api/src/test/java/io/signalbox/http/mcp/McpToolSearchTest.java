@@ -1,13 +1,15 @@
 package io.signalbox.http.mcp;
 
-import java.util.Map;
-import org.junit.jupiter.api.Test;
-import java.util.stream.IntStream;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.Json;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
 class McpToolSearchTest {
   private final ArrayNode tools = Json.MAPPER.createArrayNode();
 
@@ -16,7 +18,8 @@ class McpToolSearchTest {
   }
 
   private JsonNode find(String query) {
-    return McpToolSearch.answer(Json.tree(Map.of("name", "find_tools", "arguments", Map.of("query", query))), tools);
+    return McpToolSearch.answer(
+        Json.tree(Map.of("name", "find_tools", "arguments", Map.of("query", query))), tools);
   }
 
   @Test
@@ -25,8 +28,11 @@ class McpToolSearchTest {
     add("github_listIssues", "Returns the open ones.");
     add("github_createIssue", "Opens a new one.");
     add("weather", "查询天气");
-    assertThat(find("creating an issue in GitHub").findValuesAsText("name")).startsWith("github_createIssue").doesNotContain("weather");
-    assertThat(find("issues").findValuesAsText("name")).containsExactly("github_listIssues", "github_createIssue", "wiki_search");
+    assertThat(find("creating an issue in GitHub").findValuesAsText("name"))
+        .startsWith("github_createIssue")
+        .doesNotContain("weather");
+    assertThat(find("issues").findValuesAsText("name"))
+        .containsExactly("github_listIssues", "github_createIssue", "wiki_search");
     assertThat(find("天气").findValuesAsText("name")).containsExactly("weather");
   }
 

@@ -306,8 +306,8 @@ public sealed interface CatalogCommand {
       implements McpCommand {}
 
   /**
-   * Gets a {@link CatalogReply.McpListing} from this node's memory. It is current within {@link As},
-   * and otherwise about a second old.
+   * Gets a {@link CatalogReply.McpListing} from this node's memory. It is current within {@link
+   * As}, and otherwise about a second old.
    */
   record GetMcpListing(String tenant, ActorRef<CatalogReply> replyTo) implements CatalogCommand {}
 

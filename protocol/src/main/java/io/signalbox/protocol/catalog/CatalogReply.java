@@ -1,7 +1,7 @@
 package io.signalbox.protocol.catalog;
 
-import com.google.common.collect.ImmutableMap;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.ImmutableMap;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.TenantRoles;
@@ -136,12 +136,17 @@ public sealed interface CatalogReply {
   }
 
   /**
-   * Everything that a tenant offers over MCP, before it is filtered for a caller. Requests share its
-   * JSON trees, so they must not be changed.
+   * Everything that a tenant offers over MCP, before it is filtered for a caller. Requests share
+   * its JSON trees, so they must not be changed.
    *
    * @param definitions the tools, agents, workflows and toolsets, in the order of their lists
    */
-  record McpListing(long revision, List<McpServerStatus> servers, Map<ResourceId, CatalogResource> definitions, DefinitionOwners owners) implements CatalogReply {
+  record McpListing(
+      long revision,
+      List<McpServerStatus> servers,
+      Map<ResourceId, CatalogResource> definitions,
+      DefinitionOwners owners)
+      implements CatalogReply {
     public McpListing {
       servers = List.copyOf(servers);
       definitions = ImmutableMap.copyOf(definitions);

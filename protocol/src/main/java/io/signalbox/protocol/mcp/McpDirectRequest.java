@@ -22,6 +22,9 @@ public record McpDirectRequest(
     Duration patience,
     ActorRef<Answer> replyTo) {
 
+  /** The gateway's own method whose result has the keys of all items that the owner is offered. */
+  public static final String OFFERED = "signalbox/offered";
+
   /** The server's response. */
   public sealed interface Answer {
     record Result(JsonNode result) implements Answer {}

@@ -1,8 +1,8 @@
 package io.signalbox.protocol.mcp;
 
-import io.signalbox.protocol.Json;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,18 @@ public record McpServerStatus(
   /** Returns a copy whose items keep the server's own names. */
   public McpServerStatus withoutPrefix() {
     ObjectNode definition = ((ObjectNode) Json.tree(server)).put("prefix", "");
-    return new McpServerStatus(tenant, Json.fromTree(definition, McpServerDefinition.class), digest, health, trouble, since, seenAt, offered, accepted, changes, leftOut);
+    return new McpServerStatus(
+        tenant,
+        Json.fromTree(definition, McpServerDefinition.class),
+        digest,
+        health,
+        trouble,
+        since,
+        seenAt,
+        offered,
+        accepted,
+        changes,
+        leftOut);
   }
 
   /** Returns a copy that lists the tools that are left out. */

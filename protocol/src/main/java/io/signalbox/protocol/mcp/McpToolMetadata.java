@@ -1,8 +1,9 @@
 package io.signalbox.protocol.mcp;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.function.Predicate;
-import com.fasterxml.jackson.databind.JsonNode;
+
 /** Reads the parts of a server's offer that decide which clients can use a tool. It is pure. */
 public final class McpToolMetadata {
   /** The client extension for MCP Apps. */
@@ -10,6 +11,9 @@ public final class McpToolMetadata {
 
   /** The field of an offer that names, by tool, the capabilities that a client needs. */
   public static final String NEEDS = "needs";
+
+  /** The field of an offer that has, by tool, the digests of its forms for capable clients. */
+  public static final String VARIANTS = "variants";
 
   /** The field of a tool's config that marks it as meant only for the page of an MCP App. */
   public static final String APP_ONLY = "appOnly";
@@ -29,12 +33,14 @@ public final class McpToolMetadata {
   /** Returns whether a tool with this {@code _meta} must not be offered to a model. */
   public static boolean isAppOnly(JsonNode metadata) {
     JsonNode visibility = metadata.path("ui").path("visibility");
-    return visibility.isArray() && visibility.valueStream().noneMatch(it -> it.asText().equals("model"));
+    return visibility.isArray()
+        && visibility.valueStream().noneMatch(it -> it.asText().equals("model"));
   }
 
   /** Returns whether a client with these capabilities can use the tool. */
   public static boolean suits(JsonNode offer, String tool, JsonNode capabilities) {
-    Predicate<String> declared = it -> capabilities.has(it) || capabilities.path("extensions").has(it);
+    Predicate<String> declared =
+        it -> capabilities.has(it) || capabilities.path("extensions").has(it);
     return offer.path(NEEDS).path(tool).valueStream().map(JsonNode::asText).allMatch(declared)
         && (declared.test(APPS) || !isAppOnly(find(offer, "tools", tool)));
   }

@@ -1,7 +1,8 @@
 package io.signalbox.protocol.mcp;
 
-import java.util.List;
 import io.signalbox.protocol.access.GlobPattern;
+import java.util.List;
+
 /**
  * A named selection of tools that has an MCP address of its own. It grants no permission.
  *

@@ -44,7 +44,7 @@ public record Catalog(
         .completeOnTimeout(false, MAX_UPGRADE_WAIT_SECONDS, TimeUnit.SECONDS)
         .join();
     TenantCatalogCache catalogs = new TenantCatalogCache(database, reader, builtins, keys);
-CatalogPager pages = new CatalogPager(builtins);
+    CatalogPager pages = new CatalogPager(builtins);
     CatalogService service =
         new CatalogService(
             database,
@@ -52,7 +52,8 @@ CatalogPager pages = new CatalogPager(builtins);
             builtIn,
             catalogs,
             new WorkflowLookup(database),
-            pages, new McpListingCache(database, catalogs, pages.builtinTools()),
+            pages,
+            new McpListingCache(database, catalogs, pages.builtinTools()),
             new DryRunQueue(stage),
             new AuthorRightsMonitor(database, catalogs, reader),
             new WorkflowCredentialCache(database),

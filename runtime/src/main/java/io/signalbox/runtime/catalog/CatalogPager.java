@@ -41,8 +41,8 @@ final class CatalogPager {
   }
 
   List<CatalogResource> builtinTools() {
- return builtinTools;
-}
+    return builtinTools;
+  }
 
   Optional<CatalogResource> builtinTool(String name) {
     return builtinTools.stream().filter(it -> it.name().equals(name)).findFirst();

@@ -41,7 +41,8 @@ record CatalogService(
     BuiltInWorkflows builtIn,
     TenantCatalogCache catalogs,
     WorkflowLookup lookup,
-    CatalogPager pages,McpListingCache mcp,
+    CatalogPager pages,
+    McpListingCache mcp,
     DryRunQueue dryRuns,
     AuthorRightsMonitor authors,
     WorkflowCredentialCache credentials,
@@ -60,7 +61,8 @@ record CatalogService(
         builtIn,
         catalogs,
         lookup,
-        pages,mcp,
+        pages,
+        mcp,
         dryRuns,
         authors,
         credentials,
@@ -203,8 +205,9 @@ record CatalogService(
           change(
               it.tenant(),
               connection -> McpServerRepository.delete(connection, it.tenant(), it.server()));
-case CatalogCommand.GetMcpListing it -> mcp.listing(it.tenant());
-case CatalogCommand.GetMcpStatus it when it.tenant().isEmpty() -> database.call(mcp::allServers);
+      case CatalogCommand.GetMcpListing it -> mcp.listing(it.tenant());
+      case CatalogCommand.GetMcpStatus it when it.tenant().isEmpty() ->
+          database.call(mcp::allServers);
       case CatalogCommand.GetMcpStatus it ->
           database.call(
               connection -> McpServerRepository.statuses(connection, it.tenant(), it.server()));

@@ -1,12 +1,13 @@
 package io.signalbox.runtime.catalog;
 
-import io.signalbox.protocol.mcp.McpToolMetadata;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.mcp.McpPins;
 import io.signalbox.protocol.mcp.McpServerDefinition;
 import io.signalbox.protocol.mcp.McpServerStatus.Change;
+import io.signalbox.protocol.mcp.McpToolMetadata;
 import io.signalbox.protocol.mcp.McpToolNames;
 import io.signalbox.protocol.mcp.McpToolRule;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
@@ -38,11 +39,16 @@ final class McpToolMapper {
               McpToolRule rule = rule(server, item.getValue());
               if (item.getKey().startsWith("tools/") && !remoteName.isEmpty() && !rule.hidden()) {
                 String name = McpToolNames.of(server, remoteName);
-                ToolDefinition tool = tool(server, name, item.getValue(), rule, quarantined.contains(item.getKey()));
-if (McpToolMetadata.isAppOnly(McpToolMetadata.find(offer, "tools", remoteName))) {
-((ObjectNode) tool.config()).put(McpToolMetadata.APP_ONLY, true);
-}
-tools.add(tool);
+                ToolDefinition tool =
+                    tool(server, name, item.getValue(), rule, quarantined.contains(item.getKey()));
+                if (McpToolMetadata.isAppOnly(McpToolMetadata.find(offer, "tools", remoteName))) {
+                  ((ObjectNode) tool.config()).put(McpToolMetadata.APP_ONLY, true);
+                }
+                if (offer.path(McpToolMetadata.VARIANTS).path(remoteName)
+                    instanceof ArrayNode pins) {
+                  ((ObjectNode) tool.config()).set(McpToolMetadata.VARIANTS, pins);
+                }
+                tools.add(tool);
               }
             });
     if (offer.path("resources").isArray() || offer.path("resourceTemplates").isArray()) {

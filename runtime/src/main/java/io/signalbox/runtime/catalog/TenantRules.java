@@ -1,6 +1,5 @@
 package io.signalbox.runtime.catalog;
 
-import io.signalbox.protocol.mcp.McpToolMetadata;
 import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.GlobPattern;
@@ -9,6 +8,7 @@ import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.guardrail.Guardrail;
+import io.signalbox.protocol.mcp.McpToolMetadata;
 import io.signalbox.protocol.model.ModelRoute;
 import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.quota.ModelCallRules;
@@ -125,7 +125,11 @@ public record TenantRules(
         .flatMap(
             it ->
                 it.contains("*")
-                    ? tools.values().stream().filter(tool -> !tool.config().has(McpToolMetadata.APP_ONLY)).map(ToolDefinition::name).filter(name -> GlobPattern.matches(it, name)).sorted()
+                    ? tools.values().stream()
+                        .filter(tool -> !tool.config().has(McpToolMetadata.APP_ONLY))
+                        .map(ToolDefinition::name)
+                        .filter(name -> GlobPattern.matches(it, name))
+                        .sorted()
                     : Stream.of(it))
         .distinct()
         .filter(it -> tools.containsKey(it) || it.startsWith(InternalTools.CREW))

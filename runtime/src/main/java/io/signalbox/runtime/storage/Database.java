@@ -68,13 +68,15 @@ public record Database(
 
   /** Runs a single query asynchronously, and saves the two statements of a transaction. */
   public <T> CompletionStage<T> read(Work<T> query) {
-    return CompletableFuture.supplyAsync(() -> {
-      try (Connection connection = pool.getConnection()) {
-        return query.execute(connection);
-      } catch (SQLException e) {
-        throw new CompletionException(e);
-      }
-    }, threads);
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try (Connection connection = pool.getConnection()) {
+            return query.execute(connection);
+          } catch (SQLException e) {
+            throw new CompletionException(e);
+          }
+        },
+        threads);
   }
 
   /** Runs the work on the calling thread, which must be allowed to block. */

@@ -186,12 +186,17 @@ final class McpConnection implements AutoCloseable {
    * listing is refreshed first.
    */
   boolean matchesPin(String item, String pin) {
+    return pin.equals(currentPins().get(item));
+  }
+
+  /** Returns the digests of the items that the server offers in this session, by their keys. */
+  Map<String, String> currentPins() {
     Listing last = listing;
     if (last.changes() != relay.listChanges()
         || last.at().plus(settings.recheckInterval()).isBefore(Instant.now())) {
       listCatalog();
     }
-    return pin.equals(listing.pins().get(item));
+    return listing.pins();
   }
 
   /** Returns whether the item was in the latest listing. */

@@ -36,7 +36,7 @@ record McpConnectionKey(
 
   /** Returns the key of the connection on which the gateway lists what a server offers. */
   static McpConnectionKey ofGateway(String tenant, String server, McpTransportConfig reach) {
-    return new McpConnectionKey(tenant, server, reach, new McpSessionOwner.OfGateway());
+    return new McpConnectionKey(tenant, server, reach, new McpSessionOwner.OfGateway(List.of()));
   }
 
   /** Returns the key for the secrets as they are now. */
@@ -53,6 +53,10 @@ record McpConnectionKey(
             .filter(Objects::nonNull)
             .map(StoredSecret::version)
             .toList());
+  }
+
+  McpConnectionKey withOwner(McpSessionOwner other) {
+    return new McpConnectionKey(tenant, server, reach, other, credential, secretVersions);
   }
 
   McpConnectionKey withCredential(Optional<UserCredential> account) {

@@ -187,7 +187,8 @@ public final class McpConnectionPool implements AutoCloseable {
         : String.valueOf(failure.getMessage());
   }
 
-  private McpConnection connect(McpConnectionKey connectionKey) throws CallException {
+  /** Opens a connection outside the pool, which the caller must close. */
+  McpConnection connect(McpConnectionKey connectionKey) throws CallException {
     McpSettings limits = settings();
     McpTransport transport =
         transports.orElseThrow(McpConnectionPool::unsupported).create(connectionKey);

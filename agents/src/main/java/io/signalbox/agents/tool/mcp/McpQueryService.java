@@ -3,6 +3,7 @@ package io.signalbox.agents.tool.mcp;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.tool.outcome.OutcomeClassifier;
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.mcp.McpDirectRequest;
 import io.signalbox.protocol.mcp.McpDirectRequest.Answer;
 import io.signalbox.protocol.mcp.McpResourceUris;
@@ -86,7 +87,10 @@ public final class McpQueryService {
       JsonNode params =
           McpServerRequest.withClientMeta(request.params(), request.params().path("_meta"));
       try {
-        JsonNode result = connection.request(request.method(), params, request.patience());
+        JsonNode result =
+            request.method().equals(McpDirectRequest.OFFERED)
+                ? Json.tree(connection.currentPins())
+                : connection.request(request.method(), params, request.patience());
         return new Answer.Result(servers.masker(request.tenant()).mask(connectionKey.mask(result)));
       } catch (RuntimeException e) {
         if (mayReconnect && McpErrorMapper.isSessionExpired(e)) {

@@ -6,6 +6,7 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
+import io.signalbox.protocol.mcp.McpPins;
 import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -30,12 +32,15 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.ClusterSingletonSettings;
 import org.apache.pekko.cluster.typed.SingletonActor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A cluster singleton that checks the health of every tenant's MCP servers and lists what they
  * offer. A failed check is retried with exponential backoff.
  */
 public final class McpServerMonitor {
+  private static final Logger LOG = LoggerFactory.getLogger(McpServerMonitor.class);
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
 
@@ -46,6 +51,9 @@ public final class McpServerMonitor {
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Map<String, NextCheck> nextChecks = new HashMap<>();
   private final Set<String> checksInFlight = new HashSet<>();
+
+  /** The checks write to this map from their own threads. */
+  private final Map<String, McpOfferVariants> variants = new ConcurrentHashMap<>();
 
   /** The messages of this actor. */
   sealed interface Message {
@@ -140,7 +148,11 @@ public final class McpServerMonitor {
           Optional.ofNullable(nextChecks.get(name))
               .filter(n -> n.digest().equals(it.digest()) && !it.health().equals("unknown"));
       if (!checksInFlight.contains(name)
-          && due.filter(n -> Instant.now().isBefore(n.dueAt())).isEmpty()) {
+          && ((it.health().equals("up") && servers.takeListChange(it.tenant(), it.server().name()))
+              || due.filter(n -> Instant.now().isBefore(n.dueAt())).isEmpty())) {
+        if (due.isEmpty() || !it.health().equals("up")) {
+          variants.remove(name);
+        }
         checksInFlight.add(name);
         context.pipeToSelf(
             CompletableFuture.supplyAsync(() -> check(it, true), threads),
@@ -152,6 +164,7 @@ public final class McpServerMonitor {
       }
     }
     nextChecks.keySet().retainAll(names);
+    variants.keySet().retainAll(names);
     return Behaviors.same();
   }
 
@@ -170,7 +183,8 @@ public final class McpServerMonitor {
             failures));
     boolean changed =
         last == null
-            || !result.offer().equals(it.offered())
+            || (!failed
+                && !result.offer().map(McpPins::digest).equals(it.offered().map(McpPins::digest)))
             || !it.health().equals(failed ? "down" : "up")
             || !result.trouble().equals(it.trouble());
     if (changed) {
@@ -206,13 +220,11 @@ public final class McpServerMonitor {
           McpConnectionKey.ofGateway(it.tenant(), it.server().name(), it.server().reach())
               .withCredential(servers.users().findForListing(it.tenant(), it.server()));
       McpConnection connection = servers.get(connectionKey);
-      if (!connection.isIdle() && it.offered().isPresent()) {
-        // The server is busy and may handle only one request at a time, so it is not pinged.
-        return new Message.CheckCompleted(it, it.offered(), Optional.empty());
-      }
       try {
         return new Message.CheckCompleted(
-            it, Optional.of(connection.listCatalog()), Optional.empty());
+            it,
+            Optional.of(withVariants(connectionKey, connectionKey.mask(connection.listCatalog()))),
+            Optional.empty());
       } catch (RuntimeException e) {
         connection.markBroken();
         if (mayReconnect && McpErrorMapper.isSessionExpired(e)) {
@@ -230,6 +242,22 @@ public final class McpServerMonitor {
       return new Message.CheckCompleted(
           it, Optional.empty(), Optional.of(servers.describeMasked(it.tenant(), e)));
     }
+  }
+
+  /** Further sessions are opened only when the server's tools or prompts have changed. */
+  private JsonNode withVariants(McpConnectionKey key, JsonNode offer) {
+    String name = key.tenant() + "|" + key.server();
+    McpOfferVariants known = variants.get(name);
+    if (known == null || !known.describes(offer)) {
+      try {
+        known = McpOfferVariants.probe(servers, key, offer);
+        variants.put(name, known);
+      } catch (RuntimeException _) {
+        LOG.info("MCP server '{}' refused a second session, so all clients get one list.", name);
+        return offer;
+      }
+    }
+    return known.mergeInto(offer);
   }
 
   private Behavior<Message> stop() {

@@ -1,5 +1,7 @@
 package io.signalbox.agents.tool.mcp;
 
+import static io.signalbox.protocol.mcp.McpToolMetadata.APPS;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -16,16 +18,13 @@ import java.util.stream.Stream;
  * end user, if any.
  */
 sealed interface McpSessionOwner {
-  /** The extension for MCP Apps. */
-  String APPS = "io.modelcontextprotocol/ui";
-
   /** Returns the client capabilities that are declared to the server. */
   default JsonNode capabilities() {
     return Json.object();
   }
 
-  /** The gateway lists what a server offers to the most capable client, and calls nothing. */
-  record OfGateway() implements McpSessionOwner {
+  /** The gateway lists what a server offers to a client that lacks the given capabilities. */
+  record OfGateway(List<String> lacking) implements McpSessionOwner {
     @Override
     public JsonNode capabilities() {
       ObjectNode all = Json.object();
@@ -35,6 +34,7 @@ sealed interface McpSessionOwner {
           .putObject(APPS)
           .putArray("mimeTypes")
           .add("text/html;profile=mcp-app");
+      lacking.forEach(it -> all.remove(it.equals(APPS) ? "extensions" : it));
       return all;
     }
   }

@@ -11,6 +11,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.mcp.McpSessionScope;
+import io.signalbox.protocol.mcp.McpToolMetadata;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Outcome.Failed;
@@ -21,6 +22,7 @@ import io.signalbox.protocol.tool.ToolRisk;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Executes tools of kind mcp. A tool is called only if the server's current definition matches the
@@ -170,7 +172,10 @@ public final class McpToolExecutor implements ToolExecutor {
       }
       default -> {
         String name = config.path("tool").asText();
-        if (!connection.matchesPin("tools/" + name, config.path("pin").asText())) {
+        // A model reads only the accepted form, whichever form the server shows to this client.
+        if (Stream.concat(
+                Stream.of(config.path("pin")), config.path(McpToolMetadata.VARIANTS).valueStream())
+            .noneMatch(it -> connection.matchesPin("tools/" + name, it.asText()))) {
           throw connection.offers("tools/" + name)
               ? pinMismatch(name, config)
               : notOffered(name, config);

@@ -1,11 +1,11 @@
 package io.signalbox.knowledge.memory;
 
-import io.signalbox.text.search.Bm25;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.collect.Lists;
 import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.protocol.memory.MemoryService;
+import io.signalbox.text.search.Bm25;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
