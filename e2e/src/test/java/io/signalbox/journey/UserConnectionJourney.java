@@ -2,20 +2,42 @@ package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.crypto.ECDSAVerifier;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jwt.SignedJWT;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.signalbox.agents.tool.ToolSettings;
+import io.signalbox.agents.tool.auth.UserCredentials;
+import io.signalbox.agents.tool.http.OutboundHttpTransport;
+import io.signalbox.agents.tool.http.OutboundRequest;
+import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.journey.RecordingService.Said;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.account.ConnectionKey;
+import io.signalbox.protocol.account.ConnectionTarget;
+import io.signalbox.protocol.connection.TenantConnectionSource;
+import io.signalbox.runtime.account.JdbcUserConnectionStore;
+import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.DriverManager;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -41,6 +63,7 @@ class UserConnectionJourney {
   }
 
   @Test
+  @Tag("long")
   void twoPeopleArriveAtAnMcpServerAsTwoAccounts() throws Exception {
     admin
         .put(
@@ -55,6 +78,7 @@ class UserConnectionJourney {
         () -> admin.get("/v1/tools/" + name + ".purge").status(),
         it -> it == 200);
     assertThat(listedTools(bob)).contains(name + "_whoami", name + "_purge");
+    assertThat(listedTools(ann)).contains(name + "_whoami").doesNotContain(name + "_purge");
     upstream.connect(bob, name, "bob");
 
     assertThat(call(ann, name + ".whoami")).isEqualTo("ann" + MASKED);
@@ -108,6 +132,7 @@ class UserConnectionJourney {
   }
 
   @Test
+  @Tag("long")
   void anIssuersOutageKeepsAConnectionAndADeadGrantExpiresIt() throws Exception {
     putTool(admin, upstream.url(), "method: oauth").expect(201);
     upstream.connect(ann, name, "ann");
@@ -122,6 +147,72 @@ class UserConnectionJourney {
     upstream.grants.clear();
     ann.post("/v1/tools/" + name + "/call", "arguments: {}");
     assertThat(state(ann)).isEqualTo("expired");
+  }
+
+  @Test
+  void credentialsThatShareOnlyTheDatabaseUseARotatingTokenOnce() throws Exception {
+    JsonNode config =
+        putTool(admin, upstream.url(), "method: oauth").expect(201).json().path("config");
+    ConnectionTarget target = ConnectionTarget.of(name, "http", config).orElseThrow();
+    upstream.connect(ann, name, "ann");
+    Config settings = ConfigFactory.load(ConfigFactory.parseString(LiveGateway.masterKey()));
+    ToolSettings tools = ToolSettings.from(settings, Optional.empty(), List.of());
+    var store =
+        new JdbcUserConnectionStore(
+            GATEWAY.database().database(), ContentKeyStore.of(settings), _ -> {}, "");
+    var secrets =
+        new SecretStore(
+            tools.secrets().withStored(TenantConnectionSource.NONE, Optional.of(store)),
+            InstantSource.system());
+    var request = OutboundRequest.get(URI.create(upstream.url() + "/api"), Map.of());
+    var allRejected = new CyclicBarrier(3);
+
+    try (var transport =
+            new OutboundHttpTransport(tools.http(), tools.egress(), InstantSource.system());
+        var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Callable<Integer> call =
+          () -> {
+            var http = transport.scope(Duration.ofMinutes(1));
+            var credential =
+                new UserCredentials(secrets, transport, tools.tokens())
+                    .find("default", Optional.of(Owner.of(annId)), target);
+            var signed = credential.apply(http, request);
+            var refusal = http.send(signed);
+            allRejected.await(1, TimeUnit.MINUTES);
+            return http.send(credential.retryAfterUnauthorized(http, signed, refusal).orElseThrow())
+                .status();
+          };
+      for (int round = 1; round <= 3; round++) {
+        upstream.accessTokens.clear();
+        for (var status : threads.invokeAll(List.of(call, call, call))) {
+          assertThat(status.get()).isEqualTo(200);
+        }
+        assertThat(upstream.refreshes()).isEqualTo(round);
+      }
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void theRefusalOfASharedAuthorizationCodeNamesTheGrantAndTheRemedy() throws Exception {
+    admin
+        .put(
+            "/v1/secrets/" + name,
+            "value: '{\"authority\": \"%s\", \"grant\": \"authorization_code\"}'"
+                .formatted(upstream.url()))
+        .expect(201);
+    admin
+        .put(
+            "/v1/mcp-servers/" + name,
+            "{transport: http, url: '%s/mcp', authentication: {oauth2: {use: %s}}}"
+                .formatted(upstream.url(), name))
+        .expect(200);
+    String trouble =
+        Eventually.get(
+            "the grant is refused",
+            () -> admin.get("/v1/mcp-servers/" + name).json().path("trouble").asText(),
+            it -> it.contains("grant"));
+    assertThat(trouble).contains("authorization_code", "method: oauth");
   }
 
   @Test

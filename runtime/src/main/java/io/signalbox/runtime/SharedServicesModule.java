@@ -112,7 +112,7 @@ public final class SharedServicesModule {
     return new JdbcUserConnectionStore(
         database,
         ContentKeyStore.of(system.classicSystem()),
-        AuditTrail.of(system),
+        AuditTrail.of(system)::record,
         settings.notifications().publicUrl());
   }
 

@@ -16,7 +16,7 @@ public record PermissionKinds(Set<String> names) {
       new PermissionKinds(
           Set.of(
               ("act-for affected-run agent approval audit blob budget change channel cluster"
-                      + " connector dead-letter event freeze grant guardrail incident key mailboxe mcp mcp-server"
+                      + " connection connector dead-letter event freeze grant guardrail incident key mailboxe mcp mcp-server"
                       + " memory metric model model-call model-route"
                       + " openapi-service people policy provider provider-tool"
                       + " revocation role run schedule scim searche secret suite summary taint-rule team thread tool"

@@ -10,7 +10,6 @@ import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.account.UserConnection;
 import io.signalbox.protocol.account.UserConnectionStore;
 import io.signalbox.protocol.audit.AuditNote;
-import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
@@ -21,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -28,7 +28,7 @@ import java.util.function.UnaryOperator;
  * issuer neither occupies the connection pool nor delays an offboarding.
  */
 public record JdbcUserConnectionStore(
-    Database database, ContentKeyStore keys, AuditTrail audit, String publicUrl)
+    Database database, ContentKeyStore keys, Consumer<AuditNote> audit, String publicUrl)
     implements UserConnectionStore {
   private static final String KEY = "tenant = ? and principal = ? and server = ?";
 
@@ -236,7 +236,7 @@ public record JdbcUserConnectionStore(
   }
 
   private void record(String action, UserConnection it) {
-    audit.record(
+    audit.accept(
         AuditNote.done(it.key().tenant(), it.key().principal(), action, it.key().server())
             .with("account", it.account()));
   }

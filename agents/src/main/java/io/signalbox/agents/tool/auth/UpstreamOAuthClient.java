@@ -23,14 +23,10 @@ import java.util.TreeMap;
  */
 record UpstreamOAuthClient(
     IssuerMetadata issuer, Optional<String> secret, Map<String, String> registered) {
-  private static final Set<String> DEAD_GRANT =
-      Set.of(
-          "invalid_grant",
-          "invalid_token",
-          "invalid_refresh_token",
-          "bad_refresh_token",
-          "access_denied");
-  private static final Set<String> DEAD_CLIENT = Set.of("invalid_client", "unauthorized_client");
+  private static final Set<String> TEMPORARY =
+      Set.of("", "temporarily_unavailable", "server_error", "slow_down");
+  private static final Set<String> WRONG_CLIENT =
+      Set.of("invalid_client", "incorrect_client_credentials");
   private static final Set<String> CONFIDENTIAL =
       Set.of("code", "refresh_token", "subject_token", "assertion", "token");
 
@@ -43,7 +39,7 @@ record UpstreamOAuthClient(
   }
 
   /**
-   * Requests a token. The failure has the code {@code connection-required} if the grant is dead.
+   * Requests a token. The failure has the code {@code connection_required} if the grant is dead.
    */
   OAuthToken requestToken(HttpCallScope http, SecretMasker masker, Map<String, String> grant)
       throws CallException {
@@ -56,8 +52,12 @@ record UpstreamOAuthClient(
     } catch (CallException e) {
       String error = OAuthIssuerClient.bodyOf(response).path("error").asText();
       // A wrong secret of a configured client is corrected once, and must not end every connection.
-      boolean isDead =
-          DEAD_GRANT.contains(error) || (secret.isEmpty() && DEAD_CLIENT.contains(error));
+      boolean isMisconfigured =
+          secret.isPresent()
+              && (WRONG_CLIENT.contains(error)
+                  || (response.status() == 401 && error.equals("unauthorized_client")));
+      // Issuers have many names for a dead grant, and some send it with status 200.
+      boolean isDead = response.status() <= 403 && !TEMPORARY.contains(error) && !isMisconfigured;
       var masked = new CallException(masker.mask(e.outcome()));
       throw isDead ? masked.withCode(ErrorCode.CONNECTION_REQUIRED) : masked;
     }

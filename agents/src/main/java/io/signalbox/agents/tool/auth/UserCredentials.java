@@ -20,9 +20,11 @@ import io.signalbox.protocol.account.UserConnectionStore.Stored;
 import io.signalbox.protocol.mcp.McpDirectRequest;
 import io.signalbox.protocol.mcp.McpServerDefinition;
 import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /**
@@ -76,7 +78,7 @@ public final class UserCredentials {
         : Optional.of(find(request.tenant(), Optional.of(request.owner()), target.get()));
   }
 
-  /** Returns an owner's credential, or fails with the code {@code connection-required}. */
+  /** Returns an owner's credential, or fails with the code {@code connection_required}. */
   public UserCredential find(String tenant, Optional<Owner> caller, ConnectionTarget target)
       throws CallException {
     Owner owner =
@@ -153,8 +155,31 @@ public final class UserCredentials {
     return stored;
   }
 
-  /** Renews this version of the tokens, and returns false if another node does so. */
+  /**
+   * Renews this version of the tokens, and returns false if another node does so. The work has its
+   * own thread, because an interruption of the call must not lose a rotated refresh token.
+   */
   boolean tryRenew(Stored stored, ConnectionTarget target) throws CallException {
+    var renewal =
+        Blocking.runOnVirtualThread(
+            () -> {
+              try {
+                return claimAndRenew(stored, target);
+              } catch (CallException e) {
+                throw new CompletionException(e);
+              }
+            });
+    try {
+      return renewal.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof CallException failure) {
+        throw failure;
+      }
+      throw e;
+    }
+  }
+
+  private boolean claimAndRenew(Stored stored, ConnectionTarget target) throws CallException {
     SecretStore ofTenant = secrets.forTenant(stored.connection().key().tenant());
     return query(
         store -> {

@@ -3,10 +3,12 @@ package io.signalbox.agents.tool.http;
 import io.signalbox.agents.tool.outcome.OutcomeClassifier;
 import io.signalbox.agents.tool.secrets.SecretMasker;
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -147,9 +149,8 @@ public final class HttpCallScope {
       throw CallException.failed("timeout", 408, "The call timed out before the request was sent.");
     }
     try {
-      Thread.sleep(time);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+      Blocking.pause(time);
+    } catch (CancellationException _) {
       throw CallException.failed(
           "communication", 503, "The call was interrupted because the gateway is stopping.");
     }

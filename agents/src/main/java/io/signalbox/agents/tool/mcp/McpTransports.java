@@ -21,6 +21,7 @@ import io.signalbox.agents.tool.secrets.SecretsSettings;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.support.platform.Platform;
 import java.io.IOException;
@@ -105,7 +106,9 @@ final class McpTransports implements AutoCloseable {
       throws CallException {
     URI uri = URI.create(http.url());
     SecretStore secrets = secretStore.forTenant(connectionKey.tenant());
-    for (String reference : http.secretReferences()) {
+    // The OAuth client of personal connections goes only to the issuer.
+    boolean isPersonal = ConnectionTarget.of(connectionKey.server(), http).isPresent();
+    for (String reference : isPersonal ? http.secrets().values() : http.secretReferences()) {
       secrets.requireOrigin(reference, uri);
     }
     Map<String, String> headers = new HashMap<>(http.headers());
