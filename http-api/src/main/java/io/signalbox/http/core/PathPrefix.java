@@ -22,6 +22,7 @@ public final class PathPrefix {
           "v1beta",
           "mcp",
           "oauth",
+          "connect",
           "a2a",
           "jobs",
           "health",
