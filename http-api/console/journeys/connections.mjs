@@ -24,9 +24,9 @@ export const connectionJourneys = {
   async 'a run waits until its owner consents, its approval names the account, and the connection is lent and ended'({ env, user, open, name }) {
     const { calls, url } = await startService()
     // Under this host name the issuer is another site, so the browser returns without the session's cookie.
-    const oauth = { method: 'oauth', scopes: ['issues'], client: { use: name }, authorizationUrl: `${url.replace('127.0.0.1', 'localhost')}/authorize`, tokenUrl: `${url}/token` }
+    const oauth = { method: 'oauth', issuer: url, scopes: ['issues'], client: { use: name }, authorizationUrl: `${url.replace('127.0.0.1', 'localhost')}/authorize`, tokenUrl: `${url}/token` }
     await env.request('PUT', `/v1/secrets/${name}`, { value: '{"id": "signalbox"}' })
-    await env.request('PUT', `/v1/tools/${name}`, { kind: 'http', description: 'Files an issue', approvers: ['role:admin'], config: { method: 'post', url: `${url}/issues`, authentication: { user: oauth } } })
+    await env.request('PUT', `/v1/tools/${name}`, { kind: 'http', description: 'Files an issue', risk: 'write', approvers: ['role:admin'], config: { method: 'post', url: `${url}/issues`, authentication: { user: oauth } } })
     await env.request('PUT', `/v1/agents/${name}`, { model: 'scripted/demo', tools: [name], script: [{ reply: 'Done.' }] })
     await env.workflow(name, [`fileIssue: { call: tool, with: { tool: ${name}, arguments: { title: Broken build } } }`])
     const key = (await env.request('POST', '/v1/keys', { principal: 'user:nora', roles: ['member'] })).secret

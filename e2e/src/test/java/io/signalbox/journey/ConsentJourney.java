@@ -1,5 +1,6 @@
 package io.signalbox.journey;
 
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests that every kind of caller waits for a missing consent, and that its call is sent once. */
 @Tag("long")
 class ConsentJourney {
-  @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
+  @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway(LiveGateway.masterKey());
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
   private static final String URL_MODE = "{\"elicitation\": {\"url\": {}}}";
@@ -78,13 +79,13 @@ class ConsentJourney {
     Path data = TestDataFolders.make("consent");
     Client ada;
     JsonNode notice;
-    try (ServerProcess first = ServerProcess.startAlone(data, DATABASE)) {
+    try (ServerProcess first = start(data)) {
       ada = first.ready().keyFor("user:ada", "admin");
       ada.put("/v1/secrets/app", "{value: '{\"id\": \"signalbox\"}'}").expect(201);
       tool(
           ada,
           "tracker",
-          "{method: oauth, client: {use: app}, authorizationUrl: '%1$s/authorize', tokenUrl: '%1$s/token'}"
+          "{method: oauth, client: {use: app}, issuer: '%1$s', authorizationUrl: '%1$s/authorize', tokenUrl: '%1$s/token'}"
               .formatted(outside.url()));
       channel(ada, "ada");
       channel(ada, "eve");
@@ -114,7 +115,7 @@ class ConsentJourney {
       first.kill();
     }
 
-    try (ServerProcess second = ServerProcess.startAlone(data, DATABASE)) {
+    try (ServerProcess second = start(data)) {
       Client owner = second.ready().as(ada.key());
       String run = notice.path("run").asText();
       String link = notice.path("link").asText().replaceFirst("^http://[^/]+", "");
@@ -207,17 +208,21 @@ class ConsentJourney {
         () -> admin.get("/v1/audit?action=tool.call&run=" + run).expect(200).json(),
         it -> it.findPath("actingAs").path("loan").asText().equals(id));
 
-    admin.send("DELETE", "/v1/agents/clerk?force=true", "").expect(204);
+    admin.send("DELETE", "/v1/agents/clerk", "").expect(204);
     admin.put("/v1/agents/clerk", agent).expect(201);
     admin.waiting(admin.start("notes", ""), "connection");
     assertThat(effects).containsExactly("of-lena note");
   }
 
-  private void tool(Client client, String name, String user) throws Exception {
+  private static ServerProcess start(Path data) throws Exception {
+Path settings = Files.writeString(data.resolve("settings.conf"), LiveGateway.masterKey() + "signalbox.http.ask-timeout = " + LiveGateway.ASK_TIMEOUT);
+return ServerProcess.start(data, "--port", "0", "--db-url", LiveGateway.address(DATABASE), "--config", settings.toString());}
+
+private void tool(Client client, String name, String user) throws Exception {
     client
         .put(
             "/v1/tools/" + name,
-            "{kind: http, description: Files, config: {method: post, url: '%s/issues', authentication: {user: %s}}}"
+            "{kind: http, description: Files, risk: write, config: {method: post, url: '%s/issues', authentication: {user: %s}}}"
                 .formatted(outside.url(), user))
         .expect(201);
   }
