@@ -94,7 +94,8 @@ class AuthorizationMatrixJourney {
           "GET /v1/me/clients",
           "GET /v1/me/readings",
           "GET /v1/me/keys",
-          "GET /v1/me/connections", "GET /v1/me/connections/{server}/grants",
+          "GET /v1/me/connections",
+          "GET /v1/me/connections/{server}/grants",
           "GET /v1/teams",
           "GET /v1/resources/kinds",
           "POST /v1/resources/check",
@@ -228,8 +229,10 @@ class AuthorizationMatrixJourney {
       return;
     }
     if (route.toString().matches("(POST|DELETE) /v1/me/connections/.*/grants.*")) {
-soft.assertThat(reply.status()).as("only its own: %s", route).isEqualTo(404); return;}
-if (EVERYBODYS.contains(route.toString())) {
+      soft.assertThat(reply.status()).as("only its own: %s", route).isEqualTo(404);
+      return;
+    }
+    if (EVERYBODYS.contains(route.toString())) {
       soft.assertThat(reply.status()).as("without any right: %s", route).isEqualTo(200);
       return;
     }

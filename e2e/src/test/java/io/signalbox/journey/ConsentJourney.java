@@ -1,6 +1,5 @@
 package io.signalbox.journey;
 
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -154,13 +154,20 @@ class ConsentJourney {
   void aStatelessClientAcceptsOrDeclines() throws Exception {
     tool(admin, "drive", "{method: token}");
     Client cem = admin.keyFor("user:cem", "member");
-    String answer = "requestState: '%s', inputResponses: {connection: {action: %s}}";
+    String answer = "requestState: '%1$s', inputResponses: {'%1$s-connection': {action: %2$s}}";
     String declined = callStateless(cem, "no", "").path("requestState").asText();
     callStateless(cem, "no", answer.formatted(declined, "decline"));
     assertThat(cem.ended(declined).path("status").asText()).isEqualTo("cancelled");
 
     JsonNode asked = callStateless(cem, "yes", "");
-    assertThat(asked.at("/inputRequests/connection/params/mode").asText()).isEqualTo("url");
+    assertThat(
+            asked
+                .at(
+                    "/inputRequests/"
+                        + asked.path("requestState").asText()
+                        + "-connection/params/mode")
+                .asText())
+        .isEqualTo("url");
     storeToken(cem, "drive", "of-cem");
     JsonNode result =
         callStateless(cem, "yes", answer.formatted(asked.path("requestState").asText(), "accept"));
@@ -215,10 +222,21 @@ class ConsentJourney {
   }
 
   private static ServerProcess start(Path data) throws Exception {
-Path settings = Files.writeString(data.resolve("settings.conf"), LiveGateway.masterKey() + "signalbox.http.ask-timeout = " + LiveGateway.ASK_TIMEOUT);
-return ServerProcess.start(data, "--port", "0", "--db-url", LiveGateway.address(DATABASE), "--config", settings.toString());}
+    Path settings =
+        Files.writeString(
+            data.resolve("settings.conf"),
+            LiveGateway.masterKey() + "signalbox.http.ask-timeout = " + LiveGateway.ASK_TIMEOUT);
+    return ServerProcess.start(
+        data,
+        "--port",
+        "0",
+        "--db-url",
+        LiveGateway.address(DATABASE),
+        "--config",
+        settings.toString());
+  }
 
-private void tool(Client client, String name, String user) throws Exception {
+  private void tool(Client client, String name, String user) throws Exception {
     client
         .put(
             "/v1/tools/" + name,

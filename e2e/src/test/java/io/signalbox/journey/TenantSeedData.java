@@ -498,8 +498,9 @@ final class TenantSeedData {
               "POST /scim/v2/Groups/.search" ->
               "{}";
           case "PUT /v1/me/connections/{server}" -> "{token: own-token}";
-          case "POST /v1/me/connections/{server}/grants" -> "{agent: 'service:own', tools: [own], until: '2999-01-01T00:00:00Z'}";
-case "POST /v1/me/keys" -> "{name: own}";
+          case "POST /v1/me/connections/{server}/grants" ->
+              "{agent: 'service:own', tools: [own], until: '2999-01-01T00:00:00Z'}";
+          case "POST /v1/me/keys" -> "{name: own}";
           case "PUT /v1/teams/{name}" -> "{description: own}";
           case "POST /v1/revocations" -> "{principal: 'user:own'}";
           case "POST /v1/keys/{id}/rotate" -> "{overlap: PT1H}";

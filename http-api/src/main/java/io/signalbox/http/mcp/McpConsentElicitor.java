@@ -78,7 +78,13 @@ record McpConsentElicitor(RunEntityClient runs, Function<HttpRequest, String> pu
   }
 
   private static String action(McpCall request) {
-    return request.params().path("inputResponses").path(ConsentWait.KIND).path("action").asText();
+    String key = inputKey(request.params().path("requestState").asText());
+    return request.params().path("inputResponses").path(key).path("action").asText();
+  }
+
+  /** A response whose key begins with the run's id is routed to that run, as an approval's is. */
+  private static String inputKey(String run) {
+    return run + "-" + ConsentWait.KIND;
   }
 
   /** A borrowed connection needs its lender's consent, which the client's user cannot give. */
@@ -101,7 +107,7 @@ record McpConsentElicitor(RunEntityClient runs, Function<HttpRequest, String> pu
       return McpJsonRpc.result(
           request.id(),
           McpStatelessProtocol.inputRequired(
-              run.id(), ConsentWait.KIND, "elicitation/create", params));
+              run.id(), inputKey(run.id()), "elicitation/create", params));
     }
     ObjectNode error = McpJsonRpc.error(request.id(), URL_ELICITATION_REQUIRED, remedy(call, wait));
     error

@@ -10,6 +10,7 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.Perform.Mode;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.trace.SpanId;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
@@ -112,15 +113,7 @@ public final class RunEffectDeriver {
                           dispatched.kind() == CallKind.MODEL
                               ? ModelCallHandler.executorArguments(dispatched, after, rules)
                               : AgentSearchArguments.of(dispatched, after),
-                          dispatched.kind() == CallKind.TOOL
-                              // Two calls of one tool in a batch can have different accounts.
-                              ? dispatched
-                                  .tool()
-                                  .or(
-                                      () ->
-                                          Optional.ofNullable(
-                                              after.tools().get(dispatched.target())))
-                              : Optional.empty(),
+                          toolOf(dispatched, after),
                           dispatched.leaseUntil())
                       .withOwner(owner(after, dispatched.id()))
                       .withParentSpan(callerSpan(run, after, dispatched.id()))
@@ -260,6 +253,13 @@ public final class RunEffectDeriver {
             && message.kind() != CallKind.JOB
         ? state.startInfo().span(run, message.key())
         : state.startInfo().span(run);
+  }
+
+  /** Prefers the event's tool, because two calls in one batch can have different accounts. */
+  private static Optional<ToolDefinition> toolOf(RunEvent.CallDispatched call, RunState state) {
+    return call.kind() == CallKind.TOOL
+        ? call.tool().or(() -> Optional.ofNullable(state.tools().get(call.target())))
+        : Optional.empty();
   }
 
   private static boolean mayHaveTakenEffect(RunState state, long id) {
