@@ -79,7 +79,23 @@ class McpConformanceJourney {
             "tasks-mrtr-input",
             "tasks-dispatch-and-envelope",
             "tasks-required-task-error");
-    assertThat(counts(results).getOrDefault("SUCCESS", 0)).as(suite.output()).isEqualTo(184);
+    assertThat(counts(results).getOrDefault("SUCCESS", 0)).as(suite.output()).isEqualTo(185);
+  }
+
+  @Test
+  void aResumedStreamNamesItsPositionEvenWithoutNewMessages() throws Exception {
+    Client http = GATEWAY.client();
+    String session = McpClient.open(http).session();
+    String accept = "application/json, text/event-stream";
+    String call =
+        McpClient.message(
+            "1", "tools/call", Client.yaml("{name: slow_compute, arguments: {seconds: 30}}"));
+    String first =
+        http.post("/mcp", call, "Accept", accept, "Mcp-Session-Id", session).response().body();
+    String position = first.lines().findFirst().orElseThrow().substring("id: ".length());
+    Client.Reply resumed =
+        http.get("/mcp", "Accept", accept, "Mcp-Session-Id", session, "Last-Event-ID", position);
+    assertThat(resumed.response().body()).startsWith("id: ");
   }
 
   @Test

@@ -31,7 +31,10 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests the ways in which MCP servers reject a call over HTTP. */
+/**
+ * Tests the ways in which MCP servers reject a call over HTTP. It is longer than 300 lines because
+ * all cases share one scripted server.
+ */
 @Timeout(60)
 class McpHttpTest {
   private static final String ERROR =

@@ -184,7 +184,9 @@ public final class McpSessionActor {
     if (existing.isPresent()) {
       channel.replay(McpEventChannel.sequenceOf(it.after().orElseThrow()));
       scheduleQuietTimer(channel);
-    } else {
+    }
+    // The TypeScript SDK forgets its position if a resumed stream ends without an event.
+    if (!channel.isFinished()) {
       prime(channel);
     }
     return statusReply();
