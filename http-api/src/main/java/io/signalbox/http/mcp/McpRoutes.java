@@ -27,7 +27,6 @@ final class McpRoutes {
   private static final Set<String> NEED_VIEW =
       Set.of("initialize", "server/discover", "tools/call");
 
-  private final McpHttpSettings settings;
   private final McpOriginPolicy originPolicy;
   private final McpServerSessions sessions;
   private final McpMethodHandler methods;
@@ -47,7 +46,6 @@ final class McpRoutes {
       LongLivedConnectionLimiter streamLimiter,
       McpStatelessHandler stateless,
       McpCatalog catalog) {
-    this.settings = settings;
     this.originPolicy = new McpOriginPolicy(host, settings);
     this.sessions = sessions;
     this.methods = methods;
