@@ -1,5 +1,6 @@
 package io.signalbox.journey;
 
+import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -185,6 +186,15 @@ final class LocalIssuer implements AutoCloseable {
     } catch (JOSEException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  String idJag(JWTClaimsSet.Builder claims) throws JOSEException {
+    var header =
+        new JWSHeader.Builder(JWSAlgorithm.RS256).type(new JOSEObjectType("oauth-id-jag+jwt"));
+    SignedJWT token =
+        new SignedJWT(header.keyID(current().getKeyID()).build(), claims.build());
+    token.sign(new RSASSASigner(current()));
+    return token.serialize();
   }
 
   static String sign(JWTClaimsSet claims, RSAKey key) throws JOSEException {

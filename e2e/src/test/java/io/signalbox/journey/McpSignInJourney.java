@@ -1,5 +1,6 @@
 package io.signalbox.journey;
 
+import static io.signalbox.journey.OAuthTestClient.assertDeclined;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -17,18 +18,23 @@ import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the gateway as the authorization server of its MCP endpoints. */
+@Tag("long")
 class McpSignInJourney {
   private static final LocalIssuer ISSUER = LocalIssuer.open();
 
@@ -172,14 +178,30 @@ class McpSignInJourney {
   }
 
   @Test
-  void anExpiredTokenIsRefusedAndCanBeRenewed() throws Exception {
+  void anExpiredTokenServesOnlyTheRequestsThatAreOpen() throws Exception {
     JsonNode tokens = signIn("flo");
-    GATEWAY
-        .database()
-        .database()
-        .callBlocking(it -> Sql.update(it, "update client_token set expires_at = now()"));
-    initialize(tokens).expect(401);
-    initialize(client.refresh(tokens).expect(200).json()).expect(200);
+    CompletableFuture<Long> stream = listen(tokens);
+    String expire = "update client_token set expires_at = now()";
+    GATEWAY.database().database().callBlocking(it -> Sql.update(it, expire));
+    Eventually.get("it has expired", () -> initialize(tokens).status(), it -> it == 401);
+    // The end of a later stream shows that the open requests have been checked again.
+    CompletableFuture<Long> later = listen(signIn("fred"));
+    admin.post("/v1/revocations", "principal: user:fred").expect(201);
+    Blocking.await(later);
+    assertThat(stream).isNotDone();
+    admin.post("/v1/revocations", "token: " + tokens.get("access_token")).expect(201);
+    Blocking.await(stream);
+  }
+
+  private CompletableFuture<Long> listen(JsonNode tokens) throws Exception {
+    var request =
+        HttpRequest.newBuilder(URI.create(base + "/mcp"))
+            .header("Accept", "text/event-stream")
+            .header("Authorization", "Bearer " + tokens.path("access_token").asText())
+            .header("Mcp-Session-Id", initialize(tokens).header("Mcp-Session-Id"));
+    var response = HttpClient.newHttpClient().send(request.build(), BodyHandlers.ofLines());
+    assertThat(response.statusCode()).isEqualTo(200);
+    return Blocking.runOnVirtualThread(response.body()::count);
   }
 
   @ParameterizedTest
@@ -226,11 +248,11 @@ class McpSignInJourney {
   void anAssertionServesItsClientOnce() throws Exception {
     OAuthTestClient app = OAuthTestClient.register(anybody, "client_secret_post");
     for (String claim : List.of("aud", "client_id", "resource")) {
-      assertDeclined(app.present(sign(assertion(app).claim(claim, "other"))));
+      assertDeclined(app.present(ISSUER.idJag(assertion(app).claim(claim, "other"))));
     }
     assertDeclined(app.present(ISSUER.token(assertion(app).build())));
-    client.present(sign(assertion(client))).expect(400);
-    String valid = sign(assertion(app));
+    client.present(ISSUER.idJag(assertion(client))).expect(400);
+    String valid = ISSUER.idJag(assertion(app));
     app.present(valid, "client_secret", "wrong").expect(401);
     app.present(valid, "client_secret", "").expect(401);
     initialize(app.present(valid).expect(200).json()).expect(200);
@@ -244,15 +266,6 @@ class McpSignInJourney {
         .jwtID("1")
         .claim("client_id", app.id())
         .claim("resource", base + "/mcp");
-  }
-
-  private static String sign(JWTClaimsSet.Builder claims) throws JOSEException {
-    var header =
-        new JWSHeader.Builder(JWSAlgorithm.RS256).type(new JOSEObjectType("oauth-id-jag+jwt"));
-    SignedJWT token =
-        new SignedJWT(header.keyID(ISSUER.current().getKeyID()).build(), claims.build());
-    token.sign(new RSASSASigner(ISSUER.current()));
-    return token.serialize();
   }
 
   private JsonNode signIn(String person) throws Exception {
@@ -313,7 +326,4 @@ class McpSignInJourney {
     return holder(tokens).post("/mcp", "{jsonrpc: '2.0', id: 1, method: initialize}");
   }
 
-  private static void assertDeclined(Reply reply) throws IOException {
-    assertThat(reply.expect(400).json().path("error").asText()).isEqualTo("invalid_grant");
-  }
 }

@@ -1,5 +1,7 @@
 package io.signalbox.journey;
 
+import java.io.IOException;
+import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -22,6 +24,10 @@ record OAuthTestClient(Client gateway, JsonNode registration) {
             .formatted(REDIRECT, method);
     return new OAuthTestClient(
         gateway, gateway.post("/oauth/register", metadata).expect(201).json());
+  }
+
+  static void assertDeclined(Client.Reply reply) throws IOException {
+    assertThat(reply.expect(400).json().path("error").asText()).isEqualTo("invalid_grant");
   }
 
   String id() {

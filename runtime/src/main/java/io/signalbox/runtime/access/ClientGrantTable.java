@@ -73,11 +73,11 @@ final class ClientGrantTable {
     return inserted == 1;
   }
 
-  /** Returns the consent that waits for a sign-in, at most once. */
-  static Optional<Row> takeConsent(Connection connection, String loginHash) throws SQLException {
+  /** Returns the consent that waits for a sign-in. */
+  static Optional<Row> findConsent(Connection connection, String loginHash) throws SQLException {
     return Sql.first(
         connection,
-        "update client_grant set login_hash = null where login_hash = ? and ends_at > now() returning *",
+        "select * from client_grant where login_hash = ? and ends_at > now()",
         ClientGrantTable::read,
         loginHash);
   }
@@ -118,7 +118,7 @@ final class ClientGrantTable {
             connection,
             """
         update client_grant set key_hash = ?, ticket_hash = ?, claims = ?::json, issuer_token = ?,
-          ends_at = ?, leased_until = null where id = ? and ends_at > now()
+          ends_at = ?, login_hash = null, leased_until = null where id = ? and ends_at > now()
         """,
             ticket.keyHash(),
             ticket.hash(),

@@ -97,7 +97,7 @@ record ConsoleSignInService(
   private Step complete(Connection connection, String browserState, IssuerTokens issued)
       throws SQLException {
     Optional<ClientGrantTable.Row> consent =
-        ClientGrantTable.takeConsent(connection, Sha256.hex(browserState));
+        ClientGrantTable.findConsent(connection, Sha256.hex(browserState));
     if (consent.isEmpty()) {
       return start(connection, issued.claims());
     }
