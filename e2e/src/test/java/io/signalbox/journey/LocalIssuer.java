@@ -1,7 +1,7 @@
 package io.signalbox.journey;
 
-import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.RSASSASigner;
@@ -191,8 +191,7 @@ final class LocalIssuer implements AutoCloseable {
   String idJag(JWTClaimsSet.Builder claims) throws JOSEException {
     var header =
         new JWSHeader.Builder(JWSAlgorithm.RS256).type(new JOSEObjectType("oauth-id-jag+jwt"));
-    SignedJWT token =
-        new SignedJWT(header.keyID(current().getKeyID()).build(), claims.build());
+    SignedJWT token = new SignedJWT(header.keyID(current().getKeyID()).build(), claims.build());
     token.sign(new RSASSASigner(current()));
     return token.serialize();
   }

@@ -5,18 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.JOSEException;
-import com.nimbusds.jose.JOSEObjectType;
-import com.nimbusds.jose.JWSAlgorithm;
-import com.nimbusds.jose.JWSHeader;
-import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jwt.JWTClaimsSet;
-import com.nimbusds.jwt.SignedJWT;
 import io.signalbox.journey.Client.Reply;
 import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.storage.Sql;
-import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -325,5 +319,4 @@ class McpSignInJourney {
   private Reply initialize(JsonNode tokens) throws Exception {
     return holder(tokens).post("/mcp", "{jsonrpc: '2.0', id: 1, method: initialize}");
   }
-
 }

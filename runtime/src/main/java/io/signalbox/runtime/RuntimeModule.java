@@ -268,7 +268,7 @@ public final class RuntimeModule {
                 Cluster.get(system).selfMember().uniqueAddress().toString(),
                 accessTimeout,
                 clock)
-            .start(system, "signalbox-access"),
+            .start(system, "signalbox-access", AuditTrail.of(system)::record),
         new JdbcAuditArchive(
             database,
             settings.audit(),

@@ -2,7 +2,7 @@ package io.signalbox.runtime.access;
 
 import io.signalbox.protocol.access.AccessServices;
 import io.signalbox.protocol.access.KeyRevoked;
-import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.runtime.catalog.TenantRulesCache;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -10,6 +10,7 @@ import io.signalbox.runtime.storage.Database;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -42,7 +43,7 @@ public record AccessAssembly(
   private static final Duration ISSUER_TIMEOUT = Duration.ofSeconds(15);
 
   /** Starts the services, whose actors get names that begin with the given one. */
-  public AccessServices start(ActorSystem<?> system, String name) {
+  public AccessServices start(ActorSystem<?> system, String name, Consumer<AuditNote> audit) {
     var _ =
         system
             .scheduler()
@@ -71,7 +72,7 @@ public record AccessAssembly(
             cache,
             newLimiter(),
             new AccessLimiter(database, ISSUER_TIMEOUT),
-            AuditTrail.of(system),
+            audit,
             random),
         new JdbcCredentialStore(database, verifier.tokens(), cache, newLimiter(), random, clock),
         new JdbcIdempotencyStore(newLimiter(), keys, node),

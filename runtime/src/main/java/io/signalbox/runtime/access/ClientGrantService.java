@@ -11,7 +11,6 @@ import io.signalbox.protocol.access.ClientGrants;
 import io.signalbox.protocol.access.ConsoleSignIn;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.audit.AuditNote;
-import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.access.ClientGrantTable.Row;
@@ -29,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -43,7 +43,7 @@ record ClientGrantService(
     CredentialCache cache,
     AccessLimiter limiter,
     AccessLimiter issuerLimiter,
-    AuditTrail audit,
+    Consumer<AuditNote> audit,
     SecureRandom random)
     implements ClientGrants {
   private static final Duration CONSENT_LIFETIME = Duration.ofMinutes(10);
@@ -102,7 +102,7 @@ record ClientGrantService(
     if (result instanceof Declined(String reason)) {
       end(grant, reason);
     } else if (ticket.isCode()) {
-      audit.record(note("client.authorize", grant));
+      audit.accept(note("client.authorize", grant));
     }
     return result;
   }
@@ -169,7 +169,7 @@ record ClientGrantService(
     if (!call(it -> ClientGrantTable.insert(it, grant, Optional.empty(), lifetime))) {
       return new Declined("The assertion was used before. Get a new one.");
     }
-    audit.record(note("client.authorize", grant));
+    audit.accept(note("client.authorize", grant));
     return call(it -> issue(it, grant, Optional.empty()));
   }
 
@@ -199,7 +199,7 @@ record ClientGrantService(
 
   private void end(Row grant, String reason) {
     if (end(it -> ClientGrantTable.end(it, grant.tenant(), grant.principal(), grant.id()))) {
-      audit.record(note("client.revoke", grant).with("why", reason));
+      audit.accept(note("client.revoke", grant).with("why", reason));
     }
   }
 
