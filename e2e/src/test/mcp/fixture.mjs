@@ -141,7 +141,7 @@ const acts = {
       titledMulti: { type: 'array', items: { anyOf: titled } } });
   },
   test_reconnection: async () => {
-    await pause(1500);
+    await pause(1050); // The suite reconnects only once, so the call must end within the second poll.
     return { content: [text('Reconnection test completed')] };
   },
   greet: ({ name }) => ({ content: [text(`Hello, ${name}!`)] }),
