@@ -22,7 +22,7 @@ final class StandInMcpServer implements AutoCloseable {
       list.withArrayProperty("tools")
           .addObject()
           .put("name", "read" + i)
-          .put("description", prose.next(900))
+          .put("description", prose.next(950))
           .putObject("inputSchema")
           .put("type", "object");
     }

@@ -29,7 +29,12 @@ import java.util.TreeMap;
 public final class ToolsBenchmark implements Benchmark {
   private static final int SERVERS = 30;
   private static final String CATALOG_READS =
-      "select coalesce(sum(calls), 0) from pg_stat_statements where query ~ 'from (mcp_server|resource) '";
+      "select coalesce(sum(calls), 0) from pg_stat_statements where query ~ 'from (mcp_server|resource) '"
+ + " and query !~ 'from notification '"; // The outbox's poll joins the channels of due messages.
+
+/** The statements that a call waits for. The others belong to batches of the views and to timers. */
+private static final String ON_REQUEST_PATH = " and query ~ 'into event_journal|from (owed_answer|catalog_version|snapshot|api_key|resource|mcp_server) '";
+
   private static final String STATEMENTS =
       "select left(regexp_replace(query, '\\s+', ' ', 'g'), 110) as name, calls as amount from pg_stat_statements where query !~ 'pg_stat_|pg_class'";
   private static final String SIZES =
@@ -99,10 +104,12 @@ public final class ToolsBenchmark implements Benchmark {
       throws IOException, InterruptedException {
     Map<String, Long> sizes = read(database, SIZES);
     Map<String, Long> statements = read(database, STATEMENTS);
+Map<String, Long> own = read(database, STATEMENTS + ON_REQUEST_PATH);
     long start = System.nanoTime();
     call(http, database, calls);
     results.put("millisPerCall", (System.nanoTime() - start) / 1e6 / calls);
-    results.put("statementsPerCall", growth(statements, read(database, STATEMENTS), calls));
+    results.put("statementsPerCall", growth(own, read(database, STATEMENTS + ON_REQUEST_PATH), calls));
+results.put("statementsPerCallWithBackground", growth(statements, read(database, STATEMENTS), calls));
     results.put(
         "bytesPerCallBesideContent",
         growth(sizes, read(database, SIZES), calls) - StandInMcpServer.RESULT_BYTES);

@@ -14,9 +14,9 @@ class ToolsBenchJourney {
   @Test
   void aLargeCatalogIsCheapToListToKeepAndToCall() throws Exception {
     BenchmarkResults results = ToolsBenchmark.measure(500);
-    results.print(new BenchmarkOptions(true, false, Map.of()));
     assertThat(results.get("listBytes")).isGreaterThan(600_000);
     assertThat(results.get("listBytesWithSearch")).isBetween(100L, 5_000L);
+assertThat(results.get("statementsPerCall")).isBetween(2L, 5L);
     assertThat(results.get("catalogReadsWhileIdle")).isZero();
   }
 }

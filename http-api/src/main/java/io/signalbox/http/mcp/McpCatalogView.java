@@ -1,5 +1,6 @@
 package io.signalbox.http.mcp;
 
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
@@ -78,6 +79,7 @@ record McpCatalogView(
     return listing.definitions().entrySet().stream()
         .filter(it -> listing.owners().allowsUse(visibility, it.getKey()))
         .map(Map.Entry::getValue)
+.filter(it -> !it.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE))
         .filter(it -> !it.kind().equals(McpToolset.KIND) && includes(canonicalName(it)))
         .toList();
   }
