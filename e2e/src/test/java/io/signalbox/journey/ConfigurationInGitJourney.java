@@ -244,6 +244,8 @@ class ConfigurationInGitJourney {
             .propertyStream()
             .filter(it -> it.getValue().has("put") && it.getKey().startsWith("/v1/"))
             .filter(it -> !it.getKey().startsWith("/v1/owners/")) // A definition holds its owner.
+            .filter(
+                it -> !it.getKey().startsWith("/v1/me/")) // A personal token is no configuration.
             .map(it -> it.getKey().replaceAll("/\\{.*", ""))
             .toList();
     assertThat(kinds.findValuesAsText("path")).as("the paths in KindAdapters").containsAll(storing);

@@ -253,6 +253,8 @@ final class TenantSeedData {
     it.values.put("toolsets/name", MARKER + "-set");
     it.values.put("mcp/toolset", MARKER + "-set");
     it.values.put("mcp/server", MARKER + "-server");
+    it.values.put(".well-known/server", MARKER + "-address");
+    it.values.put(".well-known/toolset", MARKER + "-address");
     it.values.put("teams/name", MARKER + "-team");
     it.values.put("people/id", "user:" + MARKER + "-person");
     it.values.put("me/id", key);

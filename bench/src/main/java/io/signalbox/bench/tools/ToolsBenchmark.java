@@ -30,10 +30,15 @@ public final class ToolsBenchmark implements Benchmark {
   private static final int SERVERS = 30;
   private static final String CATALOG_READS =
       "select coalesce(sum(calls), 0) from pg_stat_statements where query ~ 'from (mcp_server|resource) '"
- + " and query !~ 'from notification '"; // The outbox's poll joins the channels of due messages.
+          + " and query !~ 'from notification '"; // The outbox's poll joins the channels of due
 
-/** The statements that a call waits for. The others belong to batches of the views and to timers. */
-private static final String ON_REQUEST_PATH = " and query ~ 'into event_journal|from (owed_answer|catalog_version|snapshot|api_key|resource|mcp_server) '";
+  // messages.
+
+  /**
+   * The statements that a call waits for. The others belong to batches of the views and to timers.
+   */
+  private static final String ON_REQUEST_PATH =
+      " and query ~ 'into event_journal|from (owed_answer|catalog_version|snapshot|api_key|resource|mcp_server) '";
 
   private static final String STATEMENTS =
       "select left(regexp_replace(query, '\\s+', ' ', 'g'), 110) as name, calls as amount from pg_stat_statements where query !~ 'pg_stat_|pg_class'";
@@ -41,11 +46,6 @@ private static final String ON_REQUEST_PATH = " and query ~ 'into event_journal|
       "select relname as name, pg_table_size(oid) as amount from pg_class where relkind in ('r', 'i') and relnamespace = 'public'::regnamespace";
   private static final String UNREAD_ROWS =
       "select count(*) from event_journal_live j, view_offset o where o.name = 'views' and (j.xid, j.ordering) > (o.xid, o.ordering)";
-  private static final String REQUEST =
-      """
-      {"jsonrpc": "2.0", "id": 1, "method": "%s", "params": {"name": "s0_read0", "arguments": {"id": 7}, "_meta": {
-      "io.modelcontextprotocol/protocolVersion": "2026-07-28", "io.modelcontextprotocol/clientCapabilities": {}}}}
-      """;
 
   @Override
   public Set<String> options() {
@@ -104,12 +104,14 @@ private static final String ON_REQUEST_PATH = " and query ~ 'into event_journal|
       throws IOException, InterruptedException {
     Map<String, Long> sizes = read(database, SIZES);
     Map<String, Long> statements = read(database, STATEMENTS);
-Map<String, Long> own = read(database, STATEMENTS + ON_REQUEST_PATH);
+    Map<String, Long> own = read(database, STATEMENTS + ON_REQUEST_PATH);
     long start = System.nanoTime();
     call(http, database, calls);
     results.put("millisPerCall", (System.nanoTime() - start) / 1e6 / calls);
-    results.put("statementsPerCall", growth(own, read(database, STATEMENTS + ON_REQUEST_PATH), calls));
-results.put("statementsPerCallWithBackground", growth(statements, read(database, STATEMENTS), calls));
+    results.put(
+        "statementsPerCall", growth(own, read(database, STATEMENTS + ON_REQUEST_PATH), calls));
+    results.put(
+        "statementsPerCallWithBackground", growth(statements, read(database, STATEMENTS), calls));
     results.put(
         "bytesPerCallBesideContent",
         growth(sizes, read(database, SIZES), calls) - StandInMcpServer.RESULT_BYTES);
@@ -139,10 +141,16 @@ results.put("statementsPerCallWithBackground", growth(statements, read(database,
 
   private static String send(BenchHttpConnection http, String path, String method)
       throws IOException {
+    String request =
+        """
+      {"jsonrpc": "2.0", "id": 1, "method": "%s", "params": {"name": "s0_read0", "arguments": {"id": 7}, "_meta": {
+      "io.modelcontextprotocol/protocolVersion": "2026-07-28", "io.modelcontextprotocol/clientCapabilities": {}}}}
+      """
+            .formatted(method);
     String body =
         http.post(
                 path,
-                REQUEST.formatted(method),
+                request,
                 "application/json",
                 "MCP-Protocol-Version: 2026-07-28",
                 "Mcp-Method: " + method,

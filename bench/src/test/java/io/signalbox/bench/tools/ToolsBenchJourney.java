@@ -2,9 +2,7 @@ package io.signalbox.bench.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.bench.kit.BenchmarkOptions;
 import io.signalbox.bench.kit.BenchmarkResults;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +14,7 @@ class ToolsBenchJourney {
     BenchmarkResults results = ToolsBenchmark.measure(500);
     assertThat(results.get("listBytes")).isGreaterThan(600_000);
     assertThat(results.get("listBytesWithSearch")).isBetween(100L, 5_000L);
-assertThat(results.get("statementsPerCall")).isBetween(2L, 5L);
+    assertThat(results.get("statementsPerCall")).isBetween(2L, 5L);
     assertThat(results.get("catalogReadsWhileIdle")).isZero();
   }
 }

@@ -1,11 +1,11 @@
 package io.signalbox.http.mcp;
 
-import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.mcp.McpServerStatus;
@@ -79,7 +79,7 @@ record McpCatalogView(
     return listing.definitions().entrySet().stream()
         .filter(it -> listing.owners().allowsUse(visibility, it.getKey()))
         .map(Map.Entry::getValue)
-.filter(it -> !it.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE))
+        .filter(it -> !it.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE))
         .filter(it -> !it.kind().equals(McpToolset.KIND) && includes(canonicalName(it)))
         .toList();
   }
