@@ -79,7 +79,10 @@ class AuthorizationMatrixJourney {
           "GET /v1beta/models/{model}",
           "POST /v1beta/models/{model}",
           "POST /v1/models/{model}",
-"POST /mcp/{server}", "GET /mcp/{server}", "POST /mcp/toolsets/{toolset}", "GET /mcp/toolsets/{toolset}",
+          "POST /mcp/{server}",
+          "GET /mcp/{server}",
+          "POST /mcp/toolsets/{toolset}",
+          "GET /mcp/toolsets/{toolset}",
           "POST /mcp",
           "GET /mcp",
           "DELETE /mcp");
