@@ -48,7 +48,7 @@ export const connectionJourneys = {
 
     await admin.goto(`${env.url}/runs/${run.id}`)
     await user.press(admin, 'link', 'Review request')
-    await admin.getByText(/The call uses the account .* connected by nora/i).first().waitFor()
+    await admin.getByText(/The call is sent as .* connected by nora/i).first().waitFor()
     await assertAccessibleAtBothWidths(admin, 'connection-approval')
     await env.request('POST', `/v1${new URL(admin.url()).pathname}/decisions`, { decision: 'approve' })
     assert.equal((await env.ended(run.id)).status, 'completed')
@@ -63,7 +63,7 @@ export const connectionJourneys = {
     await page.getByRole('dialog').getByRole('button', { name: 'Lend', exact: true }).click()
     await page.getByRole('button', { name: 'End …' }).waitFor()
     await assertAccessibleAtBothWidths(page, 'connections')
-    await user.fill(page, 'Disconnect …', [], 'Disconnect')
+    await user.fill(page, 'Disconnect …', [], /^Disconnect$/)
     await page.getByText('Not connected').waitFor()
   },
 

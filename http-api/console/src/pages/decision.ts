@@ -93,7 +93,7 @@ function describeAccount({ tool, details }: Approval): string[] {
   if (!acting) return []
   const { server, principal, consent, loan } = acting
   return [consent
-    ? `The call uses the account “${consent.account}” at ${server}, ${loan ? 'lent' : 'connected'} by ${name(principal)}.`
+    ? `The call is sent as “${consent.account}” at ${server}, ${loan ? 'lent' : 'connected'} by ${name(principal)}.`
     : `The call uses the account at ${server} that ${name(principal)} has yet to connect.`]
 }
 

@@ -79,7 +79,7 @@ final class SimulatedJob {
           AccessRules.BUILT_IN,
           Map.of(),
           Map.of(),
-          TenantConnections.NONE);
+          TenantConnections.NONE, Optional.empty());
 
   /** A payment that took place. */
   record Effect(long call, JsonNode arguments, String receipt, boolean approved) {}

@@ -1,15 +1,16 @@
 package io.signalbox.protocol.account;
 
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Owner;
-import io.signalbox.protocol.agent.MessageOrigin;
+
 import io.signalbox.protocol.run.RunView;
 import java.util.Optional;
 
 /** The consent for which a call is held. The journal and the API name it by its {@link #rule}. */
 public record ConsentWait(String server, String principal) {
   /** The kind of this wait in a run's view. */
-  public static final String KIND = "connection";
+  public static final String KIND = RunEvent.CallHeld.CONNECTION_KIND;
 
   private static final String PREFIX = KIND + ":";
 
@@ -31,7 +32,7 @@ public record ConsentWait(String server, String principal) {
 
   /** Returns whether the run is a single tool call, whose caller gets the link in the response. */
   public static boolean isDirectCall(WorkflowRef workflow) {
-    return workflow.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+    return workflow.namespace().equals("signalbox")
         && workflow.name().equals("call-tool");
   }
 

@@ -296,8 +296,7 @@ final class TenantCatalogCache {
             routes,
             new TenantConnections(
                 SecretTable.load(connection, keys, tenant, secretVersions),
-                providers,
-                Optional.of(JdbcConnectionLoanStore.readAccounts(connection, tenant)))),
+                providers), Optional.of(JdbcConnectionLoanStore.readAccounts(connection, tenant))),
         WorkflowAuthorTable.withAuthors(connection, tenant, scheduled),
         server);
   }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.protocol.account.ConnectedAccounts;
 import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.GlobPattern;
@@ -26,6 +27,8 @@ import java.util.stream.Stream;
 /**
  * The current rules by which a tenant's runs are governed: its tools, agents, grants, budgets,
  * freezes, roles, policies, guardrails, model routes, secrets and providers.
+ *
+ * @param accounts the connections and loans; absent where no call is sent, as in a dry run
  */
 public record TenantRules(
     long version,
@@ -37,7 +40,7 @@ public record TenantRules(
     AccessRules accessRules,
     Map<String, Guardrail> guardrails,
     Map<String, ModelRoute> modelRoutes,
-    TenantConnections connections) {
+    TenantConnections connections, Optional<ConnectedAccounts> accounts) {
   public TenantRules {
     tools = Map.copyOf(tools);
     agents = Map.copyOf(agents);
@@ -49,7 +52,7 @@ public record TenantRules(
   /** Returns a copy with different roles and policies. */
   public TenantRules with(AccessRules other) {
     return new TenantRules(
-        version, tools, agents, grants, taint, limits, other, guardrails, modelRoutes, connections);
+        version, tools, agents, grants, taint, limits, other, guardrails, modelRoutes, connections, accounts);
   }
 
   /** Returns a copy with different taint rules. */
@@ -63,17 +66,14 @@ public record TenantRules(
         limits,
         accessRules,
         guardrails,
-        modelRoutes,
-        connections);
+        modelRoutes, connections, accounts);
   }
 
-  /** Returns a copy with different secrets, providers and accounts. */
-  public TenantRules with(TenantConnections other) {
-    return new TenantRules(
-        version, tools, agents, grants, taint, limits, accessRules, guardrails, modelRoutes, other);
-  }
+  /** Returns a copy under which no call needs an account. */
+public TenantRules withoutAccounts() {
+return new TenantRules(version, tools, agents, grants, taint, limits, accessRules, guardrails, modelRoutes, connections, Optional.empty());}
 
-  /** Returns the check of a workflow's calls against the permissions of its author. */
+/** Returns the check of a workflow's calls against the permissions of its author. */
   public CallDelegationCheck delegationCheck(Permissions rights, WorkflowRef workflow) {
     return new CallDelegationCheck(rights, workflow, tools, agents.keySet(), modelRoutes.keySet());
   }
@@ -103,7 +103,7 @@ public record TenantRules(
         AccessRules.BUILT_IN,
         Map.of(),
         Map.of(),
-        TenantConnections.NONE);
+        TenantConnections.NONE, Optional.empty());
   }
 
   /** Returns the check of the definitions that runs may use. */

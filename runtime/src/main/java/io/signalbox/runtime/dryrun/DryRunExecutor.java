@@ -4,7 +4,6 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.blob.JsonMemoryEstimator;
 import io.signalbox.protocol.catalog.CatalogCommand.DryRunWorkflow;
 import io.signalbox.protocol.catalog.CatalogReply.DryRunResult;
-import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -62,10 +61,7 @@ public final class DryRunExecutor {
       TenantRules rules) {
     this.interpreter = interpreter;
     this.definition = definition;
-    // A stub needs no account.
-    this.rules =
-        rules.with(
-            new TenantConnections(rules.connections().secrets(), rules.connections().providers()));
+    this.rules = rules.withoutAccounts();
     this.run = new RunId(request.by().tenant(), "trial");
     this.stubs = new StubResponder(run, request.standIns());
     this.now = request.now();

@@ -66,7 +66,7 @@ final class OutsideAgent {
             AccessRules.BUILT_IN,
             Map.of(),
             Map.of(),
-            TenantConnections.NONE);
+            TenantConnections.NONE, Optional.empty());
   }
 
   void store(String id, ClientTranscript request, JsonNode response) {

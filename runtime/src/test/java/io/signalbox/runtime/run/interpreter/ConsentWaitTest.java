@@ -64,9 +64,7 @@ class ConsentWaitTest {
   }
 
   private RunSimulator publish() {
-    run.connections =
-        new TenantConnections(
-            Map.of(), Map.of(), Optional.of(new ConnectedAccounts(connections, loans)));
+    run.accounts = Optional.of(new ConnectedAccounts(connections, loans));
     return run;
   }
 

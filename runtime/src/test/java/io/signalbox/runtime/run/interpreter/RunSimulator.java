@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter;
 
+import io.signalbox.protocol.account.ConnectedAccounts;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.analysis.taint.TaintPolicy;
@@ -68,8 +69,7 @@ public final class RunSimulator {
   private final Map<String, ToolDefinition> tools = new HashMap<>();
   private final Map<String, AgentDefinition> agents = new HashMap<>();
   TenantLimits limits = TenantLimits.NONE;
-  TenantConnections connections = TenantConnections.NONE;
-  int turnsPerInput = 100;
+  Optional<ConnectedAccounts> accounts = Optional.empty(); int turnsPerInput = 100;
   private final Map<String, Guardrail> guardrails = new HashMap<>();
   private final Map<String, StandingGrant> grants = new HashMap<>();
   public final List<RunEventBatch> turns = new ArrayList<>();
@@ -267,7 +267,7 @@ public final class RunSimulator {
         authority,
         guardrails,
         Map.of(),
-        connections);
+        TenantConnections.NONE, accounts);
   }
 
   JsonNode source() {

@@ -25,7 +25,7 @@ public record AccountSelector(DecisionContext context, TaskExecution execution) 
 
   /** Returns the account under which the tool would be called now, if it needs one. */
   public Optional<ActingAccount> select(ToolDefinition tool) {
-    Optional<ConnectedAccounts> accounts = context.rules().connections().accounts();
+    Optional<ConnectedAccounts> accounts = context.rules().accounts();
     return ConnectionTarget.of(tool)
         .filter(it -> it.needsConnection() && !context.isReplay())
         .flatMap(target -> accounts.map(it -> select(it, target, tool.name())));

@@ -50,6 +50,6 @@ public final class ReplayRules {
         rules.accessRules(),
         rules.guardrails(),
         rules.modelRoutes(),
-        rules.connections());
+        rules.connections(), Optional.empty());
   }
 }
