@@ -61,7 +61,7 @@ export const connectionJourneys = {
     }
     await assertAccessibleAtBothWidths(page, 'connection-loan')
     await page.getByRole('dialog').getByRole('button', { name: 'Lend', exact: true }).click()
-    await page.getByRole('button', { name: 'End …' }).waitFor()
+    await page.getByRole('button', { name: 'End …', exact: true }).waitFor()
     await assertAccessibleAtBothWidths(page, 'connections')
     await user.fill(page, 'Disconnect …', [], /^Disconnect$/)
     await page.getByText('Not connected').waitFor()

@@ -46,6 +46,7 @@ export function Chat({ agent, session, open }: { agent: string; session: string;
   const unsent: Entry[] = say.isPending && say.variables.after === lastMessage ? [{ id: 'unsent', role: 'user', speaker: 'You', parts: [toPart(say.variables.content)] }] : []
   const shownApprovals = entries.flatMap(({ parts }) => toolCalls(parts).map(({ approval }) => approval))
   const approvals = usePendingApprovals(agent, name)
+  const [connection] = usePendingApprovals(agent, name, 'connection')
   const focus = at && !say.variables ? entries.find((entry) => entry.role === 'assistant' && Date.parse(entry.at!) >= Date.parse(at))?.id : undefined
 
   const form = useRef<HTMLFormElement>(null)
@@ -66,7 +67,8 @@ export function Chat({ agent, session, open }: { agent: string; session: string;
       {approvals.filter(({ id }) => !shownApprovals.includes(id)).map(({ id, what }) => (
         <p key={id}><StatusBadge state="asks" word={false} small /> Waiting for approval: <Link to="/approvals/$id" params={{ id }}>{what}</Link></p>
       ))}
-      {say.isPending && approvals.length === 0 && <p><StatusBadge state="running" word={`${heading(agent)} is working`} small /></p>}
+      {connection && <p><StatusBadge state="asks" word={false} small /> Waiting for an account to be connected: <Link to="/runs/$id" params={{ id: connection.run }}>Open the run</Link></p>}
+      {say.isPending && approvals.length === 0 && !connection && <p><StatusBadge state="running" word={`${heading(agent)} is working`} small /></p>}
       {data?.heldBy && <p><StatusBadge state="caution" word={`Blocked by ${data.heldBy.replace(':', ' ')}`} small /></p>}
       {error && <p role="alert" className={css.fault}>{error instanceof ApiError ? error.message : 'The gateway did not respond. Try again.'}</p>}
       {query.owner && <p className="quiet">This session belongs to {query.owner}{query.onBehalfOf && ` for ${query.onBehalfOf}`}. Select “New session” to message the agent.</p>}

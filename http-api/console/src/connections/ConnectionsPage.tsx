@@ -69,7 +69,7 @@ function ConnectionCard({ connection }: { connection: Connection }) {
     </>
   )
   return (
-    <Card title={server} lead={<StatusBadge {...BADGES[state]} />} actions={actions}>
+    <Card title={server} lead={<StatusBadge {...BADGES[state]} small />} actions={actions}>
       {exists && <p>Calls use <b>{account}</b>{scopes.length > 0 && `, with access to ${joinWords(scopes)}`}. {lastUsedAt ? `Last use: ${timestamp(lastUsedAt)}.` : 'It has not been used yet.'}</p>}
       {missingScopes.length > 0 && <Notice>A tool also needs access to {joinWords(missingScopes)}. Connect again to grant it.</Notice>}
       {exists && <Suspense><LoanTable server={server} /></Suspense>}

@@ -9,8 +9,8 @@ import { Notice } from '../ui/Notice'
 export function useAwaitsConnection(): boolean {
   const { principal } = useViewer()
   const may = usePermissions()
-  const query = { waitingFor: 'connection', owner: principal, hidden: true, limit: 1 } as const
-  return !!useQuery({ ...read('/v1/runs', { query }), enabled: may('run:read') }).data?.items.length
+  const query = { waitingFor: 'connection', hidden: true, limit: 200 } as const
+  return !!useQuery({ ...read('/v1/runs', { query }), enabled: may('run:read') }).data?.items.some(({ owner }) => owner?.principal === principal)
 }
 
 /** Tells the viewer that connecting an account sends the calls that wait for it. */
@@ -18,7 +18,7 @@ export function WaitingRuns() {
   return useAwaitsConnection() && (
     <Notice>
       <Link to="/runs" search={{ waitingFor: 'connection', hidden: 'true' } as never}>Some of your runs</Link> are waiting.
-      Their calls are sent as soon as you <Link to="/connections">connect the account</Link>.
+      They continue as soon as you <Link to="/connections">connect the account</Link>.
     </Notice>
   )
 }

@@ -43,7 +43,7 @@ export function describeStatus(run: Run, approval: Approval | undefined, now: nu
     case 'quota': return { title: 'Waiting for budget', lead: `${sentence(hold.what)}${until && ` The run continues at ${moment(hold.until!)}.`}` }
     case 'connection': {
       const { server, principal } = parseConsentWait(hold.id)!
-      return { title: `Waiting for ${name(principal)} to connect ${server}`, lead: `The call at step “${stepHeading(hold.task)}” is sent as soon as the account is connected. It waits${until}.` }
+      return { title: `Waiting for ${name(principal)} to connect ${server}`, lead: `Step “${stepHeading(hold.task)}” continues as soon as the account is connected. It waits${until}.` }
     }
     case 'freeze': return { title: 'Frozen', lead: sentence(hold.what) }
   }
@@ -102,7 +102,7 @@ export function describeEvent({ type, task, data }: HistoryEvent): { who: string
     case 'event.emitted': return say(`emitted ${String((data.event as { type?: string })?.type ?? 'an event')}`)
     case 'tool.requested': return say(`requested a call to ${text('tool')}`, agent(data))
     case 'tool.refused': return say(`was not allowed to call ${text('tool')}. ${sentence(text('why'))}`, agent(data))
-    case 'tool.held': return say(`put the call on hold. ${sentence(text('why'))}`)
+    case 'tool.held': return say(parseConsentWait(text('rule')) ? 'put the call on hold until its account is connected' : `put the call on hold. ${sentence(text('why'))}`)
     case 'tool.called': return say(`called ${text('target')}${Number(data.attempt) > 1 ? `, attempt ${text('attempt')}` : ''}`)
     case 'message.sent': return say(`sent a message to the agent ${text('target')}`)
     case 'run.requested': return say(`started the workflow ${text('target')}`)

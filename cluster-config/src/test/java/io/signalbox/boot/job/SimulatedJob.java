@@ -79,7 +79,8 @@ final class SimulatedJob {
           AccessRules.BUILT_IN,
           Map.of(),
           Map.of(),
-          TenantConnections.NONE, Optional.empty());
+          TenantConnections.NONE,
+          Optional.empty());
 
   /** A payment that took place. */
   record Effect(long call, JsonNode arguments, String receipt, boolean approved) {}

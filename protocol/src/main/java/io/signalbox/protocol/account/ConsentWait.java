@@ -1,9 +1,8 @@
 package io.signalbox.protocol.account;
 
-import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Owner;
-
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunView;
 import java.util.Optional;
 
@@ -32,8 +31,7 @@ public record ConsentWait(String server, String principal) {
 
   /** Returns whether the run is a single tool call, whose caller gets the link in the response. */
   public static boolean isDirectCall(WorkflowRef workflow) {
-    return workflow.namespace().equals("signalbox")
-        && workflow.name().equals("call-tool");
+    return workflow.namespace().equals("signalbox") && workflow.name().equals("call-tool");
   }
 
   /** Returns the rule, such as {@code connection:tracker/user:carol}. */

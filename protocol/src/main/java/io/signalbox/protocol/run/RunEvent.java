@@ -11,7 +11,6 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Owner;
-
 import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.EventFilter;
@@ -880,8 +879,8 @@ public sealed interface RunEvent {
    *
    * @param attempt the number of earlier dispatches
    * @param tool together with {@code onUnknownOutcome}, as in {@link CallDispatched}
-   * @param rule {@code freeze:ID}, {@code budget:NAME}, {@code connection:SERVER/PRINCIPAL} or {@link
-   *     #UNKNOWN_OUTCOME_RULE}
+   * @param rule {@code freeze:ID}, {@code budget:NAME}, {@code connection:SERVER/PRINCIPAL} or
+   *     {@link #UNKNOWN_OUTCOME_RULE}
    * @param until the time of the next try, or the end of a wait for consent; absent if that does
    *     not depend on time
    * @param granted for a tool call that was never sent, the rules whose approval it already has
@@ -909,8 +908,8 @@ public sealed interface RunEvent {
     /** The prefix of the rules that hold a job's call which may repeat an earlier one. */
     public static final String JOB_RULE_PREFIX = "job-awaits-";
 
-/** The kind of a wait for consent, which also begins its rule. */
-public static final String CONNECTION_KIND = "connection";
+    /** The kind of a wait for consent, which also begins its rule. */
+    public static final String CONNECTION_KIND = "connection";
 
     /** Returns what a call held by this rule waits for, as a kind of {@link RunView.WaitingFor}. */
     public static String kind(String rule, Optional<Instant> until) {

@@ -295,8 +295,8 @@ final class TenantCatalogCache {
             guardrails,
             routes,
             new TenantConnections(
-                SecretTable.load(connection, keys, tenant, secretVersions),
-                providers), Optional.of(JdbcConnectionLoanStore.readAccounts(connection, tenant))),
+                SecretTable.load(connection, keys, tenant, secretVersions), providers),
+            Optional.of(JdbcConnectionLoanStore.readAccounts(connection, tenant))),
         WorkflowAuthorTable.withAuthors(connection, tenant, scheduled),
         server);
   }

@@ -1,10 +1,10 @@
 package io.signalbox.runtime.catalog;
 
-import io.signalbox.protocol.account.ConnectedAccounts;
 import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.account.ConnectedAccounts;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.connection.TenantConnections;
@@ -40,7 +40,8 @@ public record TenantRules(
     AccessRules accessRules,
     Map<String, Guardrail> guardrails,
     Map<String, ModelRoute> modelRoutes,
-    TenantConnections connections, Optional<ConnectedAccounts> accounts) {
+    TenantConnections connections,
+    Optional<ConnectedAccounts> accounts) {
   public TenantRules {
     tools = Map.copyOf(tools);
     agents = Map.copyOf(agents);
@@ -52,7 +53,17 @@ public record TenantRules(
   /** Returns a copy with different roles and policies. */
   public TenantRules with(AccessRules other) {
     return new TenantRules(
-        version, tools, agents, grants, taint, limits, other, guardrails, modelRoutes, connections, accounts);
+        version,
+        tools,
+        agents,
+        grants,
+        taint,
+        limits,
+        other,
+        guardrails,
+        modelRoutes,
+        connections,
+        accounts);
   }
 
   /** Returns a copy with different taint rules. */
@@ -66,14 +77,28 @@ public record TenantRules(
         limits,
         accessRules,
         guardrails,
-        modelRoutes, connections, accounts);
+        modelRoutes,
+        connections,
+        accounts);
   }
 
   /** Returns a copy under which no call needs an account. */
-public TenantRules withoutAccounts() {
-return new TenantRules(version, tools, agents, grants, taint, limits, accessRules, guardrails, modelRoutes, connections, Optional.empty());}
+  public TenantRules withoutAccounts() {
+    return new TenantRules(
+        version,
+        tools,
+        agents,
+        grants,
+        taint,
+        limits,
+        accessRules,
+        guardrails,
+        modelRoutes,
+        connections,
+        Optional.empty());
+  }
 
-/** Returns the check of a workflow's calls against the permissions of its author. */
+  /** Returns the check of a workflow's calls against the permissions of its author. */
   public CallDelegationCheck delegationCheck(Permissions rights, WorkflowRef workflow) {
     return new CallDelegationCheck(rights, workflow, tools, agents.keySet(), modelRoutes.keySet());
   }
@@ -103,7 +128,8 @@ return new TenantRules(version, tools, agents, grants, taint, limits, accessRule
         AccessRules.BUILT_IN,
         Map.of(),
         Map.of(),
-        TenantConnections.NONE, Optional.empty());
+        TenantConnections.NONE,
+        Optional.empty());
   }
 
   /** Returns the check of the definitions that runs may use. */

@@ -122,8 +122,11 @@ final class WaitAnalyzer {
     }
     return switch (RunEvent.CallHeld.kind(rule, held.event().until())) {
       case "freeze" -> stuck(it.task, held.seq(), Kind.FROZEN, held.event().why(), held.at());
-      case ConsentWait.KIND ->
-          stuck(it.task, held.seq(), Kind.CONNECTION, held.event().why(), held.at());
+      case ConsentWait.KIND -> {
+        ConsentWait wait = ConsentWait.parse(rule).orElseThrow();
+        String reason = wait.principal() + " must connect an account of " + wait.server();
+        yield stuck(it.task, held.seq(), Kind.CONNECTION, reason, held.at());
+      }
       case "quota" -> waiting(it.task, held.seq(), Kind.BUDGET, held.event().why(), held.at());
       default ->
           waiting(

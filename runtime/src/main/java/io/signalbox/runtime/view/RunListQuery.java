@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.view.ViewQuery.ListRuns;
 import io.signalbox.protocol.view.ViewQuery.Reply;
@@ -89,6 +90,10 @@ final class RunListQuery {
                     "ended_at is null and exists (select from"
                         + " jsonb_array_elements_text(waiting_for) w where starts_with(w, ?))",
                     kind + " "));
+    if (query.waitingFor().equals(Optional.of(ConsentWait.KIND))) {
+      // The console's home page asks for these, and this condition selects their index.
+      page.where("jsonb_path_exists(waiting_for, '$[*] ? (@ starts with \"connection \")')");
+    }
     if (!query.trials()) {
       page.where("id !~ ?", TRIAL_ID);
     }

@@ -66,7 +66,8 @@ final class OutsideAgent {
             AccessRules.BUILT_IN,
             Map.of(),
             Map.of(),
-            TenantConnections.NONE, Optional.empty());
+            TenantConnections.NONE,
+            Optional.empty());
   }
 
   void store(String id, ClientTranscript request, JsonNode response) {

@@ -14,7 +14,6 @@ import io.signalbox.protocol.account.ConnectionLoan;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.account.UserConnection;
-import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;

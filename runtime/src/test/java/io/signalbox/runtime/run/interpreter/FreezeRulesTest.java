@@ -121,7 +121,8 @@ class FreezeRulesTest {
             AccessRules.BUILT_IN,
             Map.of(),
             Map.of(),
-            TenantConnections.NONE, Optional.empty());
+            TenantConnections.NONE,
+            Optional.empty());
     assertThat(FreezeRules.findFreeze(rules, begun)).isPresent();
     assertThat(FreezeRules.namespaces(begun)).containsExactly("elsewhere", "above", "top");
   }

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.interpreter;
 
-import io.signalbox.protocol.account.ConnectedAccounts;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.analysis.taint.TaintPolicy;
@@ -9,6 +8,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.TenantRoles;
+import io.signalbox.protocol.account.ConnectedAccounts;
 import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.ApprovalPolicy;
@@ -69,7 +69,8 @@ public final class RunSimulator {
   private final Map<String, ToolDefinition> tools = new HashMap<>();
   private final Map<String, AgentDefinition> agents = new HashMap<>();
   TenantLimits limits = TenantLimits.NONE;
-  Optional<ConnectedAccounts> accounts = Optional.empty(); int turnsPerInput = 100;
+  Optional<ConnectedAccounts> accounts = Optional.empty();
+  int turnsPerInput = 100;
   private final Map<String, Guardrail> guardrails = new HashMap<>();
   private final Map<String, StandingGrant> grants = new HashMap<>();
   public final List<RunEventBatch> turns = new ArrayList<>();
@@ -267,7 +268,8 @@ public final class RunSimulator {
         authority,
         guardrails,
         Map.of(),
-        TenantConnections.NONE, accounts);
+        TenantConnections.NONE,
+        accounts);
   }
 
   JsonNode source() {

@@ -50,6 +50,7 @@ public final class ReplayRules {
         rules.accessRules(),
         rules.guardrails(),
         rules.modelRoutes(),
-        rules.connections(), Optional.empty());
+        rules.connections(),
+        Optional.empty());
   }
 }
