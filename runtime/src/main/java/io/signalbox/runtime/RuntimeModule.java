@@ -171,7 +171,6 @@ public final class RuntimeModule {
       ExtensionEraser extensions) {
     InstantSource clock = InstantSource.system();
     ContentKeyStore keys = ContentKeyStore.of(Adapter.toClassic(system));
-    BudgetLeases leases = BudgetLeaseService.start(system, quotaRequester, clock);
     UnreadableEntityTable.start(system, database);
     Expressions.setLimits(settings.expressions());
     Catalog catalog =
@@ -286,8 +285,7 @@ public final class RuntimeModule {
         executesCalls
             ? new DirectCallService(
                 parts,
-                callJournal,
-                leases,
+                callJournal, BudgetLeaseService.start(system, catalog.tenantRules(), quotaRequester, clock),
                 modelCalls,
                 LiveExchanges.of(system),
                 DatabaseOutage.of(system))

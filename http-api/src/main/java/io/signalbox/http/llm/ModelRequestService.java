@@ -96,13 +96,7 @@ public final class ModelRequestService {
         JobService.isJobRequest(call)
             || call.seed().isPresent()
             || model.startsWith(AdmittedRequest.AGENT_PREFIX);
-    boolean continues =
-        !needsRun
-            && outage
-                .settings()
-                .choosesContinue(call.tenant(), authorizer.rules(call).findRoute(model));
-    return outage.retry(
-        () -> {
+    return outage.retry(() -> {boolean continues = !needsRun && outage .settings() .choosesContinue(call.tenant(), authorizer.rules(call).findRoute(model));
           call.request().getAttribute(OutageGate.KEY).ifPresent(it -> it.pass(continues));
           return admit(call, sent);
         });

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.quota;
 
+import java.util.Set;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import java.util.Optional;
  * so the next report repairs the loss of a report or of its reply.
  *
  * @param shares the node's share of each reported counter, or empty if it has none
+ * @param wanted the reported counters of which the node asks for a share before any call needs it
  * @param requests the calls that do not fit into the node's shares
  * @param unpriced examples of the ended calls whose models have no price
  */
@@ -16,10 +18,10 @@ public record ShareReport(
     long node,
     long sequence,
     Map<String, Optional<BudgetShare>> shares,
-    List<Request> requests,
+    Set<String> wanted, List<Request> requests,
     List<Bill> unpriced) {
   public ShareReport {
-    shares = Map.copyOf(shares);
+    shares = Map.copyOf(shares); wanted = Set.copyOf(wanted);
     requests = List.copyOf(requests);
     unpriced = List.copyOf(unpriced);
   }

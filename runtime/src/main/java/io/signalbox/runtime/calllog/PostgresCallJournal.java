@@ -207,6 +207,9 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
             return 0;
           }
           if (hasTimedOut || System.nanoTime() - deadline > 0) {
+if (isPaid && trySpool(ticket)) {
+return 0; // A refusal would make the client pay for the same reply again.
+}
             hasTimedOut = true;
             throw DatabaseOutage.unavailable();
           }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.TenantRoles;
@@ -131,9 +132,11 @@ final class TenantCatalogCache {
   /** The first reads after a restart can fail while the pool replaces its connections. */
   private CompletionStage<Snapshot> readFromNewServer(String tenant, int attempts) {
     CompletionStage<Snapshot> read = readCoalesced(tenant);
-    return attempts == 1
-        ? read
-        : read.exceptionallyCompose(_ -> readFromNewServer(tenant, attempts - 1));
+    return read.exceptionallyCompose(failure -> {
+if (attempts > 1) { return readFromNewServer(tenant, attempts - 1); }
+log.warn("The rules of tenant {} cannot be read again: {}", tenant, failure.toString());
+throw DatabaseOutage.unavailable();
+});
   }
 
   /** Shares one read among all concurrent callers. */

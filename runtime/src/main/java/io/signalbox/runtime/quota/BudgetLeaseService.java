@@ -1,5 +1,8 @@
 package io.signalbox.runtime.quota;
 
+import io.signalbox.protocol.llm.exchange.LiveExchanges;
+import io.signalbox.runtime.catalog.TenantRulesCache;
+import java.time.Instant;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaReply;
@@ -30,19 +33,19 @@ public final class BudgetLeaseService implements BudgetLeases {
   private final Map<String, ShareReporter> reporters = new ConcurrentHashMap<>();
   private final Cluster cluster;
   private final QuotaRequester requester;
-  private final DatabaseOutage outage;
+  private final DatabaseOutage outage; private final LiveExchanges exchanges;
   private final InstantSource clock;
 
   private BudgetLeaseService(ActorSystem<?> system, QuotaRequester requester, InstantSource clock) {
     this.cluster = Cluster.get(system);
     this.requester = requester;
     this.outage = DatabaseOutage.of(system);
-    this.clock = clock;
+    this.exchanges = LiveExchanges.of(system);this.clock = clock;
   }
 
   /** Starts the service of this node. */
   public static BudgetLeases start(
-      ActorSystem<?> system, QuotaRequester requester, InstantSource clock) {
+      ActorSystem<?> system, TenantRulesCache rules, QuotaRequester requester, InstantSource clock) {
     BudgetLeaseService service = new BudgetLeaseService(system, requester, clock);
     Behavior<ShareRecall> receiver =
         Behaviors.receiveMessage(
@@ -56,7 +59,7 @@ public final class BudgetLeaseService implements BudgetLeases {
         .scheduleWithFixedDelay(
             REPORT_INTERVAL,
             REPORT_INTERVAL,
-            () -> service.flushAll(it -> it.giveBackIdle(clock.instant())),
+            () -> service.reportAll(rules),
             system.executionContext());
     return service;
   }
@@ -84,9 +87,15 @@ public final class BudgetLeaseService implements BudgetLeases {
         : Optional.empty();
   }
 
-  private void flushAll(Consumer<NodeShares> giveBack) {
+  /** A tenant that continues in an outage gets its shares beforehand, since none is granted then. */
+private void reportAll(TenantRulesCache rules) {
+Instant now = clock.instant();
+if (exchanges.allNodesReadCallLog()) {
+for (String tenant : rules.continuingTenants(outage.settings())) {
+reporter(tenant).want(ChargedCounter.foreseeable(rules.current(tenant).limits().budgets(), now));
+}}
     for (ShareReporter reporter : reporters.values()) {
-      var _ = reporter.flush(giveBack);
+      var _ = reporter.flush(it -> it.giveBackIdle(now));
     }
   }
 

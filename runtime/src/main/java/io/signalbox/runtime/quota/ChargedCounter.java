@@ -1,5 +1,6 @@
 package io.signalbox.runtime.quota;
 
+import java.util.Map;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.BudgetShare;
@@ -26,7 +27,14 @@ record ChargedCounter(Budget budget, QuotaCounterId id) {
     return of(budgets, bill, now).stream().filter(it -> !isPrivateToCall(it.budget())).toList();
   }
 
-  static boolean isPerRun(Budget budget) {
+  /** Returns the counters that a client's model call may need and that are known without a call. */
+static List<ChargedCounter> foreseeable(List<Budget> budgets, Instant now) {
+return budgets.stream().filter(it -> it.separateDimensions().isEmpty())
+.filter(it -> Stream.of(Budget.AGENT, Budget.TOOL, Budget.RUN).noneMatch(it.scope()::containsKey))
+.map(it -> new ChargedCounter(it, QuotaCounterId.of(it, Map.of(), now))).toList();
+}
+
+static boolean isPerRun(Budget budget) {
     return Budget.EACH.equals(budget.scope().get(Budget.RUN));
   }
 

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.quota;
 
+import com.google.common.collect.Sets;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.BudgetShare;
 import io.signalbox.protocol.quota.QuotaAmounts;
@@ -56,7 +57,8 @@ final class NodeShares {
   private final Map<String, Slot> slots = new HashMap<>();
   private final Set<String> unreported = new LinkedHashSet<>();
   private final Set<String> toGiveBack = new HashSet<>();
-  private long sequence;
+  private final Set<String> wanted = new HashSet<>();
+private long sequence;
   private boolean runningLow;
 
   NodeShares(long node) {
@@ -140,9 +142,19 @@ final class NodeShares {
             });
   }
 
-  /** Gives back spare capacity with a coming report, so that no earlier reply can refill it. */
+  /** Asks with a coming report for a share of each of these counters that has no usable one. */
+void want(List<ChargedCounter> counters) {
+for (ChargedCounter counter : counters) {
+String id = counter.id().text();
+Slot slot = slots.get(id);
+if (slot == null || slot.share.spare().isEmpty() || !slot.share.terms().equals(counter.terms())) {
+giveBack(List.of(id));
+wanted.add(id);
+}}}
+
+/** Gives back spare capacity with a coming report, so that no earlier reply can refill it. */
   void giveBack(Collection<String> counters) {
-    toGiveBack.addAll(counters);
+    counters.forEach(wanted::remove);toGiveBack.addAll(counters);
     unreported.addAll(counters);
   }
 
@@ -181,7 +193,7 @@ final class NodeShares {
       unreported.remove(counter);
     }
     runningLow = false;
-    return new ShareReport(node, ++sequence, shares, requests, unpriced);
+    Set<String> asked = Sets.intersection(shares.keySet(), wanted).immutableCopy(); wanted.removeAll(asked); return new ShareReport(node, ++sequence, shares, asked, requests, unpriced);
   }
 
   void accept(ShareReport report, QuotaReply.Shares reply, Instant now) {

@@ -95,7 +95,9 @@ final class ShareReporter {
     return hold.isPresent();
   }
 
-  synchronized void settle(NodeShares.Hold hold, QuotaAmounts actual) {
+  synchronized void want(List<ChargedCounter> counters) { shares.want(counters); }
+
+synchronized void settle(NodeShares.Hold hold, QuotaAmounts actual) {
     shares.settle(hold, actual);
   }
 

@@ -66,6 +66,17 @@ class BudgetSharesTest {
   }
 
   @Test
+void aShareThatIsWantedInAdvanceServesTheFirstCallAndFollowsItsLimit() {
+for (int limit : List.of(600, 60)) {
+cluster.budgets = List.of(budget("'name': 'b', 'scope': {}, 'costMicros': " + limit));
+node.reporter().want(ChargedCounter.foreseeable(cluster.budgets, cluster.now));
+cluster.recall(List.of());
+}
+
+assertThat(IntStream.range(0, 20).filter(_ -> spendWithoutEntity(node)).count()).isEqualTo(10);
+}
+
+@Test
   void aRateLimitIsSplitDuringAnOutageAndLeavesNoDebt() {
     cluster.budgets =
         List.of(
