@@ -42,6 +42,7 @@ config: ""
 #     api: { replicas: 3, roles: [api] }
 #     runtime: { replicas: 5, roles: [runtime] }
 #     agents: { replicas: 3, roles: [agents] }
+# An API node without the role "runtime" makes every model call a run, which is slower and needs the database.
 # A workload inherits unset values from "defaults". Maps are merged, and a list replaces the inherited list.
 nodes: {}
 

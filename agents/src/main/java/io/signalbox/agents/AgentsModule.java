@@ -180,6 +180,7 @@ public final class AgentsModule {
             settings.guardrails(),
             new EgressGuard(settings.tools().egress()),
             pseudonyms,
+            DatabaseOutage.of(system),
             pipeline);
     ClusterSharding sharding = ClusterSharding.get(system);
 

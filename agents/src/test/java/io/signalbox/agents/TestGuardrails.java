@@ -11,6 +11,8 @@ import io.signalbox.agents.tool.egress.EgressGuard;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.quota.QuotaAccounting;
 import io.signalbox.agents.tool.quota.QuotaTimeouts;
+import io.signalbox.protocol.outage.DatabaseOutage;
+import io.signalbox.protocol.outage.OutageSettings;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import java.time.Duration;
@@ -35,6 +37,7 @@ public final class TestGuardrails {
         GuardrailSettings.from(guard),
         new EgressGuard(EGRESS),
         new InMemoryPseudonymStore(),
+        new DatabaseOutage(OutageSettings.from(ConfigFactory.empty()), System::nanoTime),
         pipeline(ModelCallRules.NONE, Map.of(), _ -> {}));
   }
 

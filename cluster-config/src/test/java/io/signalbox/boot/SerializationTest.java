@@ -121,7 +121,8 @@ class SerializationTest {
                 -7,
                 2,
                 Map.of("a", Optional.of(share), "b", Optional.empty()),
-                Set.of("b"), List.of(new ShareReport.Request(bill, true)),
+                Set.of("b"),
+                List.of(new ShareReport.Request(bill, true)),
                 List.of(bill)),
             kit.<QuotaReply>createTestProbe().ref()),
         new QuotaReply.Shares(

@@ -27,6 +27,9 @@ class ModelOutageJourney {
     RunningPostgres database = EmbeddedPostgres.start(data);
     String url = database.url() + "?user=" + database.user() + "&password=" + database.password();
     try (StandInModelServer model = StandInModelServer.start();
+        RecordingService judge =
+            RecordingService.open()
+                .on("/judge", _ -> RecordingService.Said.json(200, "{\"score\":0}"));
         GatewayNode gateway = LiveGateway.start(data, url, settings(model));
         ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
       gateway.ready().toCompletableFuture().get(120, TimeUnit.SECONDS);
@@ -34,6 +37,23 @@ class ModelOutageJourney {
       admin
           .put("/v1/model-routes/steady", "{models: [{model: openai/gpt-4o}], onOutage: continue}")
           .expect(201);
+      admin
+          .put(
+              "/v1/guardrails/careful",
+              """
+    checks:
+      - {detector: email, 'on': [input], action: redact}
+      - {detector: judge, url: '%s/judge', 'on': [output], action: block}
+    """
+                  .formatted(judge.url()))
+          .expect(201);
+      admin
+          .put("/v1/budgets/judges", "{scope: 'key:system:guardrail', limits: {calls: 1000}}")
+          .expect(201);
+      admin
+          .put("/v1/budgets/idle", "{scope: 'key:service:idle', limits: {money: 100}}")
+          .expect(201);
+      Client idle = admin.keyFor("service:idle", "member");
       Client member = admin.keyFor("service:member", "member");
       Client scraper = admin.keyFor("service:prometheus", "gateway-operator");
       JsonNode key =
@@ -43,6 +63,11 @@ class ModelOutageJourney {
       admin.send("DELETE", "/v1/keys/" + key.path("id").asText(), "").expect(204);
       member.post(CHAT, ask("steady")).expect(200);
       scraper.get("/metrics").expect(200);
+      idle.get("/v1/models").expect(200);
+      Eventually.get(
+          "the node has a share of the unused budget",
+          () -> admin.get("/v1/budgets/idle").json().path("usage"),
+          it -> !it.isEmpty());
 
       database.close();
       Eventually.get(
@@ -53,7 +78,9 @@ class ModelOutageJourney {
       var waiting = callers.submit(() -> member.post(CHAT, ask("openai/gpt-4o")));
       var keyed = callers.submit(() -> member.post(CHAT, ask("steady"), "Idempotency-Key", "once"));
       var refused = callers.submit(() -> revoked.post(CHAT, ask("steady")));
-      member.post(CHAT, ask("steady")).expect(200);
+      int judged = judge.received("/judge").size();
+      idle.post(CHAT, ask("steady")).expect(200);
+      assertThat(judge.received("/judge")).hasSizeGreaterThan(judged);
       member.get("/v1/runs").expect(503);
       assertThat(model.calls()).isEqualTo(3);
 
@@ -65,6 +92,8 @@ class ModelOutageJourney {
           "each call is counted once",
           () -> admin.get("/v1/usage?by=model").json().at("/items/0/calls").asInt(),
           it -> it == 5);
+      assertThat(admin.get("/v1/budgets/judges").json().at("/usage/0/used/calls").asInt())
+          .isEqualTo(judge.received("/judge").size());
     } finally {
       database.close();
       TestDataFolders.delete(data);
@@ -74,11 +103,12 @@ class ModelOutageJourney {
   private static String settings(StandInModelServer model) throws Exception {
     return BudgetedModelAccess.configuration(model.address())
         + "signalbox.http.open-metrics = false\n"
+        + "signalbox.agents.tools.egress.loopback = allowed\n"
         + LiveGateway.masterKey();
   }
 
   private static String ask(String model) {
-    return "{model: '%s', messages: [{role: user, content: '%s'}]}"
+    return "{model: '%s', messages: [{role: user, content: 'Mail %s to ada@example.com'}]}"
         .formatted(model, UUID.randomUUID());
   }
 }

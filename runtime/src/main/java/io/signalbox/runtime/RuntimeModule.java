@@ -21,7 +21,6 @@ import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.QuotaCommand;
-import io.signalbox.protocol.run.BudgetLeases;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.QuotaPrefetcher;
@@ -285,12 +284,15 @@ public final class RuntimeModule {
         executesCalls
             ? new DirectCallService(
                 parts,
-                callJournal, BudgetLeaseService.start(system, catalog.tenantRules(), quotaRequester, clock),
+                callJournal,
+                BudgetLeaseService.start(system, catalog.tenantRules(), quotaRequester, clock),
                 modelCalls,
                 LiveExchanges.of(system),
                 DatabaseOutage.of(system))
             : DirectModelCalls.NONE,
-        () -> catalog.tenantRules().continuingTenants(DatabaseOutage.of(system).settings()),
+        executesCalls
+            ? () -> catalog.tenantRules().continuingTenants(DatabaseOutage.of(system).settings())
+            : Set::of,
         new BackgroundTranscriptAnalyzer(catalog.tenantRules()::load));
   }
 

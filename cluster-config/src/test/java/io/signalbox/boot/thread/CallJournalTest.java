@@ -172,21 +172,21 @@ class CallJournalTest {
   }
 
   @Test
-@Tag("long")
-void aPaidReplyIsReleasedFromTheSpoolAfterTheLongestWait() {
-node.close();
-CallJournalFixture hasty = startNode(0, LONG, Duration.ofSeconds(8));
-Call sent = hasty.open(false, "sent").start();
-hasty.setAway(true);
+  @Tag("long")
+  void aPaidReplyIsReleasedFromTheSpoolAfterTheLongestWait() {
+    node.close();
+    CallJournalFixture hasty = startNode(0, LONG, Duration.ofSeconds(8));
+    Call sent = hasty.open(false, "sent").start();
+    hasty.setAway(true);
 
-sent.end();
+    sent.end();
 
-hasty.setAway(false);
-await(() -> !Files.exists(spool.resolve(hasty.id + ".spool")));
-assertCounted(1, COST);
-}
+    hasty.setAway(false);
+    await(() -> !Files.exists(spool.resolve(hasty.id + ".spool")));
+    assertCounted(1, COST);
+  }
 
-@Test
+  @Test
   void aSpoolWithATornEndIsImportedOnceHoweverOftenItIsFound() throws IOException {
     node.setAway(true);
     Call call = node.open(true, "confidential").start().end();

@@ -95,8 +95,14 @@ public final class ModelRequestService {
     boolean needsRun =
         JobService.isJobRequest(call)
             || call.seed().isPresent()
-            || model.startsWith(AdmittedRequest.AGENT_PREFIX);
-    return outage.retry(() -> {boolean continues = !needsRun && outage .settings() .choosesContinue(call.tenant(), authorizer.rules(call).findRoute(model));
+            || !exchanges.direct().accepts(model, sent.form());
+    return outage.retry(
+        () -> {
+          boolean continues =
+              !needsRun
+                  && outage
+                      .settings()
+                      .choosesContinue(call.tenant(), authorizer.rules(call).findRoute(model));
           call.request().getAttribute(OutageGate.KEY).ifPresent(it -> it.pass(continues));
           return admit(call, sent);
         });

@@ -27,7 +27,7 @@ public interface CallJournal {
   interface OpenCall {
     StoredRequest request();
 
-    /** Stores the request in its thread now, for a call that needs the thread before it starts. */
+    /** Stores the request in its thread now, unless the database is away. */
     void storeRequest();
 
     /**

@@ -4,8 +4,12 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.concurrent.StageFailures;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -94,6 +98,27 @@ public final class DatabaseOutage implements Extension {
       }
       Blocking.pause(RETRY_INTERVAL);
     }
+  }
+
+  /**
+   * Returns the result of a step that a call can do without, or nothing as soon as the database is
+   * away. The step must have a timeout of its own. This method blocks.
+   */
+  public <T> Optional<T> unlessAway(Supplier<CompletionStage<T>> step) {
+    if (isAway()) {
+      return Optional.empty();
+    }
+    CompletableFuture<T> result = step.get().toCompletableFuture();
+    while (!Blocking.awaitDone(result, RETRY_INTERVAL)) {
+      if (isAway()) {
+        return Optional.empty();
+      }
+    }
+    return result.state() == Future.State.FAILED
+            && (isUnavailable(result.exceptionNow())
+                || result.exceptionNow() instanceof SQLException)
+        ? Optional.empty()
+        : Optional.of(Blocking.join(result));
   }
 
   /** Returns whether a failure is the refusal of a step that needed the database. */

@@ -88,6 +88,17 @@ public record BudgetShare(
         Comparators.max(recovered, now).plusNanos(terms.intervalNanos()));
   }
 
+  /** Takes back the start of a call that was never sent, so that a rate limit does not count it. */
+  public BudgetShare withoutStart() {
+    return new BudgetShare(
+        id,
+        terms,
+        used.without(new QuotaCapacity(QuotaAmounts.NONE, 0, 1)),
+        reserved,
+        spare,
+        recovered);
+  }
+
   /** Ends a call. The rest of its reservation becomes spare, unless the share was given back. */
   public BudgetShare end(QuotaAmounts most, QuotaAmounts actual) {
     QuotaCapacity released = new QuotaCapacity(most, 1, 0);

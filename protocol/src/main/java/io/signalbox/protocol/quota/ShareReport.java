@@ -1,9 +1,9 @@
 package io.signalbox.protocol.quota;
 
-import java.util.Set;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A node's report on its shares of one tenant's budgets. It states whole shares instead of changes,
@@ -18,10 +18,12 @@ public record ShareReport(
     long node,
     long sequence,
     Map<String, Optional<BudgetShare>> shares,
-    Set<String> wanted, List<Request> requests,
+    Set<String> wanted,
+    List<Request> requests,
     List<Bill> unpriced) {
   public ShareReport {
-    shares = Map.copyOf(shares); wanted = Set.copyOf(wanted);
+    shares = Map.copyOf(shares);
+    wanted = Set.copyOf(wanted);
     requests = List.copyOf(requests);
     unpriced = List.copyOf(unpriced);
   }

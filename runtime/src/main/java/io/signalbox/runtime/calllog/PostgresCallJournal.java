@@ -148,8 +148,7 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
 
     @Override
     public void storeRequest() {
-      outage.retry(() -> Blocking.join(request.store()));
-      isRequestWritten = true;
+      isRequestWritten |= outage.unlessAway(request::store).isPresent();
     }
 
     @Override
@@ -207,9 +206,9 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
             return 0;
           }
           if (hasTimedOut || System.nanoTime() - deadline > 0) {
-if (isPaid && trySpool(ticket)) {
-return 0; // A refusal would make the client pay for the same reply again.
-}
+            if (isPaid && trySpool(ticket)) {
+              return 0; // A refusal would make the client pay for the same reply again.
+            }
             hasTimedOut = true;
             throw DatabaseOutage.unavailable();
           }

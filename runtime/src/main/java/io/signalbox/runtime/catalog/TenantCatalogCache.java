@@ -1,6 +1,5 @@
 package io.signalbox.runtime.catalog;
 
-import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.TenantRoles;
@@ -16,6 +15,7 @@ import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.model.ModelRoute;
+import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.quota.Budget;
@@ -132,11 +132,14 @@ final class TenantCatalogCache {
   /** The first reads after a restart can fail while the pool replaces its connections. */
   private CompletionStage<Snapshot> readFromNewServer(String tenant, int attempts) {
     CompletionStage<Snapshot> read = readCoalesced(tenant);
-    return read.exceptionallyCompose(failure -> {
-if (attempts > 1) { return readFromNewServer(tenant, attempts - 1); }
-log.warn("The rules of tenant {} cannot be read again: {}", tenant, failure.toString());
-throw DatabaseOutage.unavailable();
-});
+    return read.exceptionallyCompose(
+        failure -> {
+          if (attempts > 1) {
+            return readFromNewServer(tenant, attempts - 1);
+          }
+          log.warn("The rules of tenant {} cannot be read again: {}", tenant, failure.toString());
+          throw DatabaseOutage.unavailable();
+        });
   }
 
   /** Shares one read among all concurrent callers. */

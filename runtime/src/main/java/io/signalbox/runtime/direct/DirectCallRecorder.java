@@ -81,7 +81,8 @@ final class DirectCallRecorder implements ModelCallRecorder {
 
   /** Commits that the call was not sent and is left to a run. */
   void withdraw(Instant now) {
-    log.end(start, DirectCallDecider.handedOver(now), List.of(), Optional.empty(), List.of());
+    log.end(
+        start, DirectCallDecider.handedOver(now), List.of(), Optional.empty(), account.charges());
   }
 
   private void commitStart(List<ModelCallRecord> records) {

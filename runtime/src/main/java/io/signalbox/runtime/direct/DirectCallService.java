@@ -60,8 +60,7 @@ public record DirectCallService(
       return new Result.Unsent();
     }
     DirectCallDecider call = authorized.get();
-    if (call.perform().guards().filter(AppliedGuardrails::redacts).isPresent()
-        && !outage.isAway()) {
+    if (call.perform().guards().filter(AppliedGuardrails::redacts).isPresent()) {
       log.storeRequest(); // Pseudonyms are kept with the thread, which must therefore exist.
     }
     onAccepted.accept(log.request());

@@ -1,8 +1,6 @@
 package io.signalbox.runtime.quota;
 
 import io.signalbox.protocol.llm.exchange.LiveExchanges;
-import io.signalbox.runtime.catalog.TenantRulesCache;
-import java.time.Instant;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaReply;
@@ -10,12 +8,19 @@ import io.signalbox.protocol.quota.ShareRecall;
 import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.run.BudgetLeases;
 import io.signalbox.protocol.run.QuotaRequester;
+import io.signalbox.runtime.catalog.TenantRulesCache;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
@@ -33,19 +38,24 @@ public final class BudgetLeaseService implements BudgetLeases {
   private final Map<String, ShareReporter> reporters = new ConcurrentHashMap<>();
   private final Cluster cluster;
   private final QuotaRequester requester;
-  private final DatabaseOutage outage; private final LiveExchanges exchanges;
+  private final DatabaseOutage outage;
+  private final LiveExchanges exchanges;
   private final InstantSource clock;
 
   private BudgetLeaseService(ActorSystem<?> system, QuotaRequester requester, InstantSource clock) {
     this.cluster = Cluster.get(system);
     this.requester = requester;
     this.outage = DatabaseOutage.of(system);
-    this.exchanges = LiveExchanges.of(system);this.clock = clock;
+    this.exchanges = LiveExchanges.of(system);
+    this.clock = clock;
   }
 
   /** Starts the service of this node. */
   public static BudgetLeases start(
-      ActorSystem<?> system, TenantRulesCache rules, QuotaRequester requester, InstantSource clock) {
+      ActorSystem<?> system,
+      TenantRulesCache rules,
+      QuotaRequester requester,
+      InstantSource clock) {
     BudgetLeaseService service = new BudgetLeaseService(system, requester, clock);
     Behavior<ShareRecall> receiver =
         Behaviors.receiveMessage(
@@ -54,13 +64,22 @@ public final class BudgetLeaseService implements BudgetLeases {
               return Behaviors.same();
             });
     var _ = system.systemActorOf(receiver, RECEIVER, Props.empty());
-    system
-        .scheduler()
-        .scheduleWithFixedDelay(
-            REPORT_INTERVAL,
-            REPORT_INTERVAL,
-            () -> service.reportAll(rules),
-            system.executionContext());
+    Cancellable reports =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(
+                REPORT_INTERVAL,
+                REPORT_INTERVAL,
+                () -> service.reportAll(rules),
+                system.executionContext());
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseBeforeClusterShutdown(),
+            "budget-shares",
+            () -> {
+              reports.cancel();
+              return service.giveBackAll();
+            });
     return service;
   }
 
@@ -87,16 +106,31 @@ public final class BudgetLeaseService implements BudgetLeases {
         : Optional.empty();
   }
 
-  /** A tenant that continues in an outage gets its shares beforehand, since none is granted then. */
-private void reportAll(TenantRulesCache rules) {
-Instant now = clock.instant();
-if (exchanges.allNodesReadCallLog()) {
-for (String tenant : rules.continuingTenants(outage.settings())) {
-reporter(tenant).want(ChargedCounter.foreseeable(rules.current(tenant).limits().budgets(), now));
-}}
+  /**
+   * A tenant that continues in an outage gets its shares beforehand, since none is granted then.
+   */
+  private void reportAll(TenantRulesCache rules) {
+    Instant now = clock.instant();
+    if (exchanges.allNodesReadCallLog()) {
+      for (String tenant : rules.continuingTenants(outage.settings())) {
+        reporter(tenant)
+            .want(ChargedCounter.foreseeable(rules.current(tenant).limits().budgets(), now));
+      }
+    }
     for (ShareReporter reporter : reporters.values()) {
       var _ = reporter.flush(it -> it.giveBackIdle(now));
     }
+  }
+
+  /** The call log settles the shares that a stopping node cannot give back in time. */
+  private CompletionStage<Done> giveBackAll() {
+    return CompletableFuture.allOf(
+            reporters.values().stream()
+                .map(it -> it.flush(shares -> shares.giveBackAll("")))
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ -> Done.done())
+        .completeOnTimeout(
+            Done.done(), ShareHolders.RECALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void answer(ShareRecall recall) {

@@ -1,12 +1,12 @@
 package io.signalbox.runtime.quota;
 
-import java.util.Map;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.BudgetShare;
 import io.signalbox.protocol.quota.EvaluationRuns;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** A counter in which a call counts, with its budget. */
@@ -28,13 +28,17 @@ record ChargedCounter(Budget budget, QuotaCounterId id) {
   }
 
   /** Returns the counters that a client's model call may need and that are known without a call. */
-static List<ChargedCounter> foreseeable(List<Budget> budgets, Instant now) {
-return budgets.stream().filter(it -> it.separateDimensions().isEmpty())
-.filter(it -> Stream.of(Budget.AGENT, Budget.TOOL, Budget.RUN).noneMatch(it.scope()::containsKey))
-.map(it -> new ChargedCounter(it, QuotaCounterId.of(it, Map.of(), now))).toList();
-}
+  static List<ChargedCounter> foreseeable(List<Budget> budgets, Instant now) {
+    return budgets.stream()
+        .filter(it -> it.separateDimensions().isEmpty())
+        .filter(
+            it ->
+                Stream.of(Budget.AGENT, Budget.TOOL, Budget.RUN).noneMatch(it.scope()::containsKey))
+        .map(it -> new ChargedCounter(it, QuotaCounterId.of(it, Map.of(), now)))
+        .toList();
+  }
 
-static boolean isPerRun(Budget budget) {
+  static boolean isPerRun(Budget budget) {
     return Budget.EACH.equals(budget.scope().get(Budget.RUN));
   }
 

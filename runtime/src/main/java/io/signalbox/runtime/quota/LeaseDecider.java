@@ -52,7 +52,8 @@ record LeaseDecider(QuotaDecider quota, int nodes, Predicate<String> isScarce) {
         promised.addAll(it.counters());
       }
     }
-    counters.addAll(promised); report.wanted().stream().sorted().filter(this::mayRefill).forEach(it -> open(report, it));
+    counters.addAll(promised);
+    report.wanted().stream().sorted().filter(this::mayRefill).forEach(it -> open(report, it));
     Map<String, QuotaReply.Renewal> renewals = new HashMap<>();
     for (String counter : counters) {
       find(report, counter)
@@ -87,25 +88,28 @@ record LeaseDecider(QuotaDecider quota, int nodes, Predicate<String> isScarce) {
       return obstacle.get();
     }
     for (ChargedCounter it : charged) {
-      
+
       store(report, it.id().text(), shareOf(report, it).promise(bill.most()), Optional.empty());
     }
     return new QuotaReply.Promised(charged.stream().map(it -> it.id().text()).toList());
   }
 
   /** Gives the node a share without a call, which its renewal then fills. */
-private void open(ShareReport report, String counter) {
-QuotaCounterId id = QuotaCounterId.of(counter);
-BudgetShare share = shareOf(report, new ChargedCounter(quota.findBudget(id.budget()).orElseThrow(), id));
-store(report, counter, share.plusSpare(QuotaCapacity.NONE), Optional.empty());
-}
+  private void open(ShareReport report, String counter) {
+    QuotaCounterId id = QuotaCounterId.of(counter);
+    BudgetShare share =
+        shareOf(report, new ChargedCounter(quota.findBudget(id.budget()).orElseThrow(), id));
+    store(report, counter, share.plusSpare(QuotaCapacity.NONE), Optional.empty());
+  }
 
-private BudgetShare shareOf(ShareReport report, ChargedCounter counter) {
-return find(report, counter.id().text()).map(it -> it.share().withTerms(counter.terms()))
-.orElseGet(() -> BudgetShare.empty(leases().lastId() + 1, counter.terms(), QuotaCapacity.NONE));
-}
+  private BudgetShare shareOf(ShareReport report, ChargedCounter counter) {
+    return find(report, counter.id().text())
+        .map(it -> it.share().withTerms(counter.terms()))
+        .orElseGet(
+            () -> BudgetShare.empty(leases().lastId() + 1, counter.terms(), QuotaCapacity.NONE));
+  }
 
-private Optional<QuotaReply.Renewal> renew(
+  private Optional<QuotaReply.Renewal> renew(
       ShareReport report, ShareLease lease, boolean wasPromised) {
     String counter = lease.counter();
     BudgetShare share = lease.share();

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** Charges the attempts of one logged call to this node's shares. Not thread-safe. */
@@ -52,7 +53,7 @@ final class LeasedCallAccount implements BudgetLeases.Account {
     Optional<Outcome.Failed> failure =
         requester.repeat(bill.tenant(), maxWait, recalled -> attempt(bill, until, recalled));
     if (failure.isPresent()) {
-      release(bill, QuotaAmounts.NONE);
+      release(bill, ShareReporter::cancel);
       return failure;
     }
     QuotaDecider own = privateDecider();
@@ -66,7 +67,7 @@ final class LeasedCallAccount implements BudgetLeases.Account {
   }
 
   private CompletableFuture<QuotaReply> attempt(Bill bill, Instant until, boolean recalled) {
-    release(bill, QuotaAmounts.NONE);
+    release(bill, ShareReporter::cancel);
     if (privateDecider().reserve(bill, until) instanceof QuotaReply.Refused refusal) {
       return CompletableFuture.completedFuture(refusal);
     }
@@ -94,7 +95,10 @@ final class LeasedCallAccount implements BudgetLeases.Account {
               bill,
               budgets.stream().filter(it -> it.limitsCostOf(bill)).map(Budget::name).toList());
     }
-    release(bill, counted);
+    boolean isUnsent = end == End.FAILED && actual.isEmpty();
+    release(
+        bill,
+        isUnsent ? ShareReporter::cancel : (reporter, hold) -> reporter.settle(hold, counted));
     charges.computeIfPresent(bill.key(), (_, it) -> new ShareCharge(it.shares(), counted));
     QuotaDecider own = privateDecider();
     own.settle(bill.key(), end, actual);
@@ -107,13 +111,13 @@ final class LeasedCallAccount implements BudgetLeases.Account {
   }
 
   /** Ends the latest reservation, even if it is granted only after the call has stopped waiting. */
-  private void release(Bill bill, QuotaAmounts counted) {
+  private void release(Bill bill, BiConsumer<ShareReporter, NodeShares.Hold> end) {
     if (reservation.isPresent()) {
       ShareReporter reporter = reporters.apply(bill.tenant());
       var _ =
           reservation
               .get()
-              .thenAccept(result -> result.hold().ifPresent(it -> reporter.settle(it, counted)));
+              .thenAccept(result -> result.hold().ifPresent(it -> end.accept(reporter, it)));
       reservation = Optional.empty();
     }
   }

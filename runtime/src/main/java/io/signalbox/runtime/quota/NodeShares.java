@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -58,7 +59,7 @@ final class NodeShares {
   private final Set<String> unreported = new LinkedHashSet<>();
   private final Set<String> toGiveBack = new HashSet<>();
   private final Set<String> wanted = new HashSet<>();
-private long sequence;
+  private long sequence;
   private boolean runningLow;
 
   NodeShares(long node) {
@@ -130,31 +131,45 @@ private long sequence;
   }
 
   void settle(Hold hold, QuotaAmounts actual) {
+    update(hold, it -> it.end(hold.most(), actual));
+  }
+
+  /** Ends a call that was never sent. Its start is free unless the entity has counted it. */
+  void cancel(Hold hold) {
+    update(hold, it -> it.end(hold.most(), QuotaAmounts.NONE).withoutStart());
+  }
+
+  private void update(Hold hold, UnaryOperator<BudgetShare> change) {
     hold.shares()
         .forEach(
             (counter, id) -> {
               Slot slot = slots.get(counter);
               // The counter may have been dropped in the meantime.
               if (slot != null && slot.share.id() == id) {
-                slot.share = slot.share.end(hold.most(), actual);
+                slot.share = change.apply(slot.share);
                 unreported.add(counter);
               }
             });
   }
 
   /** Asks with a coming report for a share of each of these counters that has no usable one. */
-void want(List<ChargedCounter> counters) {
-for (ChargedCounter counter : counters) {
-String id = counter.id().text();
-Slot slot = slots.get(id);
-if (slot == null || slot.share.spare().isEmpty() || !slot.share.terms().equals(counter.terms())) {
-giveBack(List.of(id));
-wanted.add(id);
-}}}
+  void want(List<ChargedCounter> counters) {
+    for (ChargedCounter counter : counters) {
+      String id = counter.id().text();
+      Slot slot = slots.get(id);
+      if (slot == null
+          || slot.share.spare().isEmpty()
+          || !slot.share.terms().equals(counter.terms())) {
+        giveBack(List.of(id));
+        wanted.add(id);
+      }
+    }
+  }
 
-/** Gives back spare capacity with a coming report, so that no earlier reply can refill it. */
+  /** Gives back spare capacity with a coming report, so that no earlier reply can refill it. */
   void giveBack(Collection<String> counters) {
-    counters.forEach(wanted::remove);toGiveBack.addAll(counters);
+    counters.forEach(wanted::remove);
+    toGiveBack.addAll(counters);
     unreported.addAll(counters);
   }
 
@@ -193,7 +208,9 @@ wanted.add(id);
       unreported.remove(counter);
     }
     runningLow = false;
-    Set<String> asked = Sets.intersection(shares.keySet(), wanted).immutableCopy(); wanted.removeAll(asked); return new ShareReport(node, ++sequence, shares, asked, requests, unpriced);
+    Set<String> asked = Sets.intersection(shares.keySet(), wanted).immutableCopy();
+    wanted.removeAll(asked);
+    return new ShareReport(node, ++sequence, shares, asked, requests, unpriced);
   }
 
   void accept(ShareReport report, QuotaReply.Shares reply, Instant now) {

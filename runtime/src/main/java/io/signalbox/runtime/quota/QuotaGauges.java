@@ -1,10 +1,12 @@
 package io.signalbox.runtime.quota;
 
+import com.google.common.collect.Comparators;
 import io.signalbox.protocol.quota.QuotaCapacity;
 import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaReply;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,13 +17,17 @@ final class QuotaGauges {
   private static final int MAX_PAGE_BYTES = 230_000;
 
   private static final int BYTES_PER_GAUGE = 190;
+  private static final int MAX_GAUGES = Math.ceilDiv(MAX_PAGE_BYTES, BYTES_PER_GAUGE);
 
   private QuotaGauges() {}
 
   /** Returns one page of counters, without the unpriced models. */
   static QuotaReply.Gauges of(QuotaState state, QuotaCommand.Show request) {
     List<String> counters =
-        state.countersOf(request.budget()).filter(it -> isWanted(request, it)).sorted().toList();
+        state
+            .countersOf(request.budget())
+            .filter(it -> isWanted(request, it))
+            .collect(Comparators.least(MAX_GAUGES + 1, Comparator.<String>naturalOrder()));
     List<QuotaReply.Gauge> page = new ArrayList<>();
     int bytes = 0;
     while (page.size() < counters.size() && bytes < MAX_PAGE_BYTES) {

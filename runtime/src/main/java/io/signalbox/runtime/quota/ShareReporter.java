@@ -95,10 +95,16 @@ final class ShareReporter {
     return hold.isPresent();
   }
 
-  synchronized void want(List<ChargedCounter> counters) { shares.want(counters); }
+  synchronized void want(List<ChargedCounter> counters) {
+    shares.want(counters);
+  }
 
-synchronized void settle(NodeShares.Hold hold, QuotaAmounts actual) {
+  synchronized void settle(NodeShares.Hold hold, QuotaAmounts actual) {
     shares.settle(hold, actual);
+  }
+
+  synchronized void cancel(NodeShares.Hold hold) {
+    shares.cancel(hold);
   }
 
   /** Notes a call of a model without a price, under the money budgets with these names. */

@@ -66,17 +66,28 @@ class BudgetSharesTest {
   }
 
   @Test
-void aShareThatIsWantedInAdvanceServesTheFirstCallAndFollowsItsLimit() {
-for (int limit : List.of(600, 60)) {
-cluster.budgets = List.of(budget("'name': 'b', 'scope': {}, 'costMicros': " + limit));
-node.reporter().want(ChargedCounter.foreseeable(cluster.budgets, cluster.now));
-cluster.recall(List.of());
-}
+  void aShareThatIsWantedInAdvanceServesTheFirstCallAndFollowsItsLimit() {
+    for (int limit : List.of(600, 60)) {
+      cluster.budgets = List.of(budget("'name': 'b', 'scope': {}, 'costMicros': " + limit));
+      node.reporter().want(ChargedCounter.foreseeable(cluster.budgets, cluster.now));
+      cluster.recall(List.of());
+    }
 
-assertThat(IntStream.range(0, 20).filter(_ -> spendWithoutEntity(node)).count()).isEqualTo(10);
-}
+    assertThat(IntStream.range(0, 20).filter(_ -> spendWithoutEntity(node)).count()).isEqualTo(10);
+  }
 
-@Test
+  @Test
+  void aRateLimitDoesNotCountACallThatWasNeverSent() {
+    cluster.budgets =
+        List.of(
+            budget("'name': 'b', 'scope': {}, 'rate': {'calls': 1, 'per': 'PT1M', 'burst': 1}"));
+    node.reporter().cancel(cluster.reserve(node, cluster.bill("a", 1)).hold().orElseThrow());
+
+    assertThat(cluster.reserve(cluster.nodes.getLast(), cluster.bill("a", 1)).hold()).isPresent();
+    assertThat(cluster.reserve(node, cluster.bill("a", 1)).hold()).isEmpty();
+  }
+
+  @Test
   void aRateLimitIsSplitDuringAnOutageAndLeavesNoDebt() {
     cluster.budgets =
         List.of(

@@ -180,7 +180,10 @@ class LeaseLawsTest {
                 .sorted()
                 .filter(_ -> random.nextInt(4) == 0)
                 .toList();
-        if (random.nextBoolean()) { node.reporter().want(ChargedCounter.foreseeable(cluster.budgets, cluster.now)); }var _ = node.reporter().flush(it -> it.giveBack(recalled));
+        if (random.nextBoolean()) {
+          node.reporter().want(ChargedCounter.foreseeable(cluster.budgets, cluster.now));
+        }
+        var _ = node.reporter().flush(it -> it.giveBack(recalled));
       } else if (dice < 192) {
         cluster.now = cluster.now.plusMillis(random.nextInt(2000));
       } else if (dice < 197) {

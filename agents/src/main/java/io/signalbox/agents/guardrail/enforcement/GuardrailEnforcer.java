@@ -21,6 +21,7 @@ import io.signalbox.protocol.guardrail.GuardrailReport.Verdict;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.guardrail.PseudonymStore;
 import io.signalbox.protocol.guardrail.PseudonymStore.SensitiveValue;
+import io.signalbox.protocol.outage.DatabaseOutage;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.HashMap;
@@ -45,6 +46,7 @@ public final class GuardrailEnforcer {
 
   private final GuardrailEvaluator evaluator;
   private final PseudonymStore pseudonyms;
+  private final DatabaseOutage outage;
   private final Duration timeout;
   private final List<String> skippedMediaTypes;
 
@@ -56,11 +58,13 @@ public final class GuardrailEnforcer {
   public GuardrailEnforcer(
       GuardrailEvaluator evaluator,
       PseudonymStore pseudonyms,
+      DatabaseOutage outage,
       Duration timeout,
       List<String> skippedMediaTypes) {
     this.skippedMediaTypes = List.copyOf(skippedMediaTypes);
     this.evaluator = evaluator;
     this.pseudonyms = pseudonyms;
+    this.outage = outage;
     this.timeout = timeout;
   }
 
@@ -73,6 +77,7 @@ public final class GuardrailEnforcer {
       GuardrailSettings settings,
       EgressGuard egress,
       PseudonymStore pseudonyms,
+      DatabaseOutage outage,
       ModelPipeline pipeline) {
     var embedder = new MiniLmEmbedder(settings.maxCachedEmbeddings());
     var client = HttpClient.newBuilder().connectTimeout(settings.requestTimeout()).build();
@@ -85,6 +90,7 @@ public final class GuardrailEnforcer {
     return new GuardrailEnforcer(
         new GuardrailEvaluator(detectors, settings.maxCharacters(), settings.scanTimeout()),
         pseudonyms,
+        outage,
         settings.requestTimeout(),
         settings.skippedMediaTypes());
   }
@@ -201,13 +207,24 @@ public final class GuardrailEnforcer {
       RunId run, Optional<PseudonymStore.CallScope> call, Set<SensitiveValue> values) {
     try {
       return Optional.of(
-          await(
-              call.map(it -> pseudonyms.assign(run, it, values))
-                  .orElseGet(() -> pseudonyms.assign(run, values))));
+          call.isPresent()
+              ? assignInCall(run, call.get(), values)
+              : await(pseudonyms.assign(run, values)));
     } catch (TimeoutException | ExecutionException e) {
       LOG.warn("Could not assign pseudonyms for run {}. The content is blocked.", run, e);
       return Optional.empty();
     }
+  }
+
+  /** A job's tools need its pseudonyms, whereas a thread's only keep its turns alike. */
+  private Map<SensitiveValue, String> assignInCall(
+      RunId run, PseudonymStore.CallScope call, Set<SensitiveValue> values) {
+    return outage.retry(
+        () ->
+            outage
+                .unlessAway(() -> pseudonyms.assign(run, call, values))
+                .or(() -> Optional.of(PseudonymStore.unstored(values)).filter(_ -> !call.inJob()))
+                .orElseThrow(DatabaseOutage::unavailable));
   }
 
   /** Blocks content that could not be redacted. */

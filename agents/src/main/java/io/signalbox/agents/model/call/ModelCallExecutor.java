@@ -81,7 +81,7 @@ public final class ModelCallExecutor {
     return Kamon.runWithSpan(
         call.trace().map(Traces::parent).orElseGet(Kamon::currentSpan),
         false,
-        () -> executeSafely(call, recorder));
+        () -> pipeline.withAccountOf(recorder, () -> executeSafely(call, recorder)));
   }
 
   private RunCommand.Performed executeSafely(Perform call, ModelCallRecorder recorder) {

@@ -13,6 +13,7 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.TenantLimits;
+import io.signalbox.protocol.run.CallBudget;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ModelCallRecorder;
@@ -21,6 +22,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Executes the model calls of clients, workflows, hosted agents, judges and memory. A call is
@@ -38,6 +40,14 @@ public record ModelPipeline(
     ModelFallbackRouter router,
     ModelCallRecorder callLog,
     InstantSource clock) {
+
+  /** A judge is called from deep within a guardrail, on the thread of the call that it judges. */
+  private static final ScopedValue<CallBudget> ACCOUNT = ScopedValue.newInstance();
+
+  /** Charges all calls that the work makes on this thread to the recorder's account, if any. */
+  public <R> R withAccountOf(ModelCallRecorder recorder, Supplier<R> work) {
+    return ScopedValue.where(ACCOUNT, recorder.budget().orElse(quotas)).call(work::get);
+  }
 
   /** Returns the tenant's current rules, or throws {@link RefusalException}. */
   public ModelCallRules rules(String tenant) {
@@ -65,7 +75,7 @@ public record ModelPipeline(
       ModelCall<T, ?> call, Attempt attempt, TenantLimits limits, ModelCallRecorder recorder) {
     ProviderResult<T> result;
     ModelCallRecord entry;
-    try (BudgetReservation budgets = new BudgetReservation(recorder.budget().orElse(quotas))) {
+    try (BudgetReservation budgets = new BudgetReservation(ACCOUNT.orElse(quotas))) {
       Optional<ModelAnswer.Failed> refusal = budgets.reserve(call, attempt, limits, prices);
       if (refusal.isPresent()) {
         return ProviderResult.unsent(refusal.get());

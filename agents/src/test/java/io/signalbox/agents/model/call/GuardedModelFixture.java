@@ -1,6 +1,7 @@
 package io.signalbox.agents.model.call;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.typesafe.config.ConfigFactory;
 import io.signalbox.agents.InMemoryPseudonymStore;
 import io.signalbox.agents.TestGuardrails;
 import io.signalbox.agents.guardrail.DetectorDescriptor;
@@ -22,6 +23,8 @@ import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.outage.DatabaseOutage;
+import io.signalbox.protocol.outage.OutageSettings;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.protocol.thread.StoredRequest;
@@ -54,6 +57,7 @@ final class GuardedModelFixture implements DetectorDescriptor {
           new GuardrailEnforcer(
               new GuardrailEvaluator(BUILT_IN.with(this), 1_000, Duration.ofMinutes(1)),
               pseudonyms,
+              new DatabaseOutage(OutageSettings.from(ConfigFactory.empty()), System::nanoTime),
               Duration.ofSeconds(5),
               List.of("image/", "audio/")));
   private int calls;

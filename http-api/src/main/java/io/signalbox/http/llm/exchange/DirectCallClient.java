@@ -17,9 +17,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public record DirectCallClient(ActorSystem<?> system, DirectModelCalls calls) {
 
   /** Returns whether the call of a client that cannot come back may go without a run. */
-  boolean accepts(AdmittedRequest admitted) {
-    return !admitted.isForAgent()
-        && admitted.form() != AdmittedRequest.Form.TOKEN_COUNT
+  public boolean accepts(String model, AdmittedRequest.Form form) {
+    return !calls.equals(DirectModelCalls.NONE)
+        && !model.startsWith(AdmittedRequest.AGENT_PREFIX)
+        && form != AdmittedRequest.Form.TOKEN_COUNT
         && LiveExchanges.of(system).allNodesReadCallLog();
   }
 

@@ -126,7 +126,8 @@ public record ModelExchangeService(
 
     Optional<ModelRequestHold> hold =
         inJob ? ModelRequestHold.find(jobs, threads, call, admitted.request()) : Optional.empty();
-    boolean isDirect = delivery == Delivery.ONCE && direct.accepts(admitted);
+    boolean isDirect =
+        delivery == Delivery.ONCE && direct.accepts(admitted.request().model(), admitted.form());
     // A request that is held can be stored only when it has its tool results.
     Optional<JsonNode> input =
         hold.isEmpty() && joined.isEmpty() && !isDirect
