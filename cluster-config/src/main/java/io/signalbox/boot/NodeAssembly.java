@@ -108,7 +108,7 @@ final class NodeAssembly implements AutoCloseable {
     this.database = database;
     this.settings = settings;
     this.metrics = metrics;
-    this.health = new ReadinessMonitor(system, probe);
+    this.health = new ReadinessMonitor(system, probe, database.pool());
     var _ = health.ready().thenRun(() -> ready.complete(Done.getInstance()));
   }
 

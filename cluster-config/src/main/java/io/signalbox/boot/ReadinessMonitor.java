@@ -7,6 +7,7 @@ import io.signalbox.http.HealthCheck;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.outage.OutageSettings;
 import io.signalbox.protocol.view.ViewQuery;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import javax.sql.DataSource;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -40,6 +42,7 @@ final class ReadinessMonitor implements AutoCloseable {
 
   private final ActorSystem<?> system;
   private final WriteProbe probe;
+  private final DataSource pool;
   private final DatabaseOutage outage;
   private final CompletableFuture<List<HealthCheck>> ready = new CompletableFuture<>();
   private final AtomicReference<Optional<ActorRef<ViewQuery>>> views =
@@ -55,7 +58,8 @@ final class ReadinessMonitor implements AutoCloseable {
   private volatile Supplier<Set<String>> continuingTenants = Set::of;
   private long lastHealthyNanos;
 
-  ReadinessMonitor(ActorSystem<?> system, WriteProbe probe) {
+  ReadinessMonitor(ActorSystem<?> system, WriteProbe probe, DataSource pool) {
+    this.pool = pool;
     this.system = system;
     this.probe = probe;
     this.outage = DatabaseOutage.of(system);
@@ -140,9 +144,24 @@ final class ReadinessMonitor implements AutoCloseable {
     boolean wasUp = !outage.isAway();
     outage.beginProbe();
     HealthCheck check = probe.check(JournalLatency.of(system).takeDiskFull());
+    if (check.up() && !wasUp) {
+      awaitPool();
+    }
     // Closing this monitor interrupts the probe, which says nothing about the database.
     outage.endProbe(scheduler.isShutdown() ? wasUp : check.up());
     return check;
+  }
+
+  /** The pool reconnects up to five seconds after the probe, and calls must continue until then. */
+  private void awaitPool() {
+    for (int attempt = 0; attempt < 2; attempt++) {
+      try {
+        pool.getConnection().close();
+        return;
+      } catch (SQLException e) {
+        log.debug("The pool has no connection yet.", e);
+      }
+    }
   }
 
   private HealthCheck checkCluster() {

@@ -30,6 +30,7 @@ import java.util.Set;
  */
 public final class OutageBenchmark implements Benchmark {
   private static final long MAX_STALL_MILLIS = 2_000;
+  private static final Duration WARM_STALL = Duration.ofMillis(400);
   private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(90);
 
   private record ScenarioResult(
@@ -65,7 +66,7 @@ public final class OutageBenchmark implements Benchmark {
             .text("scenarios")
             .map(OutageScenario::parse)
             .orElse(List.of(OutageScenario.values()));
-    int rate = options.number("rate", options.quick() ? 4 : 20);
+    int rate = options.number("rate", options.quick() ? 4 : 10);
     if (rate < 1 || rate > 200) {
       throw new BenchmarkUsageException(
           "--rate must be between 1 and 200, but it is " + rate + ".");
@@ -85,7 +86,7 @@ public final class OutageBenchmark implements Benchmark {
       List<ScenarioResult> results = new ArrayList<>();
       for (OutageScenario scenario : scenarios) {
         BillComparison before = BillComparison.read(model, admin);
-        warmUp(cluster, headers, rate);
+        warmUp(cluster, headers, rate, options.quick() ? 2 : 15);
         OutageTrial.Calls calls =
             new OutageTrial(cluster, postgres, options.quick()).run(scenario, headers, rate);
         BillComparison bill = awaitAgreement(model, admin, before);
@@ -123,11 +124,23 @@ public final class OutageBenchmark implements Benchmark {
     return flags;
   }
 
-  private static void warmUp(BenchCluster cluster, String headers, int rate) throws IOException {
-    for (BenchCluster.Node node : cluster.running()) {
-      try (var _ = new NodeTraffic(node, headers, rate)) {
+  /** A new node compiles for a while on the processors that all share, which is not the fault. */
+  private static void warmUp(BenchCluster cluster, String headers, int rate, int maxRounds)
+      throws IOException {
+    int calmRounds = 0;
+    for (int round = 0; round < maxRounds && calmRounds < 2; round++) {
+      List<NodeTraffic> traffic =
+          cluster.running().stream().map(it -> new NodeTraffic(it, headers, rate)).toList();
+      try {
         RetryPause.of(Duration.ofSeconds(3));
+      } finally {
+        traffic.forEach(NodeTraffic::stop);
+        for (NodeTraffic it : traffic) {
+          it.close();
+        }
       }
+      boolean isCalm = traffic.stream().allMatch(it -> it.longestStall().compareTo(WARM_STALL) < 0);
+      calmRounds = isCalm ? calmRounds + 1 : 0;
     }
   }
 

@@ -45,6 +45,7 @@ final class OutageTrial {
       inject(scenario);
       RetryPause.of(STEADY);
     } finally {
+      traffic.values().forEach(NodeTraffic::stop);
       for (NodeTraffic it : traffic.values()) {
         it.close();
       }

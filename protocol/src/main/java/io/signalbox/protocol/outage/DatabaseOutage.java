@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -26,6 +27,9 @@ public final class DatabaseOutage implements Extension {
 
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
+  /** The least time between two waiting requests that go on. A busy node takes longer by itself. */
+  private static final Duration TURN = Duration.ofMillis(5);
+
   private static final ExtensionId<DatabaseOutage> ID =
       new ExtensionId<>() {
         @Override
@@ -37,6 +41,7 @@ public final class DatabaseOutage implements Extension {
 
   private final OutageSettings settings;
   private final LongSupplier nanoTime;
+  private final Semaphore turn = new Semaphore(1, true);
   private volatile Optional<Doubt> doubt = Optional.empty();
 
   /** The start of the first probe since the last successful one, and whether a probe has failed. */
@@ -97,6 +102,19 @@ public final class DatabaseOutage implements Extension {
         }
       }
       Blocking.pause(RETRY_INTERVAL);
+      if (!isAway()) {
+        awaitTurn();
+      }
+    }
+  }
+
+  /** If all waiting requests went on at once, the node would have to refuse the new ones. */
+  private void awaitTurn() {
+    turn.acquireUninterruptibly();
+    try {
+      Blocking.pause(TURN);
+    } finally {
+      turn.release();
     }
   }
 
