@@ -52,10 +52,3 @@ create table call_lost (
   charges text   not null,
   primary key (writer, run)
 );
-
--- Entries that could not be applied. They are kept for an operator.
-create table call_rejected (
-  writer      bigint      not null,
-  rejected_at timestamptz not null default now(),
-  entry       bytea       not null
-);

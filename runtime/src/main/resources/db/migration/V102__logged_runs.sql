@@ -6,9 +6,6 @@ alter table model_call
   add column run_target     text,    -- null: the requested model
   add column run_audited    boolean; -- true: its end has rows in audit_entry, with the row number 2
 
--- Retention may have removed the chain's calls that ended up to this time, so verification does not miss them.
-alter table call_chain add column expired_before timestamptz;
-
 -- The branches have no conditions, because only then are they merged in the order of their indexes.
 create view logged_call as
 select * from (

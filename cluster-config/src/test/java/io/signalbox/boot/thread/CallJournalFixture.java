@@ -1,5 +1,12 @@
 package io.signalbox.boot.thread;
 
+import io.signalbox.protocol.audit.AuditArchive;
+import io.signalbox.runtime.audit.JdbcAuditArchive;
+import com.typesafe.config.ConfigFactory;
+import io.signalbox.runtime.retention.PostgresCallRetention;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.util.concurrent.CompletableFuture;
+import io.signalbox.runtime.RuntimeSettings;
 import com.google.common.reflect.Reflection;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
@@ -90,7 +97,18 @@ final class CallJournalFixture implements AutoCloseable {
         });
   }
 
-  void setAway(boolean away) {
+  AuditArchive audit() {
+RuntimeSettings settings = RuntimeSettings.from(ConfigFactory.load().getConfig("signalbox.runtime"));
+return new JdbcAuditArchive(threads.database, settings.audit(), threads.keys, _ -> new CompletableFuture<>(), _ -> new CompletableFuture<>(), new PostgresCallRetention(threads.database, settings.retention(), _ -> {}));
+}
+
+/** Verifies the audit log, and returns the entities that fail. */
+List<String> violations() {
+CallLogBarrier.await(threads.database);
+return Blocking.await(audit().verify(threads.tenant)).path("broken").findValuesAsText("id");
+}
+
+void setAway(boolean away) {
     outage.beginProbe();
     outage.endProbe(!away);
   }

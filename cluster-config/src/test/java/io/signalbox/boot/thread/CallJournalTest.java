@@ -92,6 +92,16 @@ class CallJournalTest {
   }
 
   @Test
+void verificationFindsAChangedCallInFlight() {
+Call call = node.open(false, "hello").start();
+assertThat(node.violations()).isEmpty();
+
+sql("update call_open set caller = 'user:other'");
+
+assertThat(node.violations()).containsExactly("run|" + call.facts().run().text());
+}
+
+@Test
   void erasingACallHidesItsContentAndDigestAndSparesItsThread() {
     Outcome failure = new Outcome.Failed("runtime", 400, "a secret", Optional.empty());
     Call erased = node.open(false, "a", "b", "c").end("openai/m", failure);
@@ -207,8 +217,7 @@ class CallJournalTest {
     }
     assertThat(threads.load(call.stored()).orElseThrow()).contains("confidential");
     assertThat(MoreFiles.listFiles(spool))
-        .filteredOn(it -> it.toString().endsWith(".damaged"))
-        .hasSize(1);
+        .containsExactly(spool.resolve("spool.key"));
   }
 
   @Test
@@ -247,15 +256,15 @@ class CallJournalTest {
   }
 
   @Test
-  void anEntryThatTheDatabaseRefusesIsSetAsideAndHoldsUpNoOther() {
+  void anEntryThatTheDatabaseRefusesCountsItsUsageAndHoldsUpNoOther() {
     String tooLongForAnIndex = Stream.generate(UUID::randomUUID).limit(300).toList().toString();
     node.open(false, "first").end();
-    node.open(false, "faulty").end(tooLongForAnIndex, new Outcome.Absent());
-    node.open(false, "last").end();
+    Call faulty = node.open(false, "faulty").start().end(tooLongForAnIndex, new Outcome.Absent());
+node.open(false, "last").end();
 
-    assertCounted(2, 2 * COST);
-    assertThat(threads.number("select count(*) from call_rejected where writer = ?", node.id))
-        .isOne();
+assertCounted(3, 3 * COST);
+assertThat(verifiedActions(faulty)).contains("run.faulted");
+assertThat(threads.number("select count(*) from call_open")).isZero();
   }
 
   @Test
@@ -309,17 +318,8 @@ class CallJournalTest {
 
   /** Verifies the audit log, and returns the actions that its search shows for the call. */
   private List<String> verifiedActions(Call call) {
-    RuntimeSettings settings =
-        RuntimeSettings.from(ConfigFactory.load().getConfig("signalbox.runtime"));
-    AuditArchive audit =
-        new JdbcAuditArchive(
-            threads.database,
-            settings.audit(),
-            threads.keys,
-            _ -> new CompletableFuture<>(),
-            _ -> new CompletableFuture<>(),
-            new PostgresCallRetention(threads.database, settings.retention(), _ -> {}));
-    assertThat(Blocking.await(audit.verify(threads.tenant)).path("broken")).isEmpty();
+    AuditArchive audit = node.audit();
+assertThat(node.violations()).isEmpty();
     var search =
         new AuditArchive.Search(
             threads.tenant,

@@ -1,5 +1,6 @@
 package io.signalbox.boot.thread;
 
+import io.signalbox.runtime.calllog.CallExpiryJournal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -124,6 +125,35 @@ class ExpiredCallCleanerTest {
   }
 
   @Test
+void verificationMissesOnlyTheCallsThatRetentionHasRecorded() {
+call("expired");
+Call faulted = node.open(false, "b").end("openai/m", new Outcome.Failed("runtime", 400, "no", Optional.empty()));
+call("also expired");
+clean("keep.completed = 1 ms");
+Call later = call("later");
+assertThat(node.violations()).isEmpty();
+assertRemaining(faulted, later);
+
+sql("delete from model_call");
+assertThat(node.violations()).hasSize(2);
+
+sql("delete from event_journal where persistence_id = ?", CallExpiryJournal.persistenceId(threads.tenant));
+assertThat(node.violations()).hasSize(4);
+}
+
+@Test
+void aWriterAndItsLostCallsAreForgottenOnceNoSpoolCanNeedThem() {
+call("now");
+sql("insert into call_writer select age, 1, now() - age * interval '1 day' from unnest(array[59, 61]) age");
+sql("insert into call_lost values (59, 'a', 't', '[]'), (61, 'b', 't', '[]')");
+
+clean("");
+
+assertThat(threads.number("select sum(id) from call_writer where id in (59, 61)")).isEqualTo(59);
+assertThat(threads.number("select sum(writer) from call_lost")).isEqualTo(59);
+}
+
+@Test
   void aLongerTimeStopsAPassAndALaterPassFinishesIt() {
     age(IntStream.range(0, 25).mapToObj(it -> call("call " + it)).toArray(Call[]::new));
     choose(1);

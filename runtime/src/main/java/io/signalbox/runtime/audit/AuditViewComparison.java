@@ -65,9 +65,10 @@ final class AuditViewComparison {
   /** Adds a row if it belongs to the call log. Those rows come before the rows of runs. */
   void addLoggedCalls(ChainVerifier.Row row) throws SQLException {
     if (LoggedCallReader.isChain(row.id())) {
-      loggedEntries.of(row).forEach(it -> add(loggedSums, new RowId(it.source(), it.seq()), it, 1));
-    }
-  }
+      addLogged(loggedEntries.of(row)); } }
+
+/** Adds the entries of calls that have no journal, before the rows of runs. */
+void addLogged(List<AuditEntry> entries) { entries.forEach(it -> add(loggedSums, new RowId(it.source(), it.seq()), it, 1)); }
 
   void addRow(ChainVerifier.Row row, ChainLink link) {
     ChainHead head = heads.get(row.id());
@@ -115,12 +116,7 @@ final class AuditViewComparison {
 
   /** Returns the entities whose entries in the view differ from those in the journal. */
   List<Violation> differences(Connection connection, String tenant) throws SQLException {
-    // A call enters its chain when it ends.
-    String sql =
-        "select * from "
-            + AuditSource.ALL
-            + " e where tenant = ? and not exists (select from call_open o"
-            + " where (o.run, o.tenant) = (e.about, e.tenant) and starts_with(e.persistence_id, 'run|'))";
+    String sql = "select * from " + AuditSource.ALL + " e where tenant = ?";
     try (ResultSet row = Sql.open(connection, 500, sql, tenant)) {
       while (row.next()) {
         AuditEntry entry = AuditSearch.readEntry(row);

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.audit;
 
+import io.signalbox.runtime.calllog.LoggedCallReader;
+import io.signalbox.runtime.calllog.LoggedCallIndex;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -110,13 +112,15 @@ public record JdbcAuditArchive(
     return database.call(connection -> verifyTenant(connection, tenant));
   }
 
-  private static JsonNode verifyTenant(Connection connection, String tenant) throws SQLException {
+  private JsonNode verifyTenant(Connection connection, String tenant) throws SQLException {
     AuditJournalReader journal = new AuditJournalReader(connection);
     journal.useSnapshotIsolation();
     Optional<AuditCheckpoint.Signed> latest = journal.latestCheckpoint();
     AuditJournalReader.Heads heads = journal.heads(Optional.of(tenant));
     AuditViewComparison view = new AuditViewComparison(connection, tenant, heads.ofTenant());
-    ChainVerifier verifier = new ChainVerifier(heads.ofTenant(), view::addRow);
+    // A call enters its chain when it ends. Until then, its stored start stands for it.
+LoggedCallReader.findInFlight(connection, contentKeys, tenant).forEach(it -> view.addLogged(LoggedCallIndex.auditEntries(it)));
+ChainVerifier verifier = new ChainVerifier(heads.ofTenant(), view::addRow);
     latest.ifPresent(
         signed -> {
           if (!signed.hasValidSignature()) {

@@ -1,5 +1,8 @@
 package io.signalbox.runtime.audit;
 
+import io.signalbox.runtime.calllog.CallExpiryJournal;
+import io.signalbox.runtime.thread.LoggedCallRows;
+import com.google.common.collect.Comparators;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.calllog.CallEnd;
 import io.signalbox.protocol.calllog.LoggedCall;
@@ -22,38 +25,40 @@ import java.util.Set;
 final class LoggedCallEntries {
 
   private final Connection connection;
-  private final Map<String, Instant> expiredUpTo = new HashMap<>();
+  private final String expiryJournal;
 
-  LoggedCallEntries(Connection connection, String tenant) throws SQLException {
-    this.connection = connection;
-    Sql.forEach(
-        connection,
-        "select 'calls|' || tenant || '|' || id as chain, expired_before from call_chain where tenant = ? and expired_before is not null",
-        row -> expiredUpTo.put(row.getString("chain"), Sql.instant(row, "expired_before")),
-        tenant);
-  }
+/** By status, the end of the latest call that retention has deleted. */
+private final Map<String, Instant> expiredUpTo = new HashMap<>();
 
-  List<AuditEntry> of(ChainVerifier.Row row) throws SQLException {
-    // The chain verification reports a damaged row.
+LoggedCallEntries(Connection connection, String tenant) {
+this.connection = connection;
+this.expiryJournal = CallExpiryJournal.persistenceId(tenant);
+}
+
+/** A damaged row has no entries. The chain verification reports it. */
+List<AuditEntry> of(ChainVerifier.Row row) throws SQLException {
+if (row.id().equals(expiryJournal)) {
+UnreadableRows.read("event_journal", row.id(), () -> CallExpiryJournal.read(row.payload())).ifPresent(it -> expiredUpTo.merge(it.status(), it.endedAt(), Comparators::max));
+return List.of();
+}
     List<LoggedCall> calls =
         UnreadableRows.read(
                 "event_journal", row.id(), () -> LoggedCallReader.readMetadata(row.payload()))
             .orElse(List.of());
-    List<LoggedCall> removable = calls.stream().filter(it -> mayBeRemoved(row.id(), it)).toList();
+    List<LoggedCall> removable = calls.stream().filter(this::mayBeRemoved).toList();
     Set<String> kept =
         LoggedCallReader.findSecrets(connection, row.id(), row.seq(), removable).keySet();
     return calls.stream()
-        .filter(it -> !mayBeRemoved(row.id(), it) || kept.contains(it.start().run().id()))
+        .filter(it -> !mayBeRemoved(it) || kept.contains(it.start().run().id()))
         .flatMap(it -> LoggedCallIndex.auditEntries(it).stream())
         .toList();
   }
 
   /** Retention removes a call before its chain, and a late end replaces that of a lost call. */
-  private boolean mayBeRemoved(String chain, LoggedCall call) {
+  private boolean mayBeRemoved(LoggedCall call) {
     CallEnd end = call.end().orElseThrow();
-    return !end.at()
-            .truncatedTo(ChronoUnit.MICROS)
-            .isAfter(expiredUpTo.getOrDefault(chain, Instant.MIN))
+    LoggedCallRows.Listing listed = LoggedCallIndex.listing(call);
+return !listed.endedAt().isAfter(expiredUpTo.getOrDefault(listed.status().text(), Instant.MIN))
         || (end.outcome() instanceof Outcome.Failed it && it.errorCode() == ErrorCode.NODE_LOST);
   }
 }

@@ -32,11 +32,10 @@ public final class CallChainTable {
 
   private static final String APPEND =
       """
-      with head as (update call_chain set last_row = last_row + 1, digest = ? where id = ?
-        returning writer, last_row)
+      with head as (update call_chain set last_row = last_row + 1, digest = ? where id = ?)
       insert into event_journal_live (persistence_id, sequence_number, writer, write_timestamp,
         event_ser_id, event_ser_manifest, event_payload)
-      select ?, last_row, writer, extract(epoch from now()) * 1000, 7001, 'call-log', ? from head
+      values (?, ?, ?, extract(epoch from now()) * 1000, 7001, 'call-log', ?)
       """;
 
   private static final String CHECKPOINTED =
@@ -55,7 +54,7 @@ public final class CallChainTable {
 
   private CallChainTable() {}
 
-  private record Head(long id, long writer, String entity, int row, String digest) {
+  record Head(long id, long writer, String entity, int row, String digest) {
     static Head read(ResultSet row) throws SQLException {
       long id = row.getLong("id");
       return new Head(
@@ -99,8 +98,13 @@ public final class CallChainTable {
 
   private static void append(Connection connection, Head head, JsonNode row) throws SQLException {
     byte[] payload = RawJson.serialize(row);
-    Sql.update(connection, APPEND, Sha256.hex(payload), head.id(), head.entity(), payload);
-  }
+    Sql.update(connection, APPEND, Sha256.hex(payload), head.id(), head.entity(), head.row() + 1, Long.toString(head.writer()), payload); }
+
+static void appendEvent(Connection connection, Head head, JsonNode event) throws SQLException {
+ObjectNode row = Json.object().put("previous", head.digest()).put("at", Instant.now().toString());
+row.putArray("facts").add(event);
+append(connection, head, row);
+}
 
   /**
    * Replaces a chain with a record of its deletion, which the next checkpoint signs. This must be
@@ -117,10 +121,7 @@ public final class CallChainTable {
       return false;
     }
     Head head = found.get();
-    ObjectNode record =
-        Json.object().put("previous", head.digest()).put("at", Instant.now().toString());
-    record.putArray("facts").addObject().put("fact", "callsDeleted").put("deletion", reason);
-    append(connection, head, record);
+    appendEvent(connection, head, Json.object().put("fact", "callsDeleted").put("deletion", reason));
     Sql.update(connection, DELETE, chain, head.entity(), head.entity(), lastRow);
     return true;
   }

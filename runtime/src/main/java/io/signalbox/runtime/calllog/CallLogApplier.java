@@ -70,7 +70,7 @@ record CallLogApplier(
             }
           }
           EntryFrame faulty = stage.readAfter(stage.applied(), 1).getFirst();
-          reject(stage, faulty.entry());
+          reject(stage, faulty.entry(), it -> record(stage, new HashMap<>(Map.of(it.run(), it))));
           stage.markApplied(faulty.number(), own.isPresent());
           return new Progress(faulty.number(), true);
         });
@@ -201,7 +201,7 @@ record CallLogApplier(
               if (attempt(stage, _ -> countAsLost(stage, taken)).isEmpty()) {
                 for (byte[] entry : taken) {
                   if (attempt(stage, _ -> countAsLost(stage, List.of(entry))).isEmpty()) {
-                    reject(stage, entry);
+                    reject(stage, entry, it -> countAsLost(stage, List.of(codec.encode(it))));
                   }
                 }
               }
@@ -241,11 +241,18 @@ record CallLogApplier(
     }
   }
 
-  private static void reject(CallStageTable stage, byte[] entry) throws SQLException {
-    stage.reject(entry);
-    REJECTED.increment();
-    log.error(
-        "An entry of writer {} of the call log was moved to the table call_rejected.",
-        stage.writer());
-  }
+  private interface EntryWork { void execute(StagedEntry entry) throws SQLException; }
+
+/** Applies only the entry's usage. No copy is kept, because erasure would not find it. */
+private void reject(CallStageTable stage, byte[] entry, EntryWork work) throws SQLException {
+Optional<RunId> counted = attempt(stage, _ -> {
+StagedEntry reduced = StagedEntryCodec.decode(entry, keys).reducedToUsage();
+work.execute(reduced);
+return reduced.run();
+});
+REJECTED.increment();
+counted.ifPresentOrElse(
+run -> log.error("The call log could record only the caller and the usage of call {}.", run),
+() -> log.error("A damaged entry of writer {} of the call log was dropped.", stage.writer()));
+}
 }

@@ -69,7 +69,8 @@ final class CallLogRecovery {
   private void importSpools() throws SQLException, IOException {
     for (long writer : others(CallSpool.findWriters(settings.spoolFolder()))) {
       CallSpool spool = new CallSpool(settings.spoolFolder(), writer);
-      CallLogWriter importer = new CallLogWriter(writer, database, spool, new UnappliedEntries());
+      if (!spool.checkImportable()) { continue; }
+CallLogWriter importer = new CallLogWriter(writer, database, spool, new UnappliedEntries());
       while (spool.size() > 0) {
         importer.commitNext();
       }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.calllog;
 
+import java.time.Instant;
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import java.io.IOException;
@@ -32,7 +33,7 @@ final class CallSpool {
   private volatile long size;
   private long imported;
   private long peeked;
-  private boolean isDamaged;
+  private boolean isDamaged; private boolean hasForeignRecords;
 
   CallSpool(Path folder, long writer) {
     this.folder = folder;
@@ -54,7 +55,23 @@ final class CallSpool {
     }
   }
 
-  /** Returns the size of the file. Any thread may call this method. */
+  /**
+ * Returns whether an earlier start's spool can be imported, and logs the reason if not. A whole first batch that cannot be decrypted means another key rather than damage.
+ */
+boolean checkImportable() throws IOException {
+Instant oldest = Instant.now().minus(StoppedWriters.MAX_SPOOL_AGE);
+if (Files.getLastModifiedTime(file).toInstant().isBefore(oldest)) {
+log.error("The spool {} is too old to be imported without counting calls twice. Delete it.", file);
+return false;
+}
+if (size > 0 && peek().isEmpty() && hasForeignRecords) {
+log.error("The spool {} cannot be decrypted. Restore its spool.key and restart the node, or delete it.", file);
+return false;
+}
+return true;
+}
+
+/** Returns the size of the file. Any thread may call this method. */
   long size() {
     return size;
   }
@@ -100,7 +117,7 @@ final class CallSpool {
     in.readFully(record);
     try {
       return EntryFrame.split(cipher().decrypt(record));
-    } catch (IllegalArgumentException _) {
+    } catch (IllegalArgumentException _) { hasForeignRecords = true;
       isDamaged = true;
       return List.of();
     }
@@ -113,12 +130,8 @@ final class CallSpool {
       return;
     }
     if (isDamaged) {
-      Path kept = Files.createTempFile(folder, "calls", ".damaged");
-      Files.move(file, kept, StandardCopyOption.REPLACE_EXISTING);
-      log.error(
-          "A part of the spool cannot be read, so the file is kept as {}. The rest was imported. A crash during a write causes this too, and then loses no acknowledged entry.",
-          kept);
-    }
+log.error("A part of the spool {} cannot be read and is dropped. The rest was imported. A crash during a write causes this too, and then loses no acknowledged entry.", file);
+}
     Files.deleteIfExists(file);
     size = 0;
     imported = 0;

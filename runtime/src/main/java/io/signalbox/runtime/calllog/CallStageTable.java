@@ -105,11 +105,7 @@ record CallStageTable(Connection connection, long writer) {
         writer);
   }
 
-  /** Keeps an entry that cannot be applied. */
-  void reject(byte[] entry) throws SQLException {
-    Sql.update(
-        connection, "insert into call_rejected (writer, entry) values (?, ?)", writer, entry);
-  }
+  
 
   /** Returns the silent writers that have staged entries. */
   static List<Long> findAbandoned(Connection connection) throws SQLException {

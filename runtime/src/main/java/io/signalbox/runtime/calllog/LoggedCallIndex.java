@@ -24,10 +24,10 @@ public final class LoggedCallIndex {
 
   private LoggedCallIndex() {}
 
-  /** Returns the audit entries of an ended call. A run that takes a call over audits its end. */
+  /** Returns the audit entries of a call. A run that takes a call over audits its end. */
   public static List<AuditEntry> auditEntries(LoggedCall call) {
     List<RunEventBatch> history = LoggedCallHistory.of(call);
-    return IntStream.rangeClosed(1, isEndAudited(call) ? 2 : 1)
+    return IntStream.rangeClosed(1, call.end().isPresent() && isEndAudited(call) ? 2 : 1)
         .mapToObj(
             row ->
                 AuditEntryExtractor.ofRun(
@@ -37,7 +37,7 @@ public final class LoggedCallIndex {
   }
 
   /** A call that was handed over stays listed, as faulted, only if its run never started. */
-  static LoggedCallRows.Listing listing(LoggedCall call) {
+  public static LoggedCallRows.Listing listing(LoggedCall call) {
     CallEnd end = call.end().orElseThrow();
     return new LoggedCallRows.Listing(
         call.start().at().truncatedTo(ChronoUnit.MICROS),

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.calllog;
 
+import io.signalbox.protocol.journal.UnreadableRows;
+import java.util.ArrayList;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
@@ -63,7 +65,15 @@ public final class LoggedCallReader {
                 .map(it -> CallChainRow.key(chainKey, it)));
   }
 
-  /** Returns whether a journal is a chain of the call log. */
+  /** Returns a tenant's calls in flight, apart from those whose entries cannot be read. */
+public static List<LoggedCall> findInFlight(Connection connection, ContentKeyStore keys, String tenant) throws SQLException {
+List<LoggedCall> calls = new ArrayList<>();
+Sql.forEach(connection, "select run, entry from call_open where tenant = ?",
+row -> UnreadableRows.read("call_open", row.getString("run"), () -> StagedEntryCodec.decode(row.getBytes("entry"), keys).call()).ifPresent(calls::add), tenant);
+return calls;
+}
+
+/** Returns whether a journal is a chain of the call log. */
   public static boolean isChain(String persistenceId) {
     return persistenceId.startsWith("calls|");
   }

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.calllog;
 
+import io.signalbox.runtime.audit.entry.AuditEntryExtractor;
+import java.time.temporal.ChronoUnit;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Owner;
@@ -41,11 +43,11 @@ record OpenCallTable(Connection connection, long writer) {
         writer,
         Sql.column(starts, it -> it.run().tenant()),
         Sql.column(starts, it -> it.run().id()),
-        Sql.column(starts, CallStart::at),
+        Sql.column(starts, it -> it.at().truncatedTo(ChronoUnit.MICROS)),
         Sql.column(owners, Owner::principal),
         Sql.column(owners, it -> it.team().orElse(null)),
         Sql.column(owners, it -> it.endUser().orElse(null)),
-        Sql.column(starts, it -> it.target().replace('\0', '\ufffd')),
+        Sql.column(starts, it -> AuditEntryExtractor.truncate(it.target())),
         entries.stream().map(it -> codec.encode(it.withoutContent())).toArray(byte[][]::new));
   }
 

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.calllog;
 
+import io.signalbox.runtime.audit.entry.AuditEntryExtractor;
+import java.util.Map;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.MessageOrigin;
@@ -64,7 +66,22 @@ record StagedEntry(
         response);
   }
 
-  /** Returns the rows of an ended call in the list of calls, which has at least one for each. */
+  /** Leaves out or shortens every text that a client or a provider chose. */
+StagedEntry reducedToUsage() {
+Outcome failure = new Outcome.Failed("runtime", 500, "The outcome of this call could not be stored.", Optional.empty()).withCode(ErrorCode.INTERNAL_ERROR);
+Optional<CallEnd> end = call.end().map(it -> new CallEnd(it.at(), failure, List.of(), Optional.empty(), it.continuedAsRun()));
+List<ModelCallRecord> counted = leavesAllToRun() ? attempts : listedAttempts();
+return new StagedEntry(new LoggedCall(call.start(), end), counted.stream().map(StagedEntry::shorten).toList(), charges, Optional.empty(), Optional.empty());
+}
+
+private static ModelCallRecord shorten(ModelCallRecord it) {
+ModelCallRecord.Origin from = it.origin();
+String model = AuditEntryExtractor.truncate(it.model());
+var origin = new ModelCallRecord.Origin(from.tenant(), from.run(), from.owner(), from.namespace(), from.agent(), model, Map.of());
+return new ModelCallRecord(it.id(), origin, it.request(), it.api(), model, it.result(), it.usage(), it.costMicros());
+}
+
+/** Returns the rows of an ended call in the list of calls, which has at least one for each. */
   List<ModelCallRecord> listedAttempts() {
     if (!attempts.isEmpty()) {
       return attempts;

@@ -33,7 +33,7 @@ record CallRetentionRule(String tenant, String status, Duration keep) {
           .formatted(MessageOrigin.SYSTEM_NAMESPACE);
 
   /** An expired call, which is also a position in the list of such calls. */
-  record ExpiredCall(Instant startedAt, LoggedCallRemover.Target target) {}
+  record ExpiredCall(Instant startedAt, Instant endedAt, LoggedCallRemover.Target target) {}
 
   /** Returns the rules of all tenants that have made a choice or have logged calls. */
   static List<CallRetentionRule> findAll(Connection connection, RetentionSettings settings)
@@ -85,7 +85,7 @@ record CallRetentionRule(String tenant, String status, Duration keep) {
         EXPIRED,
         row ->
             new ExpiredCall(
-                Sql.instant(row, "run_started_at"),
+                Sql.instant(row, "run_started_at"), Sql.instant(row, "ended_at"),
                 new LoggedCallRemover.Target(
                     row.getString("run"), Sql.optionalText(row, "thread"))),
         parameters(after, limit));

@@ -1,5 +1,8 @@
 package io.signalbox.runtime.retention;
 
+import java.time.Instant;
+import io.signalbox.runtime.calllog.CallExpiryJournal;
+import io.signalbox.runtime.calllog.StoppedWriters;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.runtime.calllog.CallChainTable;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -68,7 +71,8 @@ public record ExpiredCallCleaner(
 
   /** Deletes all that has expired, for as long as the condition holds. The tenants take turns. */
   public void clean(BooleanSupplier mayContinue) {
-    Deque<Progress> pending = new ArrayDeque<>();
+    database.callOrRefuse(StoppedWriters::prune);
+Deque<Progress> pending = new ArrayDeque<>();
     database
         .callOrRefuse(it -> CallRetentionRule.findAll(it, settings))
         .forEach(
@@ -106,12 +110,7 @@ public record ExpiredCallCleaner(
     int limit = progress.limit();
     List<CallRetentionRule.ExpiredCall> calls =
         rule.findExpired(connection, progress.last(), limit);
-    if (!calls.isEmpty()) {
-      List<String> runs =
-          new LoggedCallRemover(connection, keys, rule.tenant())
-              .remove(calls.stream().map(CallRetentionRule.ExpiredCall::target).toList());
-      Sql.update(connection, DELETE_COPIES, rule.tenant(), runs);
-    }
+    if (!calls.isEmpty()) { delete(connection, rule, calls); }
     long fitting = limit * BATCH_TIME.toNanos() / (System.nanoTime() - start);
     int nextLimit = Math.clamp(fitting, 1, Math.min(2 * limit, MAX_BATCH));
     return calls.size() < limit
@@ -119,7 +118,14 @@ public record ExpiredCallCleaner(
         : Optional.of(new Progress(rule, Optional.of(calls.getLast()), nextLimit));
   }
 
-  private void dropEmptyChains(CallRetentionRule rule) throws SQLException {
+  private void delete(Connection connection, CallRetentionRule rule, List<CallRetentionRule.ExpiredCall> calls) throws SQLException {
+List<String> runs = new LoggedCallRemover(connection, keys, rule.tenant()).remove(calls.stream().map(CallRetentionRule.ExpiredCall::target).toList());
+Sql.update(connection, DELETE_COPIES, rule.tenant(), runs);
+Instant lastEnd = calls.stream().map(CallRetentionRule.ExpiredCall::endedAt).max(Instant::compareTo).orElseThrow();
+CallExpiryJournal.append(connection, rule.tenant(), new CallExpiryJournal.Expiry(rule.status(), lastEnd, runs.size(), rule.reason()));
+}
+
+private void dropEmptyChains(CallRetentionRule rule) throws SQLException {
     List<EmptyChain> chains =
         database.callBlocking(
             connection -> {

@@ -19,19 +19,9 @@ public record LoggedCallRemover(Connection connection, ContentKeyStore keys, Str
   private static final String THREADS =
       "select id from model_thread where id = any (cast(? as uuid[]))";
 
-  /**
-   * The mark on a chain tells verification why the calls up to that time have no rows. The
-   * expression on the tenant keeps its index out of the plan.
-   */
+  /** The expression on the tenant keeps its index out of the plan. */
   private static final String DELETE_CALLS =
-      """
-      with gone as (delete from model_call where run = any (?) and tenant || '' = ?
-          returning log_chain, run_ended_at, %s),
-        marked as (update call_chain c set expired_before = greatest(c.expired_before, g.ended_at)
-          from (select log_chain, max(run_ended_at) as ended_at from gone group by 1) g
-          where c.id = g.log_chain)
-      %s
-      """
+      "with gone as (delete from model_call where run = any (?) and tenant || '' = ? returning %s) %s"
           .formatted(UsageTotals.CALL_COLUMNS, UsageTotals.addWithoutThread("gone"));
 
   /** A logged call, by the id of its run. */
