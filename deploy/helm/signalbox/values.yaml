@@ -43,6 +43,7 @@ config: ""
 #     runtime: { replicas: 5, roles: [runtime] }
 #     agents: { replicas: 3, roles: [agents] }
 # An API node without the role "runtime" makes every model call a run, which is slower and needs the database.
+# Replacing a pod during a database outage loses the model calls in its spool (docs/operations/database-failover.md).
 # A workload inherits unset values from "defaults". Maps are merged, and a list replaces the inherited list.
 nodes: {}
 

@@ -1,5 +1,6 @@
 package io.signalbox.agents.tool;
 
+import io.signalbox.protocol.trace.Traces;
 import io.signalbox.agents.guardrail.enforcement.GuardedCallExecutor;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
 import io.signalbox.agents.tool.mcp.McpConnectionPool;
@@ -163,8 +164,7 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
     }
     Runnable task =
         () -> {
-          try {
-            reportOutcome(call, guardedCalls.execute(call, this::executeWithinBudget));
+          try (var _ = Traces.enter(call.trace())) { reportOutcome(call, guardedCalls.execute(call, this::executeWithinBudget));
           } finally {
             permits.release().filter(_ -> !threads.isShutdown()).ifPresent(threads::execute);
           }

@@ -51,8 +51,7 @@ public final class ConfigLoader {
       Validator validator,
       Consumer<String> warnings)
       throws InvalidConfigurationException {
-    return load(
-        arguments.config(),
+    Config config = load(arguments.config(),
         it ->
             arguments.toConfig(
                 port(it, "signalbox.http.port", 0),
@@ -61,6 +60,9 @@ public final class ConfigLoader {
         environment,
         validator,
         warnings);
+// Nodes on one machine share their settings, but each imports all spools in its folder.
+String spool = "signalbox.runtime.call-log.spool-folder";
+return arguments.node() == 1 ? config : config.withValue(spool, ConfigValueFactory.fromAnyRef(config.getString(spool) + "/node-" + arguments.node()));
   }
 
   /**

@@ -221,6 +221,39 @@ assertThat(node.violations()).containsExactly("run|" + call.facts().run().text()
   }
 
   @Test
+void aSpoolWithoutItsKeyIsKeptAndHoldsUpNoOther() throws IOException {
+node.setAway(true);
+node.open(true, "other key").end();
+node.close();
+Files.delete(spool.resolve("spool.key"));
+CallJournalFixture next = startNode(1 << 20, LONG, LONG);
+next.setAway(true);
+next.open(true, "same key").end();
+next.close();
+
+startNode(0, LONG, LONG);
+
+await(() -> !Files.exists(spool.resolve(next.id + ".spool")));
+assertCounted(1, COST);
+assertThat(spoolFile()).exists();
+}
+
+@Test
+void anEntryWithoutItsMasterKeyHoldsUpNoHandOverAndNoReaderForEver() {
+node.mayApply = false;
+node.open(false, "unknown key").end();
+sql("update call_stage set staged_at = '2000-01-01', entries = overlay(entries placing 'x' from position('%s' in entries))".formatted(threads.keys.currentMasterId()));
+CallJournalFixture other = startNode(0, LONG, LONG);
+
+other.open(false, "held").end();
+other.journal.awaitApplied();
+assertThat(threads.number("select count(*) from call_stage")).isOne();
+
+sql("update call_writer set seen_at = '2000-01-01'");
+assertCounted(1, COST);
+}
+
+@Test
   void aFullSpoolTakesNoNewCallButStillTakesAPaidReply() {
     node.close();
     CallJournalFixture small = startNode(1, LONG, Duration.ofMillis(1));

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.calllog;
 
+import java.time.Duration;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
@@ -11,4 +12,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 @JsonTypeName("adoptCall")
 public record AdoptCall(CallStart start, RunCommand.Performed answer, ActorRef<RunReply> replyTo)
-    implements RunCommand {}
+    implements RunCommand {
+
+/** How long a node tries to hand a call over. */
+public static final Duration TIMEOUT = Duration.ofMinutes(2); }

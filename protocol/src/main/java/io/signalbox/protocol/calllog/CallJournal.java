@@ -20,7 +20,7 @@ public interface CallJournal {
    */
   OpenCall open(ThreadStore.Submission submission, boolean mayContinue);
 
-  /** Waits until the tables show every entry that any node has committed so far. */
+  /** Waits until the tables show every entry that this node has accepted so far. */
   void awaitApplied();
 
   /** One call, which one thread records. After {@link #start}, it must call {@link #end}. */

@@ -1,5 +1,7 @@
 package io.signalbox.protocol.calllog;
 
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.ErrorCode;
 import java.util.Optional;
 
 /**
@@ -7,4 +9,8 @@ import java.util.Optional;
  *
  * @param end absent while the call is in flight
  */
-public record LoggedCall(CallStart start, Optional<CallEnd> end) {}
+public record LoggedCall(CallStart start, Optional<CallEnd> end) {
+
+/** Returns whether the call ended with its node. Its real end may still arrive. */
+public boolean wasLost() { return end.filter(it -> it.outcome() instanceof Outcome.Failed failure && failure.errorCode() == ErrorCode.NODE_LOST).isPresent(); }
+}

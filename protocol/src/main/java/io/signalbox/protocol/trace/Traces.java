@@ -1,5 +1,7 @@
 package io.signalbox.protocol.trace;
 
+import kamon.context.Context;
+import kamon.context.Storage;
 import io.signalbox.protocol.Sha256;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -47,7 +49,12 @@ public final class Traces {
     return Integer.toUnsignedLong(ByteBuffer.wrap(Sha256.of(traceId)).getInt()) < ratio * 0x1p32;
   }
 
-  /** Returns a remote span to use as a parent. This node makes its own sampling decision. */
+  /** Makes a span the current one of this thread, so that log lines name its trace. */
+public static Storage.Scope enter(Optional<SpanId> id) {
+return Kamon.storeContext(id.map(it -> Context.of(Span.Key(), parent(it))).orElseGet(Kamon::currentContext));
+}
+
+/** Returns a remote span to use as a parent. This node makes its own sampling decision. */
   public static Span parent(SpanId id) {
     Identifier.Scheme ids = Kamon.identifierScheme();
     return new Span.Remote(

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.audit;
 
+import io.signalbox.protocol.calllog.CallStart;
+import java.util.ArrayList;
 import io.signalbox.runtime.calllog.CallExpiryJournal;
 import io.signalbox.runtime.thread.LoggedCallRows;
 import com.google.common.collect.Comparators;
@@ -45,20 +47,23 @@ return List.of();
         UnreadableRows.read(
                 "event_journal", row.id(), () -> LoggedCallReader.readMetadata(row.payload()))
             .orElse(List.of());
-    List<LoggedCall> removable = calls.stream().filter(this::mayBeRemoved).toList();
+    List<LoggedCall> removable = new ArrayList<>();
+for (LoggedCall call : calls) { if (hasExpired(call) || (call.wasLost() && mayBeReplaced(call.start()))) { removable.add(call); } }
     Set<String> kept =
         LoggedCallReader.findSecrets(connection, row.id(), row.seq(), removable).keySet();
     return calls.stream()
-        .filter(it -> !mayBeRemoved(it) || kept.contains(it.start().run().id()))
+        .filter(it -> !removable.contains(it) || kept.contains(it.start().run().id()))
         .flatMap(it -> LoggedCallIndex.auditEntries(it).stream())
         .toList();
   }
 
-  /** Retention removes a call before its chain, and a late end replaces that of a lost call. */
-  private boolean mayBeRemoved(LoggedCall call) {
-    CallEnd end = call.end().orElseThrow();
+  private boolean hasExpired(LoggedCall call) {
     LoggedCallRows.Listing listed = LoggedCallIndex.listing(call);
 return !listed.endedAt().isAfter(expiredUpTo.getOrDefault(listed.status().text(), Instant.MIN))
-        || (end.outcome() instanceof Outcome.Failed it && it.errorCode() == ErrorCode.NODE_LOST);
-  }
+        ; }
+
+/** A late entry replaces that of a lost call. It is verified itself, unless it has expired. */
+private boolean mayBeReplaced(CallStart lost) throws SQLException {
+return expiredUpTo.values().stream().anyMatch(lost.at()::isBefore) || Sql.exists(connection, "select from logged_call where tenant = ? and id = ?", lost.run().tenant(), lost.run().id());
+}
 }

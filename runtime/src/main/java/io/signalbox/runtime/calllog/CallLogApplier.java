@@ -1,5 +1,6 @@
 package io.signalbox.runtime.calllog;
 
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.quota.ShareCharge;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -192,8 +193,7 @@ record CallLogApplier(
   }
 
   /** Counts some of a silent writer's calls in flight as lost, each with its estimate. */
-  void countLost(long writer) throws SQLException {
-    locked(
+  int countLost(long writer) throws SQLException { int lost = locked(
             writer,
             stage -> {
               OpenCallTable open = new OpenCallTable(stage.connection(), writer);
@@ -207,7 +207,7 @@ record CallLogApplier(
               }
               return taken.size();
             })
-        .ifPresent(LOST::increment);
+        .orElse(0); LOST.increment(lost); return lost;
   }
 
   private int countAsLost(CallStageTable stage, List<byte[]> entries) throws SQLException {
@@ -228,10 +228,8 @@ record CallLogApplier(
     Savepoint before = stage.connection().setSavepoint();
     try {
       return Optional.of(work.execute(stage));
-    } catch (SQLException | UncheckedIOException | IllegalArgumentException e) {
-      if (e instanceof SQLException sql && !Database.isCausedByData(sql)) {
-        throw e;
-      }
+    } catch (SQLException | RuntimeException e) {
+      if (!liesInEntries(e, stage)) { throw e; }
       log.warn(
           "Entries of writer {} of the call log cannot be applied: {}",
           stage.writer(),
@@ -241,7 +239,17 @@ record CallLogApplier(
     }
   }
 
-  private interface EntryWork { void execute(StagedEntry entry) throws SQLException; }
+  /** After another failure, such as a missing master key, the other nodes get time to try. */
+private static boolean liesInEntries(Exception failure, CallStageTable stage) throws SQLException {
+return switch (failure) {
+case SQLException it -> Database.isCausedByData(it);
+case UncheckedIOException _, IllegalArgumentException _ -> true;
+case RefusalException _ -> false;
+default -> stage.isStuck();
+};
+}
+
+private interface EntryWork { void execute(StagedEntry entry) throws SQLException; }
 
 /** Applies only the entry's usage. No copy is kept, because erasure would not find it. */
 private void reject(CallStageTable stage, byte[] entry, EntryWork work) throws SQLException {

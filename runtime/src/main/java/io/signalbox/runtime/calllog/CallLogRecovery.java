@@ -1,5 +1,8 @@
 package io.signalbox.runtime.calllog;
 
+import org.slf4j.LoggerFactory;
+import io.signalbox.protocol.journal.UnreadableRows;
+import org.slf4j.Logger;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.runtime.storage.Database;
 import java.io.IOException;
@@ -14,7 +17,8 @@ import java.util.Optional;
  * thread-safe.
  */
 final class CallLogRecovery {
-  private static final Duration MAX_GAP = Duration.ofSeconds(5);
+  private static final Logger log = LoggerFactory.getLogger(CallLogRecovery.class);
+private static final Duration MAX_GAP = Duration.ofSeconds(5);
 
   private final long self;
   private final Database database;
@@ -46,8 +50,7 @@ final class CallLogRecovery {
     boolean hasMore = false;
     for (long writer : others(database.callBlocking(CallStageTable::findAbandoned))) {
       hasMore |=
-          applier
-              .apply(writer, Optional.empty())
+          UnreadableRows.read("call_stage", "of writer " + writer, () -> applier.apply(writer, Optional.empty())).flatMap(it -> it)
               .filter(CallLogApplier.Progress::hasMore)
               .isPresent();
     }
@@ -60,7 +63,7 @@ final class CallLogRecovery {
     observedUntil = now;
     if (now - observedSince >= settings.lostAfter().toNanos()) {
       for (long writer : silent) {
-        applier.countLost(writer);
+        var _ = UnreadableRows.read("call_open", "of writer " + writer, () -> applier.countLost(writer));
       }
     }
     return hasMore;
@@ -68,14 +71,15 @@ final class CallLogRecovery {
 
   private void importSpools() throws SQLException, IOException {
     for (long writer : others(CallSpool.findWriters(settings.spoolFolder()))) {
-      CallSpool spool = new CallSpool(settings.spoolFolder(), writer);
-      if (!spool.checkImportable()) { continue; }
+      try { importSpool(writer); } catch (IOException | RuntimeException e) {
+log.error("The spool {}.spool in {} is not imported. Remove the cause and restart the node, or delete the file: {}", writer, settings.spoolFolder(), e.toString());
+} } }
+
+private void importSpool(long writer) throws SQLException, IOException {
+CallSpool spool = new CallSpool(settings.spoolFolder(), writer);
+spool.requireImportable(applier.keys());
 CallLogWriter importer = new CallLogWriter(writer, database, spool, new UnappliedEntries());
-      while (spool.size() > 0) {
-        importer.commitNext();
-      }
-    }
-  }
+while (spool.size() > 0) { importer.commitNext(); } }
 
   private List<Long> others(List<Long> writers) {
     return writers.stream().filter(it -> it != self).toList();

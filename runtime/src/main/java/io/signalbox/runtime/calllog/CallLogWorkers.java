@@ -1,5 +1,6 @@
 package io.signalbox.runtime.calllog;
 
+import java.util.function.BooleanSupplier;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -135,21 +136,26 @@ final class CallLogWorkers {
     SPOOL.withoutTags().update((double) writer.spoolBytes());
   }
 
-  /** Waits briefly for all entries to be applied, and leaves uncommitted ones in the spool. */
+  /** Waits for the entries so far while a condition holds, and returns whether they are applied. */
+boolean awaitApplied(Duration timeout, BooleanSupplier mayWait) {
+long last = writer.lastNumber();
+long deadline = System.nanoTime() + timeout.toNanos();
+while (applied < last && !isStopped && mayWait.getAsBoolean() && System.nanoTime() - deadline < 0) {
+database.flushRequests().release();
+Blocking.pause(Duration.ofMillis(10));
+}
+return applied >= last;
+}
+
+/** Waits briefly for all entries to be applied, and leaves uncommitted ones in the spool. */
   void stop(DatabaseOutage outage) {
-    long deadline = System.nanoTime() + FLUSH_TIMEOUT.toNanos();
-    while (!isStopped
-        && applied < writer.lastNumber()
-        && !outage.isAway()
-        && System.nanoTime() - deadline < 0) {
-      database.flushRequests().release();
-      Blocking.pause(Duration.ofMillis(10));
-    }
-    isStopped = true;
+    var _ = awaitApplied(FLUSH_TIMEOUT, () -> !outage.isAway());
+isStopped = true;
     try {
       writer.spool(writer.lastNumber());
     } catch (IOException e) {
       log.error("The last entries of the call log are in neither the database nor the spool.", e);
     }
+if (writer.spoolBytes() > 0) { log.error("This node stops with model calls in its spool. They are recorded only if it starts again with the same spool folder."); }
   }
 }

@@ -55,20 +55,15 @@ final class CallSpool {
     }
   }
 
-  /**
- * Returns whether an earlier start's spool can be imported, and logs the reason if not. A whole first batch that cannot be decrypted means another key rather than damage.
- */
-boolean checkImportable() throws IOException {
+  /** Throws if an earlier start's spool is too old, or needs a key that this node lacks. */
+void requireImportable(ContentKeyStore keys) throws IOException {
 Instant oldest = Instant.now().minus(StoppedWriters.MAX_SPOOL_AGE);
 if (Files.getLastModifiedTime(file).toInstant().isBefore(oldest)) {
-log.error("The spool {} is too old to be imported without counting calls twice. Delete it.", file);
-return false;
+throw new IOException("It is so old that its calls could be counted twice.");
 }
-if (size > 0 && peek().isEmpty() && hasForeignRecords) {
-log.error("The spool {} cannot be decrypted. Restore its spool.key and restart the node, or delete it.", file);
-return false;
-}
-return true;
+List<EntryFrame> first = peek();
+if (!first.isEmpty()) { var _ = StagedEntryCodec.decode(first.getFirst().entry(), keys);
+} else if (hasForeignRecords) { throw new IOException("It cannot be decrypted with the spool.key in its folder."); }
 }
 
 /** Returns the size of the file. Any thread may call this method. */

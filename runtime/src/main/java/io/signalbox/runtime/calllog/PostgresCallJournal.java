@@ -109,11 +109,7 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
 
   @Override
   public void awaitApplied() {
-    outage.retry(
-        () -> {
-          CallLogBarrier.await(database);
-          return true;
-        });
+    if (!workers.awaitApplied(outage.settings().maxWait(), () -> true)) { throw DatabaseOutage.unavailable(); }
   }
 
   /** Updates the gauges, which needs no database. */

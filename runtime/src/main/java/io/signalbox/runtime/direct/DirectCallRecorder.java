@@ -69,7 +69,10 @@ final class DirectCallRecorder implements ModelCallRecorder {
     return catalogVersion.orElseThrow() > rulesVersion;
   }
 
-  /** Commits the end. If the executor broke off after sending, that attempt counts as lost. */
+  /** Returns the version of the catalog at the call's first commit. */
+long catalogVersion() { return catalogVersion.orElseThrow(); }
+
+/** Commits the end. If the executor broke off after sending, that attempt counts as lost. */
   void end(CallEnd end) {
     log.end(
         start,

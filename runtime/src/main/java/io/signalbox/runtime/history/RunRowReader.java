@@ -1,5 +1,6 @@
 package io.signalbox.runtime.history;
 
+import io.signalbox.protocol.calllog.AdoptCall;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.calllog.CallEnd;
@@ -28,8 +29,8 @@ public record RunRowReader(Connection connection, ContentKeyStore keys) {
   private static final String PREFIX = "run|";
   private static final int ROWS_OF_CALL = 2;
 
-  /** A run that takes over a call starts within this time, unless the call's node stops. */
-  private static final Duration HANDOVER_TIME = Duration.ofMinutes(2);
+  /** A hand-over may first wait about as long for the call's end to be committed and applied. */
+private static final Duration HANDOVER_TIME = AdoptCall.TIMEOUT.multipliedBy(2);
 
   private static final Outcome NOT_HANDED_OVER =
       new Outcome.Failed(

@@ -84,7 +84,7 @@ record LifecycleDeliveryRound(
             .flatMap(
                 it ->
                     LifecycleEventMapper.of(
-                        settings.source(), it.run(), it.workflow(), it.eventBatch())
+                        settings.source(), it)
                         .stream())
             .filter(it -> sink.accepts(it.type()))
             .toList();

@@ -28,23 +28,19 @@ final class LifecycleEventMapper {
   private final String source;
   private final RunId run;
   private final WorkflowRef workflow;
-  private final RunEventBatch batch;
+  private final RunEventBatch batch; private final String idSuffix;
   private final List<TypedEvent> emitted = new ArrayList<>();
   private final Map<Long, JsonNode> results = new HashMap<>();
 
   /** An event and its type without the DSL's prefix and version, such as {@code task.started}. */
   record TypedEvent(String type, CloudEvent event) {}
 
-  private LifecycleEventMapper(
-      String source, RunId run, WorkflowRef workflow, RunEventBatch batch) {
-    this.source = source;
-    this.run = run;
-    this.workflow = workflow;
-    this.batch = batch;
-  }
+  private LifecycleEventMapper(String source, LifecycleSinkTable.RunBatch row) {
+this.source = source; this.run = row.run(); this.workflow = row.workflow(); this.batch = row.eventBatch(); this.idSuffix = row.idSuffix(); }
 
-  static List<TypedEvent> of(String source, RunId run, WorkflowRef workflow, RunEventBatch batch) {
-    LifecycleEventMapper mapper = new LifecycleEventMapper(source, run, workflow, batch);
+static List<TypedEvent> of(String source, LifecycleSinkTable.RunBatch row) {
+LifecycleEventMapper mapper = new LifecycleEventMapper(source, row);
+RunEventBatch batch = row.eventBatch();
     long seq = batch.firstSeq();
     for (RunEvent event : batch.facts()) {
       mapper.addEvents(event, seq);
@@ -158,7 +154,7 @@ final class LifecycleEventMapper {
         new TypedEvent(
             type,
             new CloudEvent(
-                run.id() + "-" + number,
+                run.id() + "-" + number + idSuffix,
                 source + "/" + run.tenant(),
                 PREFIX + type + ".v1",
                 Optional.of(run.id()),

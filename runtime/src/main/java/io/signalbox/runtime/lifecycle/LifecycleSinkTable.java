@@ -38,13 +38,16 @@ final class LifecycleSinkTable {
   /** Stands for the workflow of a replay, whose events no sink receives. */
   private static final WorkflowRef REPLAY = new WorkflowRef("", "", "");
 
-  private LifecycleSinkTable() {}
+  /** Stands for a run whose first two rows repeat the call log, from which sinks have them. */
+private static final WorkflowRef COPIED_CALL = new WorkflowRef("", "copied", "");
+
+private LifecycleSinkTable() {}
 
   /** A position in the journal. */
   record Position(String xid, long ordering) {}
 
-  /** An event batch of a run. */
-  record RunBatch(RunId run, WorkflowRef workflow, RunEventBatch eventBatch) {}
+  /** An event batch of a run. The suffix keeps the ids of a lost end apart from a late one's. */
+record RunBatch(RunId run, WorkflowRef workflow, RunEventBatch eventBatch, String idSuffix) {}
 
   /** A journal row. A run's row has one batch, and a row of the call log has two for each call. */
   record Row(Position position, List<RunBatch> batches) {}
@@ -130,8 +133,10 @@ final class LifecycleSinkTable {
             workflow = started.isPresent() ? started.get() : workflowOf(connection, id);
             workflows.put(id, workflow);
           }
-          if (!workflow.equals(REPLAY)) {
-            rows.add(new Row(position, List.of(new RunBatch(run, workflow, eventBatch))));
+          boolean isCopy = workflow.equals(COPIED_CALL);
+if (isCopy ? row.getLong("sequence_number") > 2 : !workflow.equals(REPLAY)) {
+WorkflowRef shown = isCopy ? LoggedCallHistory.WORKFLOW : workflow;
+rows.add(new Row(position, List.of(new RunBatch(run, shown, eventBatch, ""))));
           }
         }
       }
@@ -145,7 +150,7 @@ final class LifecycleSinkTable {
         .flatMap(
             call ->
                 LoggedCallHistory.of(call).stream()
-                    .map(it -> new RunBatch(call.start().run(), LoggedCallHistory.WORKFLOW, it)))
+                    .map(it -> new RunBatch(call.start().run(), LoggedCallHistory.WORKFLOW, it, call.wasLost() && it.status().ended() ? "-lost" : "")))
         .toList();
   }
 
@@ -172,6 +177,7 @@ final class LifecycleSinkTable {
     if (eventBatch.facts().stream().anyMatch(RunEvent.ReplayStarted.class::isInstance)) {
       return Optional.of(REPLAY);
     }
+if (LoggedCallHistory.isRenderedStart(eventBatch)) { return Optional.of(COPIED_CALL); }
     return eventBatch.facts().stream()
         .filter(RunEvent.RunStarted.class::isInstance)
         .map(it -> ((RunEvent.RunStarted) it).workflow())

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.thread;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.storage.Database;
@@ -28,21 +29,26 @@ public final class CallLogBarrier {
    * hold no connection. A long backlog, as after an outage, makes it throw a refusal.
    */
   public static void await(Database database) {
-    long deadline = System.nanoTime() + MAX_WAIT.toNanos();
+    await(database, _ -> false); }
+
+/** Like {@link #await(Database)}, but ends as soon as the row that the caller needs is there. */
+static void await(Database database, Database.Work<Boolean> isFound) {
+long start = System.nanoTime();
     for (Staged staged :
         database.callOrRefuse(
             it ->
                 Sql.query(it, STAGED, row -> new Staged(row.getLong("id"), row.getLong("last"))))) {
       database.flushRequests().release();
       do {
-        if (System.nanoTime() - deadline > 0) {
+        Duration waited = Duration.ofNanos(System.nanoTime() - start);
+if (waited.compareTo(MAX_WAIT) > 0) {
           throw RefusalException.busy(
-              "The call log is still catching up with recent model calls. Retry later.");
+              "The call log is still catching up with recent model calls. Retry later.").withCode(ErrorCode.DATABASE_UNAVAILABLE);
         }
-        Blocking.pause(POLL_INTERVAL);
+        // An applier that is behind needs the connections more than its readers do.
+Blocking.pause(POLL_INTERVAL.plus(waited.dividedBy(4)));
       } while (database.callOrRefuse(
-          it ->
-              Sql.exists(
+          it -> !isFound.execute(it) && Sql.exists(
                   it,
                   "select 1 from call_writer where id = ? and applied < ?",
                   staged.writer(),

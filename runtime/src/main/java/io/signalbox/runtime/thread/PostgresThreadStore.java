@@ -131,8 +131,7 @@ public final class PostgresThreadStore implements ThreadStore {
       ThreadIdentity identity, RunId run, ChainedRequest request, boolean isLogged) {
     ThreadVersion thread = ThreadVersion.create(identity.id(), keys);
     return isLogged
-        ? ThreadWrite.RequestRows.planLogged(
-            identity, thread, true, run, request, _ -> ThreadCache.StoredPrefix.NONE)
+        ? ThreadWrite.RequestRows.planLogged(identity, thread, run, request)
         : ThreadWrite.RequestRows.plan(
             identity, thread, true, run, request, _ -> ThreadCache.StoredPrefix.NONE);
   }

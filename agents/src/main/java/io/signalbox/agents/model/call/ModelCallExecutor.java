@@ -73,7 +73,7 @@ public final class ModelCallExecutor {
 
   /** Executes a call that a run has journalled, and reports its outcome. */
   public void executeForRun(Perform call, Consumer<RunCommand.Performed> report) {
-    exchanges.whileCalling(() -> report.accept(execute(call, pipeline.callLog())));
+    var _ = exchanges.countAsCall(() -> { report.accept(execute(call, pipeline.callLog())); return call; });
   }
 
   /** Executes a call, and never throws. The recorder gets all its attempts at once, at the end. */

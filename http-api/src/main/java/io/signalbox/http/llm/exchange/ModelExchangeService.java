@@ -1,5 +1,7 @@
 package io.signalbox.http.llm.exchange;
 
+import io.signalbox.protocol.calllog.AdoptCall;
+import io.signalbox.protocol.trace.Traces;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.formats.TranslationLosses;
@@ -59,8 +61,6 @@ public record ModelExchangeService(
     HeldReplyTenants heldTenants,
     InstantSource clock) {
 
-  /** A run can take over a held call for this long, which outlasts the loss of its node. */
-  private static final Duration ADOPTION_TIMEOUT = Duration.ofMinutes(2);
 
   /** A job can have the same approved reply made anew this often. */
   private static final int MAX_REPETITIONS = 100;
@@ -80,7 +80,7 @@ public record ModelExchangeService(
         () -> {
           try {
             Admission admitted = admission.get();
-            exchange(admitted.call(), admitted.request(), response);
+            try (var _ = Traces.enter(admitted.call().request().getAttribute(ApiCall.SPAN))) { exchange(admitted.call(), admitted.request(), response); }
           } catch (RuntimeException | Error e) {
             response.completeExceptionally(e);
           }
@@ -259,7 +259,7 @@ public record ModelExchangeService(
           case DirectModelCalls.Result.Ended it -> it.outcome();
           case DirectModelCalls.Result.Held it ->
               follower.followRun(
-                  jobs.modules().runs().adopt(it.start(), it.answer(), ADOPTION_TIMEOUT));
+                  jobs.modules().runs().adopt(it.start(), it.answer(), AdoptCall.TIMEOUT));
           case DirectModelCalls.Result.Unsent _ -> follower.followRun(start.get());
         };
     return new Concluded(outcome, 0);

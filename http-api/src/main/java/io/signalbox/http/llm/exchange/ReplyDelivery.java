@@ -1,5 +1,7 @@
 package io.signalbox.http.llm.exchange;
 
+import io.signalbox.protocol.outage.DatabaseOutage;
+import java.util.function.Supplier;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Streams;
@@ -83,9 +85,9 @@ record ReplyDelivery(
     // Only the Responses API can refer to a reply, and must then get it as it was changed.
     boolean keepsChanges = rewriter.changesReply() && rewriter.api() == ModelApi.RESPONSES;
     if (stored.isPresent() && (isExclusive || hold.hasBegun() || keepsChanges)) {
-      boolean isFirst =
-          hold.handOut(
-              origin, stored.get().id(), isExclusive, clientIds(rewriter), this::requireClient);
+      Supplier<Boolean> handOut = () -> hold.handOut(origin, stored.get().id(), isExclusive, clientIds(rewriter), this::requireClient);
+// A repetition could find an approval used by its own first attempt.
+boolean isFirst = isExclusive ? handOut.get() : DatabaseOutage.of(services.direct().system()).retry(handOut);
       if (!isFirst) {
         bytes = reply.bytes().apply(withoutAllowedCalls(rewriter));
       }

@@ -187,16 +187,6 @@ public final class LiveExchanges implements Extension {
   }
 
   /** Executes a model call, which counts among {@link #calls} meanwhile. */
-  public void whileCalling(Runnable call) {
-    var _ =
-        countAsCall(
-            () -> {
-              call.run();
-              return Done.getInstance();
-            });
-  }
-
-  /** Like {@link #whileCalling}, but returns the call's result. */
   public <T> T countAsCall(Supplier<T> call) {
     CompletableFuture<Done> work = calls.begin();
     callingThreads.add(Thread.currentThread());

@@ -95,7 +95,12 @@ public final class LoggedCallHistory {
     return new RunEventBatch(1, start.at(), "", events, RunStatus.RUNNING, Optional.empty());
   }
 
-  /** Returns the status of the run after this end. */
+  /** Returns whether a batch came from {@link #started}. A run's own start has a due time. */
+public static boolean isRenderedStart(RunEventBatch batch) {
+return batch.due().isEmpty() && batch.facts().getFirst() instanceof RunEvent.RunStarted start && start.workflow().equals(WORKFLOW) && batch.facts().getLast() instanceof RunEvent.CallDispatched;
+}
+
+/** Returns the status of the run after this end. */
   public static RunStatus statusAfter(CallEnd end) {
     if (end.cancelled().isPresent()) {
       return RunStatus.CANCELLED;
