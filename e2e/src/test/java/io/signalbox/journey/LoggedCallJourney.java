@@ -210,16 +210,20 @@ class LoggedCallJourney {
   }
 
   @Test
-void aCallThatBecomesARunIsNotSentToSinksAgain() throws Exception {
-String call = ask(client, "greet");
-client.post("/v1/audit/erasures", "{reason: asked, runs: ['" + call + "']}").expect(200);
-String run = ask(client, "greet", "Idempotency-Key", "after the erasure");
+  void aCallThatBecomesARunIsNotSentToSinksAgain() throws Exception {
+    String call = ask(client, "greet");
+    client.post("/v1/audit/erasures", "{reason: asked, runs: ['" + call + "']}").expect(200);
+    String run = ask(client, "greet", "Idempotency-Key", "after the erasure");
 
-var events = Eventually.get("the sink has the later run", () -> MODEL.outside().received("/sink"), it -> it.toString().contains(run));
-assertThat(events).filteredOn(it -> it.body().contains(call)).hasSize(1);
-}
+    var events =
+        Eventually.get(
+            "the sink has the later run",
+            () -> MODEL.outside().received("/sink"),
+            it -> it.toString().contains(run));
+    assertThat(events).filteredOn(it -> it.body().contains(call)).hasSize(1);
+  }
 
-@Test
+  @Test
   void reportsAndSinksHaveTheCall() throws Exception {
     String call = ask(client.keyFor("user:reported", "admin"), "greet");
 

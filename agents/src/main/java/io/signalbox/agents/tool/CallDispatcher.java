@@ -1,6 +1,5 @@
 package io.signalbox.agents.tool;
 
-import io.signalbox.protocol.trace.Traces;
 import io.signalbox.agents.guardrail.enforcement.GuardedCallExecutor;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
 import io.signalbox.agents.tool.mcp.McpConnectionPool;
@@ -14,6 +13,7 @@ import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.trace.Traces;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -164,7 +164,8 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
     }
     Runnable task =
         () -> {
-          try (var _ = Traces.enter(call.trace())) { reportOutcome(call, guardedCalls.execute(call, this::executeWithinBudget));
+          try (var _ = Traces.enter(call.trace())) {
+            reportOutcome(call, guardedCalls.execute(call, this::executeWithinBudget));
           } finally {
             permits.release().filter(_ -> !threads.isShutdown()).ifPresent(threads::execute);
           }

@@ -51,18 +51,24 @@ public final class ConfigLoader {
       Validator validator,
       Consumer<String> warnings)
       throws InvalidConfigurationException {
-    Config config = load(arguments.config(),
-        it ->
-            arguments.toConfig(
-                port(it, "signalbox.http.port", 0),
-                port(it, "signalbox.http.connectors.port", DEFAULT_CONNECTOR_PORT)),
-        ConfigFactory.parseResourcesAnySyntax("application"),
-        environment,
-        validator,
-        warnings);
-// Nodes on one machine share their settings, but each imports all spools in its folder.
-String spool = "signalbox.runtime.call-log.spool-folder";
-return arguments.node() == 1 ? config : config.withValue(spool, ConfigValueFactory.fromAnyRef(config.getString(spool) + "/node-" + arguments.node()));
+    Config config =
+        load(
+            arguments.config(),
+            it ->
+                arguments.toConfig(
+                    port(it, "signalbox.http.port", 0),
+                    port(it, "signalbox.http.connectors.port", DEFAULT_CONNECTOR_PORT)),
+            ConfigFactory.parseResourcesAnySyntax("application"),
+            environment,
+            validator,
+            warnings);
+    // Nodes on one machine share their settings, but each imports all spools in its folder.
+    String spool = "signalbox.runtime.call-log.spool-folder";
+    return arguments.node() == 1
+        ? config
+        : config.withValue(
+            spool,
+            ConfigValueFactory.fromAnyRef(config.getString(spool) + "/node-" + arguments.node()));
   }
 
   /**

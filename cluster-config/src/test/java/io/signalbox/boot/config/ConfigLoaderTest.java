@@ -119,8 +119,9 @@ class ConfigLoaderTest {
   @Test
   void eachOfSeveralLocalNodesTakesItsOwnPortsAndTheSameSeeds() throws Exception {
     Config config = load(List.of("--nodes", "3", "--node-index", "2", "--port", "9000"), Map.of());
-    assertThat(config.getString("signalbox.runtime.call-log.spool-folder")).endsWith("/spool/node-2");
-assertThat(config.getInt("signalbox.http.port")).isEqualTo(9001);
+    assertThat(config.getString("signalbox.runtime.call-log.spool-folder"))
+        .endsWith("/spool/node-2");
+    assertThat(config.getInt("signalbox.http.port")).isEqualTo(9001);
     assertThat(BootSettings.from(config).cluster())
         .isEqualTo(
             ClusterSettings.seeded(

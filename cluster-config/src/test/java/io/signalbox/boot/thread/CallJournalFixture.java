@@ -1,16 +1,11 @@
 package io.signalbox.boot.thread;
 
-import io.signalbox.protocol.audit.AuditArchive;
-import io.signalbox.runtime.audit.JdbcAuditArchive;
-import com.typesafe.config.ConfigFactory;
-import io.signalbox.runtime.retention.PostgresCallRetention;
-import io.signalbox.protocol.support.concurrent.Blocking;
-import java.util.concurrent.CompletableFuture;
-import io.signalbox.runtime.RuntimeSettings;
 import com.google.common.reflect.Reflection;
+import com.typesafe.config.ConfigFactory;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.calllog.CallEnd;
 import io.signalbox.protocol.calllog.CallJournal;
 import io.signalbox.protocol.calllog.CallStart;
@@ -24,11 +19,15 @@ import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.ShareCharge;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ThreadStore;
+import io.signalbox.runtime.RuntimeSettings;
+import io.signalbox.runtime.audit.JdbcAuditArchive;
 import io.signalbox.runtime.calllog.CallLogSettings;
 import io.signalbox.runtime.calllog.LoggedCallReader;
 import io.signalbox.runtime.calllog.PostgresCallJournal;
+import io.signalbox.runtime.retention.PostgresCallRetention;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.thread.CallLogBarrier;
 import io.signalbox.runtime.thread.PostgresThreadStore;
@@ -40,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
@@ -98,17 +98,24 @@ final class CallJournalFixture implements AutoCloseable {
   }
 
   AuditArchive audit() {
-RuntimeSettings settings = RuntimeSettings.from(ConfigFactory.load().getConfig("signalbox.runtime"));
-return new JdbcAuditArchive(threads.database, settings.audit(), threads.keys, _ -> new CompletableFuture<>(), _ -> new CompletableFuture<>(), new PostgresCallRetention(threads.database, settings.retention(), _ -> {}));
-}
+    RuntimeSettings settings =
+        RuntimeSettings.from(ConfigFactory.load().getConfig("signalbox.runtime"));
+    return new JdbcAuditArchive(
+        threads.database,
+        settings.audit(),
+        threads.keys,
+        _ -> new CompletableFuture<>(),
+        _ -> new CompletableFuture<>(),
+        new PostgresCallRetention(threads.database, settings.retention(), _ -> {}));
+  }
 
-/** Verifies the audit log, and returns the entities that fail. */
-List<String> violations() {
-CallLogBarrier.await(threads.database);
-return Blocking.await(audit().verify(threads.tenant)).path("broken").findValuesAsText("id");
-}
+  /** Verifies the audit log, and returns the entities that fail. */
+  List<String> violations() {
+    CallLogBarrier.await(threads.database);
+    return Blocking.await(audit().verify(threads.tenant)).path("broken").findValuesAsText("id");
+  }
 
-void setAway(boolean away) {
+  void setAway(boolean away) {
     outage.beginProbe();
     outage.endProbe(!away);
   }

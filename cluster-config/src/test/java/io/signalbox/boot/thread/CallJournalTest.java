@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.reflect.Reflection;
-import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.thread.CallJournalFixture.Call;
 import io.signalbox.protocol.audit.AuditArchive;
@@ -16,10 +15,7 @@ import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.support.concurrent.Blocking;
-import io.signalbox.runtime.RuntimeSettings;
-import io.signalbox.runtime.audit.JdbcAuditArchive;
 import io.signalbox.runtime.calllog.CallLogSettings;
-import io.signalbox.runtime.retention.PostgresCallRetention;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.thread.CallLogBarrier;
@@ -92,16 +88,16 @@ class CallJournalTest {
   }
 
   @Test
-void verificationFindsAChangedCallInFlight() {
-Call call = node.open(false, "hello").start();
-assertThat(node.violations()).isEmpty();
+  void verificationFindsAChangedCallInFlight() {
+    Call call = node.open(false, "hello").start();
+    assertThat(node.violations()).isEmpty();
 
-sql("update call_open set caller = 'user:other'");
+    sql("update call_open set caller = 'user:other'");
 
-assertThat(node.violations()).containsExactly("run|" + call.facts().run().text());
-}
+    assertThat(node.violations()).containsExactly("run|" + call.facts().run().text());
+  }
 
-@Test
+  @Test
   void erasingACallHidesItsContentAndDigestAndSparesItsThread() {
     Outcome failure = new Outcome.Failed("runtime", 400, "a secret", Optional.empty());
     Call erased = node.open(false, "a", "b", "c").end("openai/m", failure);
@@ -216,44 +212,45 @@ assertThat(node.violations()).containsExactly("run|" + call.facts().run().text()
       assertCounted(1, COST);
     }
     assertThat(threads.load(call.stored()).orElseThrow()).contains("confidential");
-    assertThat(MoreFiles.listFiles(spool))
-        .containsExactly(spool.resolve("spool.key"));
+    assertThat(MoreFiles.listFiles(spool)).containsExactly(spool.resolve("spool.key"));
   }
 
   @Test
-void aSpoolWithoutItsKeyIsKeptAndHoldsUpNoOther() throws IOException {
-node.setAway(true);
-node.open(true, "other key").end();
-node.close();
-Files.delete(spool.resolve("spool.key"));
-CallJournalFixture next = startNode(1 << 20, LONG, LONG);
-next.setAway(true);
-next.open(true, "same key").end();
-next.close();
+  void aSpoolWithoutItsKeyIsKeptAndHoldsUpNoOther() throws IOException {
+    node.setAway(true);
+    node.open(true, "other key").end();
+    node.close();
+    Files.delete(spool.resolve("spool.key"));
+    CallJournalFixture next = startNode(1 << 20, LONG, LONG);
+    next.setAway(true);
+    next.open(true, "same key").end();
+    next.close();
 
-startNode(0, LONG, LONG);
+    startNode(0, LONG, LONG);
 
-await(() -> !Files.exists(spool.resolve(next.id + ".spool")));
-assertCounted(1, COST);
-assertThat(spoolFile()).exists();
-}
+    await(() -> !Files.exists(spool.resolve(next.id + ".spool")));
+    assertCounted(1, COST);
+    assertThat(spoolFile()).exists();
+  }
 
-@Test
-void anEntryWithoutItsMasterKeyHoldsUpNoHandOverAndNoReaderForEver() {
-node.mayApply = false;
-node.open(false, "unknown key").end();
-sql("update call_stage set staged_at = '2000-01-01', entries = overlay(entries placing 'x' from position('%s' in entries))".formatted(threads.keys.currentMasterId()));
-CallJournalFixture other = startNode(0, LONG, LONG);
+  @Test
+  void anEntryWithoutItsMasterKeyHoldsUpNoHandOverAndNoReaderForEver() {
+    node.mayApply = false;
+    node.open(false, "unknown key").end();
+    sql(
+        "update call_stage set staged_at = '2000-01-01', entries = overlay(entries placing 'x' from position('%s' in entries))"
+            .formatted(threads.keys.currentMasterId()));
+    CallJournalFixture other = startNode(0, LONG, LONG);
 
-other.open(false, "held").end();
-other.journal.awaitApplied();
-assertThat(threads.number("select count(*) from call_stage")).isOne();
+    other.open(false, "held").end();
+    other.journal.awaitApplied();
+    assertThat(threads.number("select count(*) from call_stage")).isOne();
 
-sql("update call_writer set seen_at = '2000-01-01'");
-assertCounted(1, COST);
-}
+    sql("update call_writer set seen_at = '2000-01-01'");
+    assertCounted(1, COST);
+  }
 
-@Test
+  @Test
   void aFullSpoolTakesNoNewCallButStillTakesAPaidReply() {
     node.close();
     CallJournalFixture small = startNode(1, LONG, Duration.ofMillis(1));
@@ -293,11 +290,11 @@ assertCounted(1, COST);
     String tooLongForAnIndex = Stream.generate(UUID::randomUUID).limit(300).toList().toString();
     node.open(false, "first").end();
     Call faulty = node.open(false, "faulty").start().end(tooLongForAnIndex, new Outcome.Absent());
-node.open(false, "last").end();
+    node.open(false, "last").end();
 
-assertCounted(3, 3 * COST);
-assertThat(verifiedActions(faulty)).contains("run.faulted");
-assertThat(threads.number("select count(*) from call_open")).isZero();
+    assertCounted(3, 3 * COST);
+    assertThat(verifiedActions(faulty)).contains("run.faulted");
+    assertThat(threads.number("select count(*) from call_open")).isZero();
   }
 
   @Test
@@ -352,7 +349,7 @@ assertThat(threads.number("select count(*) from call_open")).isZero();
   /** Verifies the audit log, and returns the actions that its search shows for the call. */
   private List<String> verifiedActions(Call call) {
     AuditArchive audit = node.audit();
-assertThat(node.violations()).isEmpty();
+    assertThat(node.violations()).isEmpty();
     var search =
         new AuditArchive.Search(
             threads.tenant,

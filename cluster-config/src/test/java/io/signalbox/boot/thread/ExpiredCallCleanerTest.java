@@ -1,6 +1,6 @@
 package io.signalbox.boot.thread;
 
-import io.signalbox.runtime.calllog.CallExpiryJournal;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,6 +10,7 @@ import io.signalbox.boot.thread.CallJournalFixture.Call;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.runtime.calllog.CallExpiryJournal;
 import io.signalbox.runtime.calllog.CallLogSettings;
 import io.signalbox.runtime.retention.ExpiredCallCleaner;
 import io.signalbox.runtime.retention.PostgresCallRetention;
@@ -105,6 +106,20 @@ class ExpiredCallCleanerTest {
   }
 
   @Test
+@Tag("long")
+void aLargeBatchSparesALivingThread() {
+age(IntStream.range(0, 1_100).mapToObj(it -> call("call " + it)).toArray(Call[]::new));
+Call living = call("call 7", "b", "c");
+choose(1);
+
+clean("");
+
+assertRemaining(living);
+assertThat(threads.load(living.stored())).isPresent();
+assertThat(threads.number("select count(*) from model_thread")).isOne();
+}
+
+@Test
   void aHoldOnTheTenantTheNamespaceOrTheCallKeepsIt() {
     Call held = call("a");
     Call other = call("b");
@@ -125,35 +140,41 @@ class ExpiredCallCleanerTest {
   }
 
   @Test
-void verificationMissesOnlyTheCallsThatRetentionHasRecorded() {
-call("expired");
-Call faulted = node.open(false, "b").end("openai/m", new Outcome.Failed("runtime", 400, "no", Optional.empty()));
-call("also expired");
-clean("keep.completed = 1 ms");
-Call later = call("later");
-assertThat(node.violations()).isEmpty();
-assertRemaining(faulted, later);
+  void verificationMissesOnlyTheCallsThatRetentionHasRecorded() {
+    call("expired");
+    Call faulted =
+        node.open(false, "b")
+            .end("openai/m", new Outcome.Failed("runtime", 400, "no", Optional.empty()));
+    call("also expired");
+    clean("keep.completed = 1 ms");
+    Call later = call("later");
+    assertThat(node.violations()).isEmpty();
+    assertRemaining(faulted, later);
 
-sql("delete from model_call");
-assertThat(node.violations()).hasSize(2);
+    sql("delete from model_call");
+    assertThat(node.violations()).hasSize(2);
 
-sql("delete from event_journal where persistence_id = ?", CallExpiryJournal.persistenceId(threads.tenant));
-assertThat(node.violations()).hasSize(4);
-}
+    sql(
+        "delete from event_journal where persistence_id = ?",
+        CallExpiryJournal.persistenceId(threads.tenant));
+    assertThat(node.violations()).hasSize(4);
+  }
 
-@Test
-void aWriterAndItsLostCallsAreForgottenOnceNoSpoolCanNeedThem() {
-call("now");
-sql("insert into call_writer select age, 1, now() - age * interval '1 day' from unnest(array[59, 61]) age");
-sql("insert into call_lost values (59, 'a', 't', '[]'), (61, 'b', 't', '[]')");
+  @Test
+  void aWriterAndItsLostCallsAreForgottenOnceNoSpoolCanNeedThem() {
+    call("now");
+    sql(
+        "insert into call_writer select age, 1, now() - age * interval '1 day' from unnest(array[59, 61]) age");
+    sql("insert into call_lost values (59, 'a', 't', '[]'), (61, 'b', 't', '[]')");
 
-clean("");
+    clean("");
 
-assertThat(threads.number("select sum(id) from call_writer where id in (59, 61)")).isEqualTo(59);
-assertThat(threads.number("select sum(writer) from call_lost")).isEqualTo(59);
-}
+    assertThat(threads.number("select sum(id) from call_writer where id in (59, 61)"))
+        .isEqualTo(59);
+    assertThat(threads.number("select sum(writer) from call_lost")).isEqualTo(59);
+  }
 
-@Test
+  @Test
   void aLongerTimeStopsAPassAndALaterPassFinishesIt() {
     age(IntStream.range(0, 25).mapToObj(it -> call("call " + it)).toArray(Call[]::new));
     choose(1);

@@ -1,8 +1,8 @@
 package io.signalbox.http.core;
 
-import io.signalbox.protocol.trace.Traces;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.trace.Traces;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,7 +56,13 @@ public record HttpEndpoint(
 
   /** Creates a handler that may block and therefore runs on a virtual thread. */
   public static Handler blocking(Function<ApiCall, ApiResponse> function) {
-    return call -> Blocking.runOnVirtualThread(() -> { try (var _ = Traces.enter(call.request().getAttribute(ApiCall.SPAN))) { return function.apply(call); } });
+    return call ->
+        Blocking.runOnVirtualThread(
+            () -> {
+              try (var _ = Traces.enter(call.request().getAttribute(ApiCall.SPAN))) {
+                return function.apply(call);
+              }
+            });
   }
 
   public static HttpEndpoint get(String pattern, Handler handler) {

@@ -1,9 +1,9 @@
 package io.signalbox.protocol.calllog;
 
-import java.time.Duration;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
+import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -14,5 +14,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 public record AdoptCall(CallStart start, RunCommand.Performed answer, ActorRef<RunReply> replyTo)
     implements RunCommand {
 
-/** How long a node tries to hand a call over. */
-public static final Duration TIMEOUT = Duration.ofMinutes(2); }
+  /** How long a node tries to hand a call over. */
+  public static final Duration TIMEOUT = Duration.ofMinutes(2);
+}

@@ -1,7 +1,7 @@
 package io.signalbox.protocol.calllog;
 
-import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.run.Outcome;
 import java.util.Optional;
 
 /**
@@ -11,6 +11,12 @@ import java.util.Optional;
  */
 public record LoggedCall(CallStart start, Optional<CallEnd> end) {
 
-/** Returns whether the call ended with its node. Its real end may still arrive. */
-public boolean wasLost() { return end.filter(it -> it.outcome() instanceof Outcome.Failed failure && failure.errorCode() == ErrorCode.NODE_LOST).isPresent(); }
+  /** Returns whether the call ended with its node. Its real end may still arrive. */
+  public boolean wasLost() {
+    return end.filter(
+            it ->
+                it.outcome() instanceof Outcome.Failed failure
+                    && failure.errorCode() == ErrorCode.NODE_LOST)
+        .isPresent();
+  }
 }

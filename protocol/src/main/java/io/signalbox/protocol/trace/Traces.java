@@ -1,11 +1,11 @@
 package io.signalbox.protocol.trace;
 
-import kamon.context.Context;
-import kamon.context.Storage;
 import io.signalbox.protocol.Sha256;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import kamon.Kamon;
+import kamon.context.Context;
+import kamon.context.Storage;
 import kamon.trace.Identifier;
 import kamon.trace.Span;
 import kamon.trace.Trace;
@@ -50,11 +50,12 @@ public final class Traces {
   }
 
   /** Makes a span the current one of this thread, so that log lines name its trace. */
-public static Storage.Scope enter(Optional<SpanId> id) {
-return Kamon.storeContext(id.map(it -> Context.of(Span.Key(), parent(it))).orElseGet(Kamon::currentContext));
-}
+  public static Storage.Scope enter(Optional<SpanId> id) {
+    return Kamon.storeContext(
+        id.map(it -> Context.of(Span.Key(), parent(it))).orElseGet(Kamon::currentContext));
+  }
 
-/** Returns a remote span to use as a parent. This node makes its own sampling decision. */
+  /** Returns a remote span to use as a parent. This node makes its own sampling decision. */
   public static Span parent(SpanId id) {
     Identifier.Scheme ids = Kamon.identifierScheme();
     return new Span.Remote(

@@ -65,10 +65,14 @@ final class AuditViewComparison {
   /** Adds a row if it belongs to the call log. Those rows come before the rows of runs. */
   void addLoggedCalls(ChainVerifier.Row row) throws SQLException {
     if (LoggedCallReader.isChain(row.id())) {
-      addLogged(loggedEntries.of(row)); } }
+      addLogged(loggedEntries.of(row));
+    }
+  }
 
-/** Adds the entries of calls that have no journal, before the rows of runs. */
-void addLogged(List<AuditEntry> entries) { entries.forEach(it -> add(loggedSums, new RowId(it.source(), it.seq()), it, 1)); }
+  /** Adds the entries of calls that have no journal, before the rows of runs. */
+  void addLogged(List<AuditEntry> entries) {
+    entries.forEach(it -> add(loggedSums, new RowId(it.source(), it.seq()), it, 1));
+  }
 
   void addRow(ChainVerifier.Row row, ChainLink link) {
     ChainHead head = heads.get(row.id());

@@ -1,7 +1,5 @@
 package io.signalbox.runtime.audit;
 
-import io.signalbox.runtime.calllog.LoggedCallReader;
-import io.signalbox.runtime.calllog.LoggedCallIndex;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -13,6 +11,8 @@ import io.signalbox.protocol.audit.CallRetention;
 import io.signalbox.protocol.audit.DeletionRequest;
 import io.signalbox.protocol.audit.ErasureRequest;
 import io.signalbox.runtime.audit.ChainVerifier.Violation;
+import io.signalbox.runtime.calllog.LoggedCallIndex;
+import io.signalbox.runtime.calllog.LoggedCallReader;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.history.RunJournalReader;
 import io.signalbox.runtime.storage.Database;
@@ -119,8 +119,9 @@ public record JdbcAuditArchive(
     AuditJournalReader.Heads heads = journal.heads(Optional.of(tenant));
     AuditViewComparison view = new AuditViewComparison(connection, tenant, heads.ofTenant());
     // A call enters its chain when it ends. Until then, its stored start stands for it.
-LoggedCallReader.findInFlight(connection, contentKeys, tenant).forEach(it -> view.addLogged(LoggedCallIndex.auditEntries(it)));
-ChainVerifier verifier = new ChainVerifier(heads.ofTenant(), view::addRow);
+    LoggedCallReader.findInFlight(connection, contentKeys, tenant)
+        .forEach(it -> view.addLogged(LoggedCallIndex.auditEntries(it)));
+    ChainVerifier verifier = new ChainVerifier(heads.ofTenant(), view::addRow);
     latest.ifPresent(
         signed -> {
           if (!signed.hasValidSignature()) {

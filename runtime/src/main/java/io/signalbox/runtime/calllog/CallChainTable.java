@@ -98,13 +98,23 @@ public final class CallChainTable {
 
   private static void append(Connection connection, Head head, JsonNode row) throws SQLException {
     byte[] payload = RawJson.serialize(row);
-    Sql.update(connection, APPEND, Sha256.hex(payload), head.id(), head.entity(), head.row() + 1, Long.toString(head.writer()), payload); }
+    Sql.update(
+        connection,
+        APPEND,
+        Sha256.hex(payload),
+        head.id(),
+        head.entity(),
+        head.row() + 1,
+        Long.toString(head.writer()),
+        payload);
+  }
 
-static void appendEvent(Connection connection, Head head, JsonNode event) throws SQLException {
-ObjectNode row = Json.object().put("previous", head.digest()).put("at", Instant.now().toString());
-row.putArray("facts").add(event);
-append(connection, head, row);
-}
+  static void appendEvent(Connection connection, Head head, JsonNode event) throws SQLException {
+    ObjectNode row =
+        Json.object().put("previous", head.digest()).put("at", Instant.now().toString());
+    row.putArray("facts").add(event);
+    append(connection, head, row);
+  }
 
   /**
    * Replaces a chain with a record of its deletion, which the next checkpoint signs. This must be
@@ -121,7 +131,8 @@ append(connection, head, row);
       return false;
     }
     Head head = found.get();
-    appendEvent(connection, head, Json.object().put("fact", "callsDeleted").put("deletion", reason));
+    appendEvent(
+        connection, head, Json.object().put("fact", "callsDeleted").put("deletion", reason));
     Sql.update(connection, DELETE, chain, head.entity(), head.entity(), lastRow);
     return true;
   }

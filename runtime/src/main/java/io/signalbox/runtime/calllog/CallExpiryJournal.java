@@ -1,13 +1,13 @@
 package io.signalbox.runtime.calllog;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
 import io.signalbox.runtime.storage.Sql;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
-import java.sql.SQLException;
-import io.signalbox.protocol.Json;
 
 /**
  * A tenant's record of the calls that retention has deleted. It is a journal, so checkpoints sign
@@ -31,17 +31,21 @@ public final class CallExpiryJournal {
   }
 
   /** Adds a row. The caller has excluded other cleaners since before its first write. */
-  public static void append(Connection connection, String tenant, Expiry expiry) throws SQLException {
+  public static void append(Connection connection, String tenant, Expiry expiry)
+      throws SQLException {
     String id = persistenceId(tenant);
     CallChainTable.Head head =
         Sql.first(
                 connection,
                 LAST,
-                it -> new CallChainTable.Head(0, 0, id, it.getInt("sequence_number"), it.getString("digest")),
+                it ->
+                    new CallChainTable.Head(
+                        0, 0, id, it.getInt("sequence_number"), it.getString("digest")),
                 id)
             .orElseGet(() -> new CallChainTable.Head(0, 0, id, 0, ""));
     ObjectNode event = Json.MAPPER.valueToTree(expiry);
-    CallChainTable.appendEvent(connection, head, event.put("fact", "callsExpired").put("by", "system:retention"));
+    CallChainTable.appendEvent(
+        connection, head, event.put("fact", "callsExpired").put("by", "system:retention"));
   }
 
   /** Reads a row of the journal. */

@@ -193,21 +193,25 @@ record CallLogApplier(
   }
 
   /** Counts some of a silent writer's calls in flight as lost, each with its estimate. */
-  int countLost(long writer) throws SQLException { int lost = locked(
-            writer,
-            stage -> {
-              OpenCallTable open = new OpenCallTable(stage.connection(), writer);
-              List<byte[]> taken = open.take(MAX_ENTRIES);
-              if (attempt(stage, _ -> countAsLost(stage, taken)).isEmpty()) {
-                for (byte[] entry : taken) {
-                  if (attempt(stage, _ -> countAsLost(stage, List.of(entry))).isEmpty()) {
-                    reject(stage, entry, it -> countAsLost(stage, List.of(codec.encode(it))));
+  int countLost(long writer) throws SQLException {
+    int lost =
+        locked(
+                writer,
+                stage -> {
+                  OpenCallTable open = new OpenCallTable(stage.connection(), writer);
+                  List<byte[]> taken = open.take(MAX_ENTRIES);
+                  if (attempt(stage, _ -> countAsLost(stage, taken)).isEmpty()) {
+                    for (byte[] entry : taken) {
+                      if (attempt(stage, _ -> countAsLost(stage, List.of(entry))).isEmpty()) {
+                        reject(stage, entry, it -> countAsLost(stage, List.of(codec.encode(it))));
+                      }
+                    }
                   }
-                }
-              }
-              return taken.size();
-            })
-        .orElse(0); LOST.increment(lost); return lost;
+                  return taken.size();
+                })
+            .orElse(0);
+    LOST.increment(lost);
+    return lost;
   }
 
   private int countAsLost(CallStageTable stage, List<byte[]> entries) throws SQLException {
@@ -229,7 +233,9 @@ record CallLogApplier(
     try {
       return Optional.of(work.execute(stage));
     } catch (SQLException | RuntimeException e) {
-      if (!liesInEntries(e, stage)) { throw e; }
+      if (!liesInEntries(e, stage)) {
+        throw e;
+      }
       log.warn(
           "Entries of writer {} of the call log cannot be applied: {}",
           stage.writer(),
@@ -240,27 +246,35 @@ record CallLogApplier(
   }
 
   /** After another failure, such as a missing master key, the other nodes get time to try. */
-private static boolean liesInEntries(Exception failure, CallStageTable stage) throws SQLException {
-return switch (failure) {
-case SQLException it -> Database.isCausedByData(it);
-case UncheckedIOException _, IllegalArgumentException _ -> true;
-case RefusalException _ -> false;
-default -> stage.isStuck();
-};
-}
+  private static boolean liesInEntries(Exception failure, CallStageTable stage)
+      throws SQLException {
+    return switch (failure) {
+      case SQLException it -> Database.isCausedByData(it);
+      case UncheckedIOException _, IllegalArgumentException _ -> true;
+      case RefusalException _ -> false;
+      default -> stage.isStuck();
+    };
+  }
 
-private interface EntryWork { void execute(StagedEntry entry) throws SQLException; }
+  private interface EntryWork {
+    void execute(StagedEntry entry) throws SQLException;
+  }
 
-/** Applies only the entry's usage. No copy is kept, because erasure would not find it. */
-private void reject(CallStageTable stage, byte[] entry, EntryWork work) throws SQLException {
-Optional<RunId> counted = attempt(stage, _ -> {
-StagedEntry reduced = StagedEntryCodec.decode(entry, keys).reducedToUsage();
-work.execute(reduced);
-return reduced.run();
-});
-REJECTED.increment();
-counted.ifPresentOrElse(
-run -> log.error("The call log could record only the caller and the usage of call {}.", run),
-() -> log.error("A damaged entry of writer {} of the call log was dropped.", stage.writer()));
-}
+  /** Applies only the entry's usage. No copy is kept, because erasure would not find it. */
+  private void reject(CallStageTable stage, byte[] entry, EntryWork work) throws SQLException {
+    Optional<RunId> counted =
+        attempt(
+            stage,
+            _ -> {
+              StagedEntry reduced = StagedEntryCodec.decode(entry, keys).reducedToUsage();
+              work.execute(reduced);
+              return reduced.run();
+            });
+    REJECTED.increment();
+    counted.ifPresentOrElse(
+        run ->
+            log.error("The call log could record only the caller and the usage of call {}.", run),
+        () ->
+            log.error("A damaged entry of writer {} of the call log was dropped.", stage.writer()));
+  }
 }

@@ -1,8 +1,6 @@
 package io.signalbox.runtime.calllog;
 
-import org.slf4j.LoggerFactory;
 import io.signalbox.protocol.journal.UnreadableRows;
-import org.slf4j.Logger;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.runtime.storage.Database;
 import java.io.IOException;
@@ -10,6 +8,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finishes the work of other writers: it imports the spools of this node's earlier starts, applies
@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 final class CallLogRecovery {
   private static final Logger log = LoggerFactory.getLogger(CallLogRecovery.class);
-private static final Duration MAX_GAP = Duration.ofSeconds(5);
+  private static final Duration MAX_GAP = Duration.ofSeconds(5);
 
   private final long self;
   private final Database database;
@@ -50,7 +50,11 @@ private static final Duration MAX_GAP = Duration.ofSeconds(5);
     boolean hasMore = false;
     for (long writer : others(database.callBlocking(CallStageTable::findAbandoned))) {
       hasMore |=
-          UnreadableRows.read("call_stage", "of writer " + writer, () -> applier.apply(writer, Optional.empty())).flatMap(it -> it)
+          UnreadableRows.read(
+                  "call_stage",
+                  "of writer " + writer,
+                  () -> applier.apply(writer, Optional.empty()))
+              .flatMap(it -> it)
               .filter(CallLogApplier.Progress::hasMore)
               .isPresent();
     }
@@ -63,7 +67,9 @@ private static final Duration MAX_GAP = Duration.ofSeconds(5);
     observedUntil = now;
     if (now - observedSince >= settings.lostAfter().toNanos()) {
       for (long writer : silent) {
-        var _ = UnreadableRows.read("call_open", "of writer " + writer, () -> applier.countLost(writer));
+        var _ =
+            UnreadableRows.read(
+                "call_open", "of writer " + writer, () -> applier.countLost(writer));
       }
     }
     return hasMore;
@@ -71,15 +77,26 @@ private static final Duration MAX_GAP = Duration.ofSeconds(5);
 
   private void importSpools() throws SQLException, IOException {
     for (long writer : others(CallSpool.findWriters(settings.spoolFolder()))) {
-      try { importSpool(writer); } catch (IOException | RuntimeException e) {
-log.error("The spool {}.spool in {} is not imported. Remove the cause and restart the node, or delete the file: {}", writer, settings.spoolFolder(), e.toString());
-} } }
+      try {
+        importSpool(writer);
+      } catch (IOException | RuntimeException e) {
+        log.error(
+            "The spool {}.spool in {} is not imported. Remove the cause and restart the node, or delete the file: {}",
+            writer,
+            settings.spoolFolder(),
+            e.toString());
+      }
+    }
+  }
 
-private void importSpool(long writer) throws SQLException, IOException {
-CallSpool spool = new CallSpool(settings.spoolFolder(), writer);
-spool.requireImportable(applier.keys());
-CallLogWriter importer = new CallLogWriter(writer, database, spool, new UnappliedEntries());
-while (spool.size() > 0) { importer.commitNext(); } }
+  private void importSpool(long writer) throws SQLException, IOException {
+    CallSpool spool = new CallSpool(settings.spoolFolder(), writer);
+    spool.requireImportable(applier.keys());
+    CallLogWriter importer = new CallLogWriter(writer, database, spool, new UnappliedEntries());
+    while (spool.size() > 0) {
+      importer.commitNext();
+    }
+  }
 
   private List<Long> others(List<Long> writers) {
     return writers.stream().filter(it -> it != self).toList();

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.calllog;
 
-import java.util.function.BooleanSupplier;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -12,6 +11,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import kamon.Kamon;
 import kamon.metric.MeasurementUnit;
 import kamon.metric.Metric;
@@ -137,25 +137,31 @@ final class CallLogWorkers {
   }
 
   /** Waits for the entries so far while a condition holds, and returns whether they are applied. */
-boolean awaitApplied(Duration timeout, BooleanSupplier mayWait) {
-long last = writer.lastNumber();
-long deadline = System.nanoTime() + timeout.toNanos();
-while (applied < last && !isStopped && mayWait.getAsBoolean() && System.nanoTime() - deadline < 0) {
-database.flushRequests().release();
-Blocking.pause(Duration.ofMillis(10));
-}
-return applied >= last;
-}
+  boolean awaitApplied(Duration timeout, BooleanSupplier mayWait) {
+    long last = writer.lastNumber();
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (applied < last
+        && !isStopped
+        && mayWait.getAsBoolean()
+        && System.nanoTime() - deadline < 0) {
+      database.flushRequests().release();
+      Blocking.pause(Duration.ofMillis(10));
+    }
+    return applied >= last;
+  }
 
-/** Waits briefly for all entries to be applied, and leaves uncommitted ones in the spool. */
+  /** Waits briefly for all entries to be applied, and leaves uncommitted ones in the spool. */
   void stop(DatabaseOutage outage) {
     var _ = awaitApplied(FLUSH_TIMEOUT, () -> !outage.isAway());
-isStopped = true;
+    isStopped = true;
     try {
       writer.spool(writer.lastNumber());
     } catch (IOException e) {
       log.error("The last entries of the call log are in neither the database nor the spool.", e);
     }
-if (writer.spoolBytes() > 0) { log.error("This node stops with model calls in its spool. They are recorded only if it starts again with the same spool folder."); }
+    if (writer.spoolBytes() > 0) {
+      log.error(
+          "This node stops with model calls in its spool. They are recorded only if it starts again with the same spool folder.");
+    }
   }
 }

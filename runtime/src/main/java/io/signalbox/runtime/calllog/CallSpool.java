@@ -1,6 +1,5 @@
 package io.signalbox.runtime.calllog;
 
-import java.time.Instant;
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import java.io.IOException;
@@ -8,7 +7,7 @@ import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -33,7 +32,8 @@ final class CallSpool {
   private volatile long size;
   private long imported;
   private long peeked;
-  private boolean isDamaged; private boolean hasForeignRecords;
+  private boolean isDamaged;
+  private boolean hasForeignRecords;
 
   CallSpool(Path folder, long writer) {
     this.folder = folder;
@@ -56,17 +56,20 @@ final class CallSpool {
   }
 
   /** Throws if an earlier start's spool is too old, or needs a key that this node lacks. */
-void requireImportable(ContentKeyStore keys) throws IOException {
-Instant oldest = Instant.now().minus(StoppedWriters.MAX_SPOOL_AGE);
-if (Files.getLastModifiedTime(file).toInstant().isBefore(oldest)) {
-throw new IOException("It is so old that its calls could be counted twice.");
-}
-List<EntryFrame> first = peek();
-if (!first.isEmpty()) { var _ = StagedEntryCodec.decode(first.getFirst().entry(), keys);
-} else if (hasForeignRecords) { throw new IOException("It cannot be decrypted with the spool.key in its folder."); }
-}
+  void requireImportable(ContentKeyStore keys) throws IOException {
+    Instant oldest = Instant.now().minus(StoppedWriters.MAX_SPOOL_AGE);
+    if (Files.getLastModifiedTime(file).toInstant().isBefore(oldest)) {
+      throw new IOException("It is so old that its calls could be counted twice.");
+    }
+    List<EntryFrame> first = peek();
+    if (!first.isEmpty()) {
+      var _ = StagedEntryCodec.decode(first.getFirst().entry(), keys);
+    } else if (hasForeignRecords) {
+      throw new IOException("It cannot be decrypted with the spool.key in its folder.");
+    }
+  }
 
-/** Returns the size of the file. Any thread may call this method. */
+  /** Returns the size of the file. Any thread may call this method. */
   long size() {
     return size;
   }
@@ -112,7 +115,8 @@ if (!first.isEmpty()) { var _ = StagedEntryCodec.decode(first.getFirst().entry()
     in.readFully(record);
     try {
       return EntryFrame.split(cipher().decrypt(record));
-    } catch (IllegalArgumentException _) { hasForeignRecords = true;
+    } catch (IllegalArgumentException _) {
+      hasForeignRecords = true;
       isDamaged = true;
       return List.of();
     }
@@ -125,8 +129,10 @@ if (!first.isEmpty()) { var _ = StagedEntryCodec.decode(first.getFirst().entry()
       return;
     }
     if (isDamaged) {
-log.error("A part of the spool {} cannot be read and is dropped. The rest was imported. A crash during a write causes this too, and then loses no acknowledged entry.", file);
-}
+      log.error(
+          "A part of the spool {} cannot be read and is dropped. The rest was imported. A crash during a write causes this too, and then loses no acknowledged entry.",
+          file);
+    }
     Files.deleteIfExists(file);
     size = 0;
     imported = 0;

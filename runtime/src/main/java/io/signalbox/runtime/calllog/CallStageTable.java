@@ -105,14 +105,15 @@ record CallStageTable(Connection connection, long writer) {
         writer);
   }
 
-  
-
   /** Returns whether the writer has applied nothing for so long that it will not recover. */
-boolean isStuck() throws SQLException {
-return Sql.exists(connection, "select from call_writer where id = ? and seen_at < now() - interval '5 minutes'", writer);
-}
+  boolean isStuck() throws SQLException {
+    return Sql.exists(
+        connection,
+        "select from call_writer where id = ? and seen_at < now() - interval '5 minutes'",
+        writer);
+  }
 
-/** Returns the silent writers that have staged entries. */
+  /** Returns the silent writers that have staged entries. */
   static List<Long> findAbandoned(Connection connection) throws SQLException {
     return Sql.query(connection, ABANDONED, row -> row.getLong("id"));
   }

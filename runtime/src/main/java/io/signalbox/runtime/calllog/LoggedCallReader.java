@@ -1,12 +1,11 @@
 package io.signalbox.runtime.calllog;
 
-import io.signalbox.protocol.journal.UnreadableRows;
-import java.util.ArrayList;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.calllog.LoggedCall;
 import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.thread.CallLogBarrier;
@@ -14,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,14 +66,23 @@ public final class LoggedCallReader {
   }
 
   /** Returns a tenant's calls in flight, apart from those whose entries cannot be read. */
-public static List<LoggedCall> findInFlight(Connection connection, ContentKeyStore keys, String tenant) throws SQLException {
-List<LoggedCall> calls = new ArrayList<>();
-Sql.forEach(connection, "select run, entry from call_open where tenant = ?",
-row -> UnreadableRows.read("call_open", row.getString("run"), () -> StagedEntryCodec.decode(row.getBytes("entry"), keys).call()).ifPresent(calls::add), tenant);
-return calls;
-}
+  public static List<LoggedCall> findInFlight(
+      Connection connection, ContentKeyStore keys, String tenant) throws SQLException {
+    List<LoggedCall> calls = new ArrayList<>();
+    Sql.forEach(
+        connection,
+        "select run, entry from call_open where tenant = ?",
+        row ->
+            UnreadableRows.read(
+                    "call_open",
+                    row.getString("run"),
+                    () -> StagedEntryCodec.decode(row.getBytes("entry"), keys).call())
+                .ifPresent(calls::add),
+        tenant);
+    return calls;
+  }
 
-/** Returns whether a journal is a chain of the call log. */
+  /** Returns whether a journal is a chain of the call log. */
   public static boolean isChain(String persistenceId) {
     return persistenceId.startsWith("calls|");
   }

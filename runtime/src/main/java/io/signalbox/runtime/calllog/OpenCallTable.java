@@ -1,16 +1,16 @@
 package io.signalbox.runtime.calllog;
 
-import io.signalbox.runtime.audit.entry.AuditEntryExtractor;
-import java.time.temporal.ChronoUnit;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.calllog.CallStart;
 import io.signalbox.protocol.quota.ShareCharge;
+import io.signalbox.runtime.audit.entry.AuditEntryExtractor;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

@@ -13,7 +13,6 @@ import io.signalbox.protocol.thread.StoredRequest;
 import io.signalbox.protocol.thread.ThreadStore;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
-import io.signalbox.runtime.thread.CallLogBarrier;
 import io.signalbox.runtime.thread.PendingRequest;
 import io.signalbox.runtime.thread.PostgresThreadStore;
 import java.io.IOException;
@@ -37,7 +36,7 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
   /** A larger request is stored by a write of its own, so that small calls do not wait for it. */
   private static final int MAX_STAGED_REQUEST_BYTES = 1 << 20;
 
-  private final Database database;
+  
   private final PostgresThreadStore threads;
   private final DatabaseOutage outage;
   private final CallLogSettings settings;
@@ -58,7 +57,7 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
       PostgresThreadStore threads,
       DatabaseOutage outage,
       CallLogSettings settings) {
-    this.database = database;
+    
     this.threads = threads;
     this.outage = outage;
     this.settings = settings;
@@ -109,7 +108,9 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
 
   @Override
   public void awaitApplied() {
-    if (!workers.awaitApplied(outage.settings().maxWait(), () -> true)) { throw DatabaseOutage.unavailable(); }
+    if (!workers.awaitApplied(outage.settings().maxWait(), () -> true)) {
+      throw DatabaseOutage.unavailable();
+    }
   }
 
   /** Updates the gauges, which needs no database. */

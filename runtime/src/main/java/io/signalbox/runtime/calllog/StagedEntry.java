@@ -1,7 +1,5 @@
 package io.signalbox.runtime.calllog;
 
-import io.signalbox.runtime.audit.entry.AuditEntryExtractor;
-import java.util.Map;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.MessageOrigin;
@@ -13,10 +11,12 @@ import io.signalbox.protocol.quota.ShareCharge;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ThreadStore;
+import io.signalbox.runtime.audit.entry.AuditEntryExtractor;
 import io.signalbox.runtime.thread.StagedRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -67,21 +67,43 @@ record StagedEntry(
   }
 
   /** Leaves out or shortens every text that a client or a provider chose. */
-StagedEntry reducedToUsage() {
-Outcome failure = new Outcome.Failed("runtime", 500, "The outcome of this call could not be stored.", Optional.empty()).withCode(ErrorCode.INTERNAL_ERROR);
-Optional<CallEnd> end = call.end().map(it -> new CallEnd(it.at(), failure, List.of(), Optional.empty(), it.continuedAsRun()));
-List<ModelCallRecord> counted = leavesAllToRun() ? attempts : listedAttempts();
-return new StagedEntry(new LoggedCall(call.start(), end), counted.stream().map(StagedEntry::shorten).toList(), charges, Optional.empty(), Optional.empty());
-}
+  StagedEntry reducedToUsage() {
+    Outcome failure =
+        new Outcome.Failed(
+                "runtime", 500, "The outcome of this call could not be stored.", Optional.empty())
+            .withCode(ErrorCode.INTERNAL_ERROR);
+    Optional<CallEnd> end =
+        call.end()
+            .map(
+                it ->
+                    new CallEnd(
+                        it.at(), failure, List.of(), Optional.empty(), it.continuedAsRun()));
+    List<ModelCallRecord> counted = leavesAllToRun() ? attempts : listedAttempts();
+    return new StagedEntry(
+        new LoggedCall(call.start(), end),
+        counted.stream().map(StagedEntry::shorten).toList(),
+        charges,
+        Optional.empty(),
+        Optional.empty());
+  }
 
-private static ModelCallRecord shorten(ModelCallRecord it) {
-ModelCallRecord.Origin from = it.origin();
-String model = AuditEntryExtractor.truncate(it.model());
-var origin = new ModelCallRecord.Origin(from.tenant(), from.run(), from.owner(), from.namespace(), from.agent(), model, Map.of());
-return new ModelCallRecord(it.id(), origin, it.request(), it.api(), model, it.result(), it.usage(), it.costMicros());
-}
+  private static ModelCallRecord shorten(ModelCallRecord it) {
+    ModelCallRecord.Origin from = it.origin();
+    String model = AuditEntryExtractor.truncate(it.model());
+    var origin =
+        new ModelCallRecord.Origin(
+            from.tenant(),
+            from.run(),
+            from.owner(),
+            from.namespace(),
+            from.agent(),
+            model,
+            Map.of());
+    return new ModelCallRecord(
+        it.id(), origin, it.request(), it.api(), model, it.result(), it.usage(), it.costMicros());
+  }
 
-/** Returns the rows of an ended call in the list of calls, which has at least one for each. */
+  /** Returns the rows of an ended call in the list of calls, which has at least one for each. */
   List<ModelCallRecord> listedAttempts() {
     if (!attempts.isEmpty()) {
       return attempts;

@@ -70,9 +70,11 @@ final class DirectCallRecorder implements ModelCallRecorder {
   }
 
   /** Returns the version of the catalog at the call's first commit. */
-long catalogVersion() { return catalogVersion.orElseThrow(); }
+  long catalogVersion() {
+    return catalogVersion.orElseThrow();
+  }
 
-/** Commits the end. If the executor broke off after sending, that attempt counts as lost. */
+  /** Commits the end. If the executor broke off after sending, that attempt counts as lost. */
   void end(CallEnd end) {
     log.end(
         start,

@@ -106,8 +106,8 @@ public record DirectCallService(
       throw e;
     }
     if (isOutdated) {
-// Otherwise all calls until the next refresh would become runs too.
-var _ = runs.tenantRules().load(call.start().run().tenant(), recorder.catalogVersion());
+      // Otherwise all calls until the next refresh would become runs too.
+      var _ = runs.tenantRules().load(call.start().run().tenant(), recorder.catalogVersion());
       recorder.withdraw(runs.clock().instant());
       return new Result.Unsent();
     }

@@ -1,8 +1,8 @@
 package io.signalbox.runtime.history;
 
-import io.signalbox.protocol.calllog.AdoptCall;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.calllog.AdoptCall;
 import io.signalbox.protocol.calllog.CallEnd;
 import io.signalbox.protocol.calllog.LoggedCall;
 import io.signalbox.protocol.journal.JournalRow;
@@ -30,7 +30,7 @@ public record RunRowReader(Connection connection, ContentKeyStore keys) {
   private static final int ROWS_OF_CALL = 2;
 
   /** A hand-over may first wait about as long for the call's end to be committed and applied. */
-private static final Duration HANDOVER_TIME = AdoptCall.TIMEOUT.multipliedBy(2);
+  private static final Duration HANDOVER_TIME = AdoptCall.TIMEOUT.multipliedBy(2);
 
   private static final Outcome NOT_HANDED_OVER =
       new Outcome.Failed(

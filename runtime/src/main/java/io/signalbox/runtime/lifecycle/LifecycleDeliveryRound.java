@@ -81,11 +81,7 @@ record LifecycleDeliveryRound(
       throws SQLException, InterruptedException {
     List<TypedEvent> events =
         row.batches().stream()
-            .flatMap(
-                it ->
-                    LifecycleEventMapper.of(
-                        settings.source(), it)
-                        .stream())
+            .flatMap(it -> LifecycleEventMapper.of(settings.source(), it).stream())
             .filter(it -> sink.accepts(it.type()))
             .toList();
     for (int i = toSkip; i < events.size(); i++) {

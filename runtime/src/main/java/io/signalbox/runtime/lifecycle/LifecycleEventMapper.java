@@ -28,7 +28,8 @@ final class LifecycleEventMapper {
   private final String source;
   private final RunId run;
   private final WorkflowRef workflow;
-  private final RunEventBatch batch; private final String idSuffix;
+  private final RunEventBatch batch;
+  private final String idSuffix;
   private final List<TypedEvent> emitted = new ArrayList<>();
   private final Map<Long, JsonNode> results = new HashMap<>();
 
@@ -36,11 +37,16 @@ final class LifecycleEventMapper {
   record TypedEvent(String type, CloudEvent event) {}
 
   private LifecycleEventMapper(String source, LifecycleSinkTable.RunBatch row) {
-this.source = source; this.run = row.run(); this.workflow = row.workflow(); this.batch = row.eventBatch(); this.idSuffix = row.idSuffix(); }
+    this.source = source;
+    this.run = row.run();
+    this.workflow = row.workflow();
+    this.batch = row.eventBatch();
+    this.idSuffix = row.idSuffix();
+  }
 
-static List<TypedEvent> of(String source, LifecycleSinkTable.RunBatch row) {
-LifecycleEventMapper mapper = new LifecycleEventMapper(source, row);
-RunEventBatch batch = row.eventBatch();
+  static List<TypedEvent> of(String source, LifecycleSinkTable.RunBatch row) {
+    LifecycleEventMapper mapper = new LifecycleEventMapper(source, row);
+    RunEventBatch batch = row.eventBatch();
     long seq = batch.firstSeq();
     for (RunEvent event : batch.facts()) {
       mapper.addEvents(event, seq);

@@ -39,15 +39,15 @@ final class LifecycleSinkTable {
   private static final WorkflowRef REPLAY = new WorkflowRef("", "", "");
 
   /** Stands for a run whose first two rows repeat the call log, from which sinks have them. */
-private static final WorkflowRef COPIED_CALL = new WorkflowRef("", "copied", "");
+  private static final WorkflowRef COPIED_CALL = new WorkflowRef("", "copied", "");
 
-private LifecycleSinkTable() {}
+  private LifecycleSinkTable() {}
 
   /** A position in the journal. */
   record Position(String xid, long ordering) {}
 
   /** An event batch of a run. The suffix keeps the ids of a lost end apart from a late one's. */
-record RunBatch(RunId run, WorkflowRef workflow, RunEventBatch eventBatch, String idSuffix) {}
+  record RunBatch(RunId run, WorkflowRef workflow, RunEventBatch eventBatch, String idSuffix) {}
 
   /** A journal row. A run's row has one batch, and a row of the call log has two for each call. */
   record Row(Position position, List<RunBatch> batches) {}
@@ -134,9 +134,9 @@ record RunBatch(RunId run, WorkflowRef workflow, RunEventBatch eventBatch, Strin
             workflows.put(id, workflow);
           }
           boolean isCopy = workflow.equals(COPIED_CALL);
-if (isCopy ? row.getLong("sequence_number") > 2 : !workflow.equals(REPLAY)) {
-WorkflowRef shown = isCopy ? LoggedCallHistory.WORKFLOW : workflow;
-rows.add(new Row(position, List.of(new RunBatch(run, shown, eventBatch, ""))));
+          if (isCopy ? row.getLong("sequence_number") > 2 : !workflow.equals(REPLAY)) {
+            WorkflowRef shown = isCopy ? LoggedCallHistory.WORKFLOW : workflow;
+            rows.add(new Row(position, List.of(new RunBatch(run, shown, eventBatch, ""))));
           }
         }
       }
@@ -150,7 +150,13 @@ rows.add(new Row(position, List.of(new RunBatch(run, shown, eventBatch, ""))));
         .flatMap(
             call ->
                 LoggedCallHistory.of(call).stream()
-                    .map(it -> new RunBatch(call.start().run(), LoggedCallHistory.WORKFLOW, it, call.wasLost() && it.status().ended() ? "-lost" : "")))
+                    .map(
+                        it ->
+                            new RunBatch(
+                                call.start().run(),
+                                LoggedCallHistory.WORKFLOW,
+                                it,
+                                call.wasLost() && it.status().ended() ? "-lost" : "")))
         .toList();
   }
 
@@ -177,7 +183,9 @@ rows.add(new Row(position, List.of(new RunBatch(run, shown, eventBatch, ""))));
     if (eventBatch.facts().stream().anyMatch(RunEvent.ReplayStarted.class::isInstance)) {
       return Optional.of(REPLAY);
     }
-if (LoggedCallHistory.isRenderedStart(eventBatch)) { return Optional.of(COPIED_CALL); }
+    if (LoggedCallHistory.isRenderedStart(eventBatch)) {
+      return Optional.of(COPIED_CALL);
+    }
     return eventBatch.facts().stream()
         .filter(RunEvent.RunStarted.class::isInstance)
         .map(it -> ((RunEvent.RunStarted) it).workflow())

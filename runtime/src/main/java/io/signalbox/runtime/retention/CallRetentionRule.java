@@ -85,7 +85,8 @@ record CallRetentionRule(String tenant, String status, Duration keep) {
         EXPIRED,
         row ->
             new ExpiredCall(
-                Sql.instant(row, "run_started_at"), Sql.instant(row, "ended_at"),
+                Sql.instant(row, "run_started_at"),
+                Sql.instant(row, "ended_at"),
                 new LoggedCallRemover.Target(
                     row.getString("run"), Sql.optionalText(row, "thread"))),
         parameters(after, limit));

@@ -1,10 +1,9 @@
 package io.signalbox.runtime.retention;
 
-import java.time.Instant;
-import io.signalbox.runtime.calllog.CallExpiryJournal;
-import io.signalbox.runtime.calllog.StoppedWriters;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.runtime.calllog.CallChainTable;
+import io.signalbox.runtime.calllog.CallExpiryJournal;
+import io.signalbox.runtime.calllog.StoppedWriters;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
@@ -12,6 +11,7 @@ import io.signalbox.runtime.thread.LoggedCallRemover;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -39,13 +39,14 @@ public record ExpiredCallCleaner(
 
   /** Once a hold or a longer time has been confirmed, no batch is under way that ignores it. */
   private static final String BEGIN_BATCH =
-      "set local statement_timeout = '60s'; lock table legal_hold, call_retention in share mode";
+      "set local statement_timeout = '60s'; set local work_mem = '64MB'; lock table legal_hold, call_retention in share mode";
 
   /** The source of a lifecycle event ends with the tenant, and its subject is the run. */
   private static final String DELETE_COPIES =
       """
       with gone as not materialized (select cast(? as text) as tenant, cast(? as text[]) as runs),
-        hidden as (delete from pseudonym p using gone g where p.tenant = g.tenant and p.run = any (g.runs)),
+        hidden as (delete from pseudonym p using gone g where p.tenant = g.tenant and p.run = any (g.runs)
+          and exists (select from pseudonym)),
         given_up as (delete from lifecycle_dead_letter d using gone g
           where substring(d.event::text from '"subject":"([^"]+)"') = any (g.runs)
             and strpos(d.event::text, '/' || g.tenant || '","type":') > 0)
@@ -72,7 +73,7 @@ public record ExpiredCallCleaner(
   /** Deletes all that has expired, for as long as the condition holds. The tenants take turns. */
   public void clean(BooleanSupplier mayContinue) {
     database.callOrRefuse(StoppedWriters::prune);
-Deque<Progress> pending = new ArrayDeque<>();
+    Deque<Progress> pending = new ArrayDeque<>();
     database
         .callOrRefuse(it -> CallRetentionRule.findAll(it, settings))
         .forEach(
@@ -110,7 +111,9 @@ Deque<Progress> pending = new ArrayDeque<>();
     int limit = progress.limit();
     List<CallRetentionRule.ExpiredCall> calls =
         rule.findExpired(connection, progress.last(), limit);
-    if (!calls.isEmpty()) { delete(connection, rule, calls); }
+    if (!calls.isEmpty()) {
+      delete(connection, rule, calls);
+    }
     long fitting = limit * BATCH_TIME.toNanos() / (System.nanoTime() - start);
     int nextLimit = Math.clamp(fitting, 1, Math.min(2 * limit, MAX_BATCH));
     return calls.size() < limit
@@ -118,14 +121,25 @@ Deque<Progress> pending = new ArrayDeque<>();
         : Optional.of(new Progress(rule, Optional.of(calls.getLast()), nextLimit));
   }
 
-  private void delete(Connection connection, CallRetentionRule rule, List<CallRetentionRule.ExpiredCall> calls) throws SQLException {
-List<String> runs = new LoggedCallRemover(connection, keys, rule.tenant()).remove(calls.stream().map(CallRetentionRule.ExpiredCall::target).toList());
-Sql.update(connection, DELETE_COPIES, rule.tenant(), runs);
-Instant lastEnd = calls.stream().map(CallRetentionRule.ExpiredCall::endedAt).max(Instant::compareTo).orElseThrow();
-CallExpiryJournal.append(connection, rule.tenant(), new CallExpiryJournal.Expiry(rule.status(), lastEnd, runs.size(), rule.reason()));
-}
+  private void delete(
+      Connection connection, CallRetentionRule rule, List<CallRetentionRule.ExpiredCall> calls)
+      throws SQLException {
+    List<String> runs =
+        new LoggedCallRemover(connection, keys, rule.tenant())
+            .remove(calls.stream().map(CallRetentionRule.ExpiredCall::target).toList());
+    Sql.update(connection, DELETE_COPIES, rule.tenant(), runs);
+    Instant lastEnd =
+        calls.stream()
+            .map(CallRetentionRule.ExpiredCall::endedAt)
+            .max(Instant::compareTo)
+            .orElseThrow();
+    CallExpiryJournal.append(
+        connection,
+        rule.tenant(),
+        new CallExpiryJournal.Expiry(rule.status(), lastEnd, runs.size(), rule.reason()));
+  }
 
-private void dropEmptyChains(CallRetentionRule rule) throws SQLException {
+  private void dropEmptyChains(CallRetentionRule rule) throws SQLException {
     List<EmptyChain> chains =
         database.callBlocking(
             connection -> {

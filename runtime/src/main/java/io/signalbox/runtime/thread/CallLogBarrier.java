@@ -29,11 +29,12 @@ public final class CallLogBarrier {
    * hold no connection. A long backlog, as after an outage, makes it throw a refusal.
    */
   public static void await(Database database) {
-    await(database, _ -> false); }
+    await(database, _ -> false);
+  }
 
-/** Like {@link #await(Database)}, but ends as soon as the row that the caller needs is there. */
-static void await(Database database, Database.Work<Boolean> isFound) {
-long start = System.nanoTime();
+  /** Like {@link #await(Database)}, but ends as soon as the row that the caller needs is there. */
+  static void await(Database database, Database.Work<Boolean> isFound) {
+    long start = System.nanoTime();
     for (Staged staged :
         database.callOrRefuse(
             it ->
@@ -41,18 +42,21 @@ long start = System.nanoTime();
       database.flushRequests().release();
       do {
         Duration waited = Duration.ofNanos(System.nanoTime() - start);
-if (waited.compareTo(MAX_WAIT) > 0) {
+        if (waited.compareTo(MAX_WAIT) > 0) {
           throw RefusalException.busy(
-              "The call log is still catching up with recent model calls. Retry later.").withCode(ErrorCode.DATABASE_UNAVAILABLE);
+                  "The call log is still catching up with recent model calls. Retry later.")
+              .withCode(ErrorCode.DATABASE_UNAVAILABLE);
         }
         // An applier that is behind needs the connections more than its readers do.
-Blocking.pause(POLL_INTERVAL.plus(waited.dividedBy(4)));
+        Blocking.pause(POLL_INTERVAL.plus(waited.dividedBy(4)));
       } while (database.callOrRefuse(
-          it -> !isFound.execute(it) && Sql.exists(
-                  it,
-                  "select 1 from call_writer where id = ? and applied < ?",
-                  staged.writer(),
-                  staged.last())));
+          it ->
+              !isFound.execute(it)
+                  && Sql.exists(
+                      it,
+                      "select 1 from call_writer where id = ? and applied < ?",
+                      staged.writer(),
+                      staged.last())));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.thread;
 
+import java.util.HashSet;
 import com.google.common.collect.Sets;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
@@ -17,7 +18,7 @@ import java.util.stream.Collectors;
  */
 public record LoggedCallRemover(Connection connection, ContentKeyStore keys, String tenant) {
   private static final String THREADS =
-      "select id from model_thread where id = any (cast(? as uuid[]))";
+      "select id from model_thread where id = any (array(select cast(unnest(?) as uuid)))";
 
   /** The expression on the tenant keeps its index out of the plan. */
   private static final String DELETE_CALLS =
@@ -48,9 +49,9 @@ public record LoggedCallRemover(Connection connection, ContentKeyStore keys, Str
   }
 
   private Set<String> findThreads(String query, Set<String> ids) throws SQLException {
-    // Lookups in the order of an index read each of its pages once.
+    
     return ids.isEmpty()
         ? ids
-        : new TreeSet<>(Sql.query(connection, query, row -> row.getString("id"), ids));
+        : new HashSet<>(Sql.query(connection, query, row -> row.getString("id"), ids));
   }
 }

@@ -65,17 +65,31 @@ final class ThreadPruner {
         from model_segment where id = any (cast(? as uuid[]))) s
       """;
 
+  /** Stops at each thread's first row, however long the thread is. */
+  private static final String LIVING_BY_PROBE =
+      """
+      select id from given t where coalesce(
+        (select true from model_request r where r.thread = t.id limit 1),
+        (select true from model_call c where c.thread = t.id and response is not null limit 1))
+      """;
+
+  /** With bitmap scans, this reads each page once, however many threads there are. */
+  private static final String LIVING_BY_SCAN =
+      """
+      select thread from model_request where thread = any (array(table given))
+      union select thread from model_call where thread = any (array(table given)) and response is not null
+      """;
+
+  private static final int MAX_PROBES = 1_000;
+
   private static final String DELETE_OR_RENEW =
       """
-      with judged as materialized (select id, coalesce(
-            (select true from model_request r where r.thread = t.id limit 1),
-            (select true from model_call c where c.thread = t.id and response is not null limit 1),
-            false) as lives
-          from unnest(cast(? as uuid[])) t (id)),
+      with given as materialized (select cast(unnest(?) as uuid) as id),
+        living as materialized (%s),
         renewed as (update model_thread set generation = cast(random() * 9e18 as bigint)
-          where id = any (array(select id from judged where lives))),
+          where id = any (array(table living))),
         gone as (delete from model_thread
-          where id = any (array(select id from judged where not lives)) returning id),
+          where id = any (array(table given except table living)) returning id),
         pseudonyms as (delete from thread_pseudonym where thread = any (array(select id from gone)))
       delete from content_key where persistence_id = any (array(select 'thread|' || id from gone))
       """;
@@ -119,7 +133,12 @@ final class ThreadPruner {
     while (!pending.isEmpty()) {
       pending = prune(pending);
     }
-    Sql.update(connection, DELETE_OR_RENEW, threads);
+    if (threads.size() <= MAX_PROBES) { Sql.update(connection, DELETE_OR_RENEW.formatted(LIVING_BY_PROBE), threads);
+} else {
+Sql.execute(connection, "set local enable_indexscan = off; set local work_mem = '64MB'");
+Sql.update(connection, DELETE_OR_RENEW.formatted(LIVING_BY_SCAN), threads);
+Sql.execute(connection, "set local enable_indexscan = on");
+}
   }
 
   private static List<String> qualify(String tenant, List<String> runs) {

@@ -80,11 +80,13 @@ sealed interface ThreadWrite {
      * Plans rows that only nodes with the call log can read. Most threads that begin with a small
      * request never get a second one, so that request is stored in a single row.
      */
-    static RequestRows planLogged(ThreadIdentity identity, ThreadVersion thread, RunId run, ChainedRequest request) { return  Stream.of(RequestPart.values())
-                      .flatMap(part -> request.storedBlocks(part, 0).stream())
-                      .mapToLong(RequestBlock::length)
-                      .sum()
-                  <= SegmentCodec.MAX_SMALL_BYTES
+    static RequestRows planLogged(
+        ThreadIdentity identity, ThreadVersion thread, RunId run, ChainedRequest request) {
+      return Stream.of(RequestPart.values())
+                  .flatMap(part -> request.storedBlocks(part, 0).stream())
+                  .mapToLong(RequestBlock::length)
+                  .sum()
+              <= SegmentCodec.MAX_SMALL_BYTES
           ? new RequestRows(
               identity, thread, true, run, RequestHeads.inline(request, thread.cipher()), List.of())
           : plan(identity, thread, true, run, request, _ -> ThreadCache.StoredPrefix.NONE);

@@ -27,7 +27,9 @@ class LifecycleEventMapperTest {
     RunEventBatch turn =
         new RunEventBatch(5, AT, "", List.of(facts), RunStatus.RUNNING, Optional.empty());
     return LifecycleEventMapper.of(
-        "urn:x", new LifecycleSinkTable.RunBatch(new RunId("acme", "r1"), new WorkflowRef("ns", "order", "1.0.0"), turn, ""));
+        "urn:x",
+        new LifecycleSinkTable.RunBatch(
+            new RunId("acme", "r1"), new WorkflowRef("ns", "order", "1.0.0"), turn, ""));
   }
 
   private static List<String> types(RunEvent... facts) {

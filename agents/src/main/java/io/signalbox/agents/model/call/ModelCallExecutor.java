@@ -73,7 +73,12 @@ public final class ModelCallExecutor {
 
   /** Executes a call that a run has journalled, and reports its outcome. */
   public void executeForRun(Perform call, Consumer<RunCommand.Performed> report) {
-    var _ = exchanges.countAsCall(() -> { report.accept(execute(call, pipeline.callLog())); return call; });
+    var _ =
+        exchanges.countAsCall(
+            () -> {
+              report.accept(execute(call, pipeline.callLog()));
+              return call;
+            });
   }
 
   /** Executes a call, and never throws. The recorder gets all its attempts at once, at the end. */

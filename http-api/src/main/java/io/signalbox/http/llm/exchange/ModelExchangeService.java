@@ -1,7 +1,5 @@
 package io.signalbox.http.llm.exchange;
 
-import io.signalbox.protocol.calllog.AdoptCall;
-import io.signalbox.protocol.trace.Traces;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.formats.TranslationLosses;
@@ -19,6 +17,7 @@ import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Sha256;
+import io.signalbox.protocol.calllog.AdoptCall;
 import io.signalbox.protocol.calllog.DirectModelCalls;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.llm.ModelApi;
@@ -37,7 +36,7 @@ import io.signalbox.protocol.thread.ModelCallReference.Delivery;
 import io.signalbox.protocol.thread.ModelCallReference.StoredResponse;
 import io.signalbox.protocol.thread.StoredRequest;
 import io.signalbox.protocol.thread.ThreadStore;
-import java.time.Duration;
+import io.signalbox.protocol.trace.Traces;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +60,6 @@ public record ModelExchangeService(
     HeldReplyTenants heldTenants,
     InstantSource clock) {
 
-
   /** A job can have the same approved reply made anew this often. */
   private static final int MAX_REPETITIONS = 100;
 
@@ -80,7 +78,9 @@ public record ModelExchangeService(
         () -> {
           try {
             Admission admitted = admission.get();
-            try (var _ = Traces.enter(admitted.call().request().getAttribute(ApiCall.SPAN))) { exchange(admitted.call(), admitted.request(), response); }
+            try (var _ = Traces.enter(admitted.call().request().getAttribute(ApiCall.SPAN))) {
+              exchange(admitted.call(), admitted.request(), response);
+            }
           } catch (RuntimeException | Error e) {
             response.completeExceptionally(e);
           }

@@ -1,7 +1,5 @@
 package io.signalbox.http.llm.exchange;
 
-import io.signalbox.protocol.outage.DatabaseOutage;
-import java.util.function.Supplier;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Streams;
@@ -22,6 +20,7 @@ import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.llm.wire.RawJson;
 import io.signalbox.protocol.local.LocalCallDecision;
 import io.signalbox.protocol.local.LocalCallDecisions;
+import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunView;
@@ -33,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
@@ -85,9 +85,15 @@ record ReplyDelivery(
     // Only the Responses API can refer to a reply, and must then get it as it was changed.
     boolean keepsChanges = rewriter.changesReply() && rewriter.api() == ModelApi.RESPONSES;
     if (stored.isPresent() && (isExclusive || hold.hasBegun() || keepsChanges)) {
-      Supplier<Boolean> handOut = () -> hold.handOut(origin, stored.get().id(), isExclusive, clientIds(rewriter), this::requireClient);
-// A repetition could find an approval used by its own first attempt.
-boolean isFirst = isExclusive ? handOut.get() : DatabaseOutage.of(services.direct().system()).retry(handOut);
+      Supplier<Boolean> handOut =
+          () ->
+              hold.handOut(
+                  origin, stored.get().id(), isExclusive, clientIds(rewriter), this::requireClient);
+      // A repetition could find an approval used by its own first attempt.
+      boolean isFirst =
+          isExclusive
+              ? handOut.get()
+              : DatabaseOutage.of(services.direct().system()).retry(handOut);
       if (!isFirst) {
         bytes = reply.bytes().apply(withoutAllowedCalls(rewriter));
       }

@@ -96,11 +96,14 @@ public final class LoggedCallHistory {
   }
 
   /** Returns whether a batch came from {@link #started}. A run's own start has a due time. */
-public static boolean isRenderedStart(RunEventBatch batch) {
-return batch.due().isEmpty() && batch.facts().getFirst() instanceof RunEvent.RunStarted start && start.workflow().equals(WORKFLOW) && batch.facts().getLast() instanceof RunEvent.CallDispatched;
-}
+  public static boolean isRenderedStart(RunEventBatch batch) {
+    return batch.due().isEmpty()
+        && batch.facts().getFirst() instanceof RunEvent.RunStarted start
+        && start.workflow().equals(WORKFLOW)
+        && batch.facts().getLast() instanceof RunEvent.CallDispatched;
+  }
 
-/** Returns the status of the run after this end. */
+  /** Returns the status of the run after this end. */
   public static RunStatus statusAfter(CallEnd end) {
     if (end.cancelled().isPresent()) {
       return RunStatus.CANCELLED;
