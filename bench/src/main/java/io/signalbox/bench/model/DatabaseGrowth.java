@@ -100,9 +100,9 @@ record DatabaseGrowth(
   static Map<String, Long> readSettledSizes(SignalboxUnderTest gateway)
       throws IOException, InterruptedException {
     gateway.settle();
-// These tables keep a few megabytes for reuse, however many calls pass through them.
-gateway.database().execute("vacuum full call_stage, call_open");
-try (Connection connection = gateway.database().connect()) {
+    // These tables keep a few megabytes for reuse, however many calls pass through them.
+    gateway.database().execute("vacuum full call_stage, call_open");
+    try (Connection connection = gateway.database().connect()) {
       Map<String, Long> sizes = readSizes(connection);
       for (int waited = 0, stable = 0; stable < STABLE_SECONDS && waited < MAX_SECONDS; waited++) {
         Thread.sleep(1_000);

@@ -1,7 +1,5 @@
 package io.signalbox.bench.model;
 
-import java.sql.Connection;
-import java.sql.SQLException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.bench.Benchmark;
 import io.signalbox.bench.kit.BenchmarkOptions;
@@ -13,6 +11,8 @@ import io.signalbox.bench.traffic.CallTally;
 import io.signalbox.bench.traffic.StandInModelServer;
 import io.signalbox.bench.traffic.TrafficGenerator;
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Makes unrelated model calls of 1 kB, multiplies them and lets retention delete them. Exits with 1 if their size,
- * the time or their remains miss a target.
+ * Makes unrelated model calls of 1 kB, multiplies them and lets retention delete them. Exits with 1
+ * if their size, the time or their remains miss a target.
  */
 public final class RetentionBenchmark implements Benchmark {
   private static final int CALLERS = 20;
@@ -56,11 +56,13 @@ public final class RetentionBenchmark implements Benchmark {
     BenchmarkResults results = new BenchmarkResults();
     Map<String, Long> empty = sizesAfter("vacuum full", gateway);
     int wanted = options.number("calls", options.quick() ? 50_000 : 1_000_000);
-long made = makeCalls(gateway, traffic, Math.min(wanted, MAX_MADE_CALLS));
-results.put("bytes stored per call before copying", (total(DatabaseGrowth.readSettledSizes(gateway)) - total(empty)) / (double) made);
-int copies = (int) Math.ceilDiv(wanted, made) - 1;
-copyCalls(gateway, copies);
-long calls = made * (copies + 1);
+    long made = makeCalls(gateway, traffic, Math.min(wanted, MAX_MADE_CALLS));
+    results.put(
+        "bytes stored per call before copying",
+        (total(DatabaseGrowth.readSettledSizes(gateway)) - total(empty)) / (double) made);
+    int copies = (int) Math.ceilDiv(wanted, made) - 1;
+    copyCalls(gateway, copies);
+    long calls = made * (copies + 1);
     results.count("calls", calls);
     double stored = report("stored", empty, sizesAfter("vacuum analyze", gateway), calls, results);
     double cpuMs = gateway.databaseUsage().orElseThrow().cpuMs();
@@ -82,7 +84,8 @@ long calls = made * (copies + 1);
   }
 
   /** Returns the number of stored calls. A call that the gateway refuses under load is replaced. */
-  private static long makeCalls(SignalboxUnderTest gateway, TrafficGenerator traffic, int wanted) throws IOException, InterruptedException {
+  private static long makeCalls(SignalboxUnderTest gateway, TrafficGenerator traffic, int wanted)
+      throws IOException, InterruptedException {
     int answered = 0;
     while (answered < wanted) {
       int callsEach = Math.min(500, Math.ceilDiv(wanted - answered, CALLERS));
@@ -97,12 +100,15 @@ long calls = made * (copies + 1);
   }
 
   private static void copyCalls(SignalboxUnderTest gateway, int copies) throws IOException {
-ProgressLog.print("copying each call " + copies + " times");
-try (Connection connection = gateway.database().connect()) { new StoredCallCopier(connection).addCopies(copies);
-} catch (SQLException e) { throw new IOException("The calls cannot be copied: " + e.getMessage(), e); }
-}
+    ProgressLog.print("copying each call " + copies + " times");
+    try (Connection connection = gateway.database().connect()) {
+      new StoredCallCopier(connection).addCopies(copies);
+    } catch (SQLException e) {
+      throw new IOException("The calls cannot be copied: " + e.getMessage(), e);
+    }
+  }
 
-/** Returns the seconds from the choice of a retention time until the last chain is dropped. */
+  /** Returns the seconds from the choice of a retention time until the last chain is dropped. */
   private static double deleteCalls(SignalboxUnderTest gateway)
       throws IOException, InterruptedException {
     ProgressLog.print("deleting the calls");

@@ -26,7 +26,11 @@ record StoredCallCopier(Connection connection) {
         "content_key",
         "starts_with(persistence_id, 'thread|')",
         Map.of("persistence_id", "'thread|' || " + RANDOM_ID.formatted("substr(%s, 8)")));
-    copy(copies, "model_request", "true", Map.of("thread", RANDOM_ID, "run", ORDERED_ID, "stored_at", NOW));
+    copy(
+        copies,
+        "model_request",
+        "true",
+        Map.of("thread", RANDOM_ID, "run", ORDERED_ID, "stored_at", NOW));
     copy(
         copies,
         "model_call",
@@ -45,14 +49,17 @@ record StoredCallCopier(Connection connection) {
         "event_journal_live",
         "starts_with(persistence_id, 'calls|') order by ordering",
         Map.of(
-            "persistence_id", "'calls|default|' || " + CHAIN.formatted("cast(split_part(%s, '|', 3) as bigint)"),
+            "persistence_id",
+                "'calls|default|' || " + CHAIN.formatted("cast(split_part(%s, '|', 3) as bigint)"),
             "ordering", "%s + n * 10000000",
             "xid", "pg_current_xact_id()"));
   }
 
-  private void copy(int copies, String table, String selection, Map<String, String> changes) throws SQLException {
+  private void copy(int copies, String table, String selection, Map<String, String> changes)
+      throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      statement.execute("create temporary table made as select * from %s where %s".formatted(table, selection));
+      statement.execute(
+          "create temporary table made as select * from %s where %s".formatted(table, selection));
       StringJoiner values = new StringJoiner(", ");
       try (ResultSet none = statement.executeQuery("table made limit 0")) {
         for (int i = 1; i <= none.getMetaData().getColumnCount(); i++) {
@@ -62,7 +69,8 @@ record StoredCallCopier(Connection connection) {
       }
       for (int copy = 1; copy <= copies; copy++) {
         statement.execute(
-            "insert into %s overriding system value select %s from made, cast(%d as bigint) n".formatted(table, values, copy));
+            "insert into %s overriding system value select %s from made, cast(%d as bigint) n"
+                .formatted(table, values, copy));
       }
       statement.execute("drop table made");
     }

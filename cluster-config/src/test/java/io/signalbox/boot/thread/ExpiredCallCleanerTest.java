@@ -1,6 +1,5 @@
 package io.signalbox.boot.thread;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -28,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,20 +106,20 @@ class ExpiredCallCleanerTest {
   }
 
   @Test
-@Tag("long")
-void aLargeBatchSparesALivingThread() {
-age(IntStream.range(0, 1_100).mapToObj(it -> call("call " + it)).toArray(Call[]::new));
-Call living = call("call 7", "b", "c");
-choose(1);
+  @Tag("long")
+  void aLargeBatchSparesALivingThread() {
+    age(IntStream.range(0, 1_100).mapToObj(it -> call("call " + it)).toArray(Call[]::new));
+    Call living = call("call 7", "b", "c");
+    choose(1);
 
-clean("");
+    clean("");
 
-assertRemaining(living);
-assertThat(threads.load(living.stored())).isPresent();
-assertThat(threads.number("select count(*) from model_thread")).isOne();
-}
+    assertRemaining(living);
+    assertThat(threads.load(living.stored())).isPresent();
+    assertThat(threads.number("select count(*) from model_thread")).isOne();
+  }
 
-@Test
+  @Test
   void aHoldOnTheTenantTheNamespaceOrTheCallKeepsIt() {
     Call held = call("a");
     Call other = call("b");

@@ -36,7 +36,6 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
   /** A larger request is stored by a write of its own, so that small calls do not wait for it. */
   private static final int MAX_STAGED_REQUEST_BYTES = 1 << 20;
 
-  
   private final PostgresThreadStore threads;
   private final DatabaseOutage outage;
   private final CallLogSettings settings;
@@ -57,7 +56,7 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
       PostgresThreadStore threads,
       DatabaseOutage outage,
       CallLogSettings settings) {
-    
+
     this.threads = threads;
     this.outage = outage;
     this.settings = settings;

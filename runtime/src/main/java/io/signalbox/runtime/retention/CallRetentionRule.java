@@ -1,5 +1,6 @@
 package io.signalbox.runtime.retention;
 
+import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.thread.LoggedCallRemover;
@@ -69,7 +70,8 @@ record CallRetentionRule(String tenant, String status, Duration keep) {
     Sql.forceIndexScans(connection);
     RetentionBacklog sum = RetentionBacklog.NONE;
     for (CallRetentionRule rule : rules) {
-      Object[] parameters = rule.parameters(Optional.empty(), RetentionBacklog.MAX_COUNT);
+      rule.choosePlan(connection);
+Object[] parameters = rule.parameters(Optional.empty(), RetentionBacklog.MAX_COUNT);
       sum =
           sum.plus(RetentionBacklog.measure(connection, rule.keep, EXPIRED, parameters))
               .plus(ExpiredRunFinder.backlog(connection, rule));
@@ -79,7 +81,7 @@ record CallRetentionRule(String tenant, String status, Duration keep) {
 
   /** Returns the next expired calls of the log, oldest first. */
   List<ExpiredCall> findExpired(Connection connection, Optional<ExpiredCall> after, int limit)
-      throws SQLException {
+      throws SQLException { choosePlan(connection);
     return Sql.query(
         connection,
         EXPIRED,
@@ -92,7 +94,12 @@ record CallRetentionRule(String tenant, String status, Duration keep) {
         parameters(after, limit));
   }
 
-  private Object[] parameters(Optional<ExpiredCall> after, int limit) {
+  /** PostgreSQL would sort all completed calls for each batch. The others have a small index. */
+private void choosePlan(Connection connection) throws SQLException {
+Sql.execute(connection, "set local enable_sort = " + !status.equals(RunStatus.COMPLETED.text()));
+}
+
+private Object[] parameters(Optional<ExpiredCall> after, int limit) {
     Instant from = after.map(ExpiredCall::startedAt).orElse(Instant.EPOCH);
     String run = after.map(it -> it.target().run()).orElse("");
     return new Object[] {

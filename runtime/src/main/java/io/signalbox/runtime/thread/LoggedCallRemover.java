@@ -1,15 +1,14 @@
 package io.signalbox.runtime.thread;
 
-import java.util.HashSet;
 import com.google.common.collect.Sets;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -49,7 +48,7 @@ public record LoggedCallRemover(Connection connection, ContentKeyStore keys, Str
   }
 
   private Set<String> findThreads(String query, Set<String> ids) throws SQLException {
-    
+
     return ids.isEmpty()
         ? ids
         : new HashSet<>(Sql.query(connection, query, row -> row.getString("id"), ids));

@@ -133,12 +133,13 @@ final class ThreadPruner {
     while (!pending.isEmpty()) {
       pending = prune(pending);
     }
-    if (threads.size() <= MAX_PROBES) { Sql.update(connection, DELETE_OR_RENEW.formatted(LIVING_BY_PROBE), threads);
-} else {
-Sql.execute(connection, "set local enable_indexscan = off; set local work_mem = '64MB'");
-Sql.update(connection, DELETE_OR_RENEW.formatted(LIVING_BY_SCAN), threads);
-Sql.execute(connection, "set local enable_indexscan = on");
-}
+    if (threads.size() <= MAX_PROBES) {
+      Sql.update(connection, DELETE_OR_RENEW.formatted(LIVING_BY_PROBE), threads);
+    } else {
+      Sql.execute(connection, "set local enable_indexscan = off; set local work_mem = '64MB'");
+      Sql.update(connection, DELETE_OR_RENEW.formatted(LIVING_BY_SCAN), threads);
+      Sql.execute(connection, "set local enable_indexscan = on");
+    }
   }
 
   private static List<String> qualify(String tenant, List<String> runs) {
