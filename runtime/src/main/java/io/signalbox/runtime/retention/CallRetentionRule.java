@@ -1,7 +1,7 @@
 package io.signalbox.runtime.retention;
 
-import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.thread.LoggedCallRemover;
 import java.sql.Connection;
@@ -71,7 +71,7 @@ record CallRetentionRule(String tenant, String status, Duration keep) {
     RetentionBacklog sum = RetentionBacklog.NONE;
     for (CallRetentionRule rule : rules) {
       rule.choosePlan(connection);
-Object[] parameters = rule.parameters(Optional.empty(), RetentionBacklog.MAX_COUNT);
+      Object[] parameters = rule.parameters(Optional.empty(), RetentionBacklog.MAX_COUNT);
       sum =
           sum.plus(RetentionBacklog.measure(connection, rule.keep, EXPIRED, parameters))
               .plus(ExpiredRunFinder.backlog(connection, rule));
@@ -81,7 +81,8 @@ Object[] parameters = rule.parameters(Optional.empty(), RetentionBacklog.MAX_COU
 
   /** Returns the next expired calls of the log, oldest first. */
   List<ExpiredCall> findExpired(Connection connection, Optional<ExpiredCall> after, int limit)
-      throws SQLException { choosePlan(connection);
+      throws SQLException {
+    choosePlan(connection);
     return Sql.query(
         connection,
         EXPIRED,
@@ -95,11 +96,12 @@ Object[] parameters = rule.parameters(Optional.empty(), RetentionBacklog.MAX_COU
   }
 
   /** PostgreSQL would sort all completed calls for each batch. The others have a small index. */
-private void choosePlan(Connection connection) throws SQLException {
-Sql.execute(connection, "set local enable_sort = " + !status.equals(RunStatus.COMPLETED.text()));
-}
+  private void choosePlan(Connection connection) throws SQLException {
+    Sql.execute(
+        connection, "set local enable_sort = " + !status.equals(RunStatus.COMPLETED.text()));
+  }
 
-private Object[] parameters(Optional<ExpiredCall> after, int limit) {
+  private Object[] parameters(Optional<ExpiredCall> after, int limit) {
     Instant from = after.map(ExpiredCall::startedAt).orElse(Instant.EPOCH);
     String run = after.map(it -> it.target().run()).orElse("");
     return new Object[] {
