@@ -127,6 +127,10 @@ final class RequestRouter {
     if (pattern.size() != segments.size()) {
       return Optional.empty();
     }
+    String last = pattern.getLast();
+    if (!last.startsWith("{") && !last.equals(segments.getLast())) {
+      return Optional.empty(); // This rules out most routes, which share their first segment.
+    }
     Map<String, String> path = new HashMap<>();
     for (int i = 0; i < pattern.size(); i++) {
       String expected = pattern.get(i);

@@ -41,6 +41,7 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
   private final CallLogSettings settings;
   private final StagedEntryCodec codec;
   private final UnappliedEntries unapplied = new UnappliedEntries();
+  private final SharedTimeout outageCheck = new SharedTimeout(OUTAGE_CHECK_INTERVAL);
   private final CallLogWriter writer;
   private final CallLogWorkers workers;
 
@@ -208,7 +209,7 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
             hasTimedOut = true;
             throw DatabaseOutage.unavailable();
           }
-        } while (!Blocking.awaitDone(ticket.commit(), OUTAGE_CHECK_INTERVAL));
+        } while (!outageCheck.awaitDone(ticket.commit()));
         return ticket.commit().join();
       } finally {
         writer.release(ticket);

@@ -33,6 +33,13 @@ final class SegmentCodec {
         0, joined.length < MIN_COMPRESSED_BYTES ? asLiterals(joined) : compress(joined), cipher);
   }
 
+  /** Encodes blocks that are kept only for a moment, so that small ones need no compression. */
+  static byte[] encodeStaged(List<RequestBlock> blocks) {
+    return size(blocks) <= MAX_SMALL_BYTES
+        ? seal(0, asLiterals(join(blocks)), Optional.empty())
+        : encode(blocks, Optional.empty());
+  }
+
   /** Encodes small content more tightly, in a form that only nodes with the call log read. */
   static byte[] encodeCompact(List<RequestBlock> blocks, Optional<ContentCipher> cipher) {
     return size(blocks) <= MAX_SMALL_BYTES

@@ -27,7 +27,7 @@ public record StagedRequest(ThreadIdentity identity, boolean kept, UUID digest, 
     List<Part> parts = new ArrayList<>();
     for (RequestPart part : RequestPart.values()) {
       List<RequestBlock> tail = request.storedBlocks(part, storedBlocks.applyAsInt(part));
-      parts.add(new Part(request.chain(part), SegmentCodec.encode(tail, Optional.empty())));
+      parts.add(new Part(request.chain(part), SegmentCodec.encodeStaged(tail)));
     }
     return new StagedRequest(identity, request.kept(), request.digest(), parts);
   }

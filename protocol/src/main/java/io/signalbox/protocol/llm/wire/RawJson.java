@@ -1,5 +1,6 @@
 package io.signalbox.protocol.llm.wire;
 
+import java.util.concurrent.ConcurrentHashMap;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
@@ -40,12 +41,16 @@ public final class RawJson {
 
   private static final int MAX_DEPTH = 200;
   private static final int MAX_REQUEST_TOKENS = 1_000_000;
+  private static final int MAX_SHORT_BYTES = 256;
   private static final int NO_LIMIT = -1;
   private static final JsonFactory FACTORY = factory(NO_LIMIT);
   private static final JsonFactory REQUEST_FACTORY = factory(MAX_REQUEST_TOKENS);
 
   private final byte[] bytes;
   private final Map<String, Field> fields;
+
+  /** A call reads fields such as the model and the output limit many times. */
+  private final Map<String, JsonNode> shortScalars = new ConcurrentHashMap<>();
 
   /** A range of the bytes. The end is exclusive. */
   public record Span(int start, int end) {
@@ -196,7 +201,15 @@ public final class RawJson {
 
   /** Parses a top-level field, or returns a missing node. */
   public JsonNode field(String name) {
-    return span(name).map(this::parse).orElse(MissingNode.getInstance());
+    Field field = fields.get(name);
+    if (field == null) {
+      return MissingNode.getInstance();
+    }
+    Span value = field.value();
+    boolean isMutable = bytes[value.start()] == '{' || bytes[value.start()] == '[';
+    return isMutable || value.length() > MAX_SHORT_BYTES
+        ? parse(value)
+        : shortScalars.computeIfAbsent(name, _ -> parse(value));
   }
 
   /** Parses one value into a new tree. */
