@@ -24,10 +24,15 @@ import scala.concurrent.ExecutionContext;
  * When work queues up inside the node, requests are admitted at the rate it can sustain, with a
  * fair share for each tenant and team, and the rest wait in bounded queues. Excess requests get a
  * 503 with Retry-After before memory runs out.
+ *
+ * <p>Model calls without a run must not queue up inside the node at all, so they start in rounds. A
+ * round admits a few calls, and ends when a marker has followed them through the node's threads.
+ * That takes microseconds on an idle node, and as long as the calls need on a busy one.
  */
 public final class AdmissionController {
   private static final Duration TICK = Duration.ofMillis(10);
   static final int TICKS_PER_WINDOW = 10;
+  static final int CALLS_PER_ROUND = 8 * Runtime.getRuntime().availableProcessors();
 
   /**
    * The number of windows of {@code TICKS_PER_WINDOW} ticks after which an idle tenant is
@@ -49,6 +54,7 @@ public final class AdmissionController {
 
   private final AdmissionSettings settings;
   private final Executor dispatcher;
+  private final Executor callThreads;
   private final Supplier<Duration> journalLatency;
   private final BooleanSupplier heapFull;
   private final LongSupplier nanoTime;
@@ -64,6 +70,8 @@ public final class AdmissionController {
   private double perSecond;
   private int heapFullWindows;
   private long lastDistributionNanos;
+  private boolean isInRound;
+  private long roundsSinceNanos;
 
   /** The recent model calls less the other recent requests. */
   private double modelCallLead;
@@ -85,6 +93,7 @@ public final class AdmissionController {
   AdmissionController(
       AdmissionSettings settings,
       Executor dispatcher,
+      Executor callThreads,
       Supplier<Duration> journalLatency,
       BooleanSupplier heapFull,
       LongSupplier nanoTime) {
@@ -92,6 +101,7 @@ public final class AdmissionController {
     this.lastDistributionNanos = nanoTime.getAsLong();
     this.settings = settings;
     this.dispatcher = dispatcher;
+    this.callThreads = callThreads;
     this.journalLatency = journalLatency;
     this.heapFull = heapFull;
     this.queues = new FairShareQueues<>(settings.burst(), settings.maxQueued());
@@ -109,22 +119,18 @@ public final class AdmissionController {
         new AdmissionController(
             settings,
             dispatcher::execute,
+            Thread::startVirtualThread,
             journalLatency,
             new HeapPressureMonitor(settings.heap()),
             System::nanoTime);
     // The timer's own thread submits the task, so the measured time is the wait for a dispatcher
-    // thread. Model calls also wait for the carrier of a virtual thread.
+    // thread.
     Executor probe =
         task -> {
           long submittedNanos = System.nanoTime();
-          Runnable record = () -> admission.recordDelay(System.nanoTime() - submittedNanos);
           dispatcher.execute(
               () -> {
-                if (admission.servesMostlyModels()) {
-                  Thread.startVirtualThread(record);
-                } else {
-                  record.run();
-                }
+                admission.recordDelay(System.nanoTime() - submittedNanos);
                 task.run();
               });
         };
@@ -147,7 +153,8 @@ public final class AdmissionController {
   public CompletionStage<Done> admit(AdmissionParty party, Kind kind) {
     synchronized (queues) {
       modelCallLead += kind == Kind.MODEL_CALL ? 1 : -1;
-      boolean isLimited = kind == Kind.MODEL_CALL ? isShortOfCpu : !rate.isUnlimited();
+      boolean isLimited =
+          kind == Kind.MODEL_CALL ? rate.isUnlimited() || isShortOfCpu : !rate.isUnlimited();
       if (kind == Kind.URGENT || (!isLimited && heapFullWindows == 0)) {
         queues.recordAdmission(party);
         admitted++;
@@ -161,7 +168,11 @@ public final class AdmissionController {
         return Admitted.IMMEDIATELY;
       }
       Waiter waiter = new Waiter(new CompletableFuture<>(), nanoTime.getAsLong(), kind);
-      if (queues.enqueue(party, waiter)) {
+      if (!isFlooding(party) && queues.enqueue(party, waiter)) {
+        if (!isInRound) {
+          roundsSinceNanos = waiter.enqueuedNanos();
+          startRound();
+        }
         return waiter.admitted();
       }
       throw reject(
@@ -184,9 +195,39 @@ public final class AdmissionController {
     return ProblemException.notReady(reason, retryAfter).withCode(ErrorCode.OVERLOADED);
   }
 
-  private boolean servesMostlyModels() {
+  /**
+   * Returns whether many model calls arrive and their queue does not clear, so that waiting is of
+   * no use. A waiting call holds its connection, and a busy node accepts new ones so slowly that
+   * they would wait for seconds in the socket's backlog, where nothing can refuse them.
+   */
+  private boolean isFlooding(AdmissionParty party) {
+    return isInRound
+        && nanoTime.getAsLong() - roundsSinceNanos > settings.modelQueueTimeout().toNanos()
+        && modelCallLead > settings.minRate()
+        && queues.waiting(party) >= 2 * CALLS_PER_ROUND;
+  }
+
+  private void startRound() {
+    if (rate.isUnlimited()) {
+      isInRound = true;
+      dispatcher.execute(() -> callThreads.execute(this::endRound));
+    }
+  }
+
+  private void endRound() {
     synchronized (queues) {
-      return modelCallLead >= 1;
+      isInRound = false;
+      release(CALLS_PER_ROUND);
+      if (queues.waiting() > 0) {
+        startRound();
+      }
+    }
+  }
+
+  private void release(double permits) {
+    for (Waiter waiter : queues.distribute(permits)) {
+      admitted++;
+      dispatcher.execute(() -> waiter.admitted().complete(Done.getInstance()));
     }
   }
 
@@ -199,24 +240,19 @@ public final class AdmissionController {
   }
 
   void onTick() {
-    List<Waiter> next;
     List<Waiter> overdue;
     long now = nanoTime.getAsLong();
     synchronized (queues) {
       if (++tick % TICKS_PER_WINDOW == 0) {
         adjustRate();
       }
-      double share = rate.perSecond() * Math.min(1, (now - lastDistributionNanos) / 1e9);
+      release(assuredRate() * Math.min(1, (now - lastDistributionNanos) / 1e9));
       lastDistributionNanos = now;
-      next = rate.isUnlimited() ? queues.releaseAll() : queues.distribute(share);
       // A few waiting requests are no excess, however slow the machine is.
       boolean isCrowded = queues.waiting() > settings.minRate();
       overdue =
           queues.removeExpired(it -> now - it.enqueuedNanos() > timeout(it, isCrowded).toNanos());
-
-      admitted += next.size();
     }
-    next.forEach(it -> dispatcher.execute(() -> it.admitted().complete(Done.getInstance())));
     overdue.forEach(
         it ->
             dispatcher.execute(
@@ -226,17 +262,19 @@ public final class AdmissionController {
                             reject("The gateway is busy. Retry later.", Duration.ofSeconds(1)))));
   }
 
+  /** While the rate is unlimited, only model calls wait, and their rounds add to the minimum. */
+  private double assuredRate() {
+    return rate.isUnlimited() ? settings.minRate() : rate.perSecond();
+  }
+
   private Duration timeout(Waiter waiter, boolean isCrowded) {
     return isCrowded && waiter.kind() == Kind.MODEL_CALL
-        ? settings.modelCalls().queueTimeout()
+        ? settings.modelQueueTimeout()
         : settings.queueTimeout();
   }
 
   private Duration toleratedDelay() {
-    if (queues.tenants() > 1) {
-      return settings.delay();
-    }
-    return servesMostlyModels() ? settings.modelCalls().delay() : settings.singleTenantDelay();
+    return queues.tenants() > 1 ? settings.delay() : settings.singleTenantDelay();
   }
 
   /** Adjusts the admission rate from the measurements of the last window. */
@@ -247,7 +285,7 @@ public final class AdmissionController {
     boolean threadsAreLate = medianDelay() > toleratedDelay().toNanos();
     boolean journalIsLate = journalLatency.get().compareTo(settings.journalDelay()) > 0;
     // A database outage must not lower the limit of a node that serves model calls.
-    boolean overdue = threadsAreLate || (journalIsLate && !servesMostlyModels());
+    boolean overdue = threadsAreLate || (journalIsLate && modelCallLead < 1);
     double busy = cpuLoad.getAsDouble() / settings.targetCpu();
     int waiting = queues.waiting();
     WAITING.withoutTags().update(waiting);

@@ -28,9 +28,7 @@ public record AdmissionSettings(
     Duration queueTimeout,
     double heap,
     double longRequestShare,
-    ModelCalls modelCalls) {
-  /** The stricter limits for model calls that need no run. */
-  public record ModelCalls(Duration delay, Duration queueTimeout) {}
+    Duration modelQueueTimeout) {
 
   private static final Set<String> KEYS =
       Set.of(
@@ -42,21 +40,13 @@ public record AdmissionSettings(
           "burst",
           "max-queued",
           "queue-timeout",
-          "model-delay",
           "model-queue-timeout",
           "heap",
           "long-request-share");
 
   public AdmissionSettings {
     for (Duration it :
-        new Duration[] {
-          delay,
-          singleTenantDelay,
-          journalDelay,
-          queueTimeout,
-          modelCalls.delay(),
-          modelCalls.queueTimeout()
-        }) {
+        new Duration[] {delay, singleTenantDelay, journalDelay, queueTimeout, modelQueueTimeout}) {
       require(it.isPositive(), "every duration must be positive");
     }
     require(
@@ -85,8 +75,7 @@ public record AdmissionSettings(
         config.getDuration("queue-timeout"),
         config.getDouble("heap"),
         config.getDouble("long-request-share"),
-        new ModelCalls(
-            config.getDuration("model-delay"), config.getDuration("model-queue-timeout")));
+        config.getDuration("model-queue-timeout"));
   }
 
   private static void require(boolean condition, String message) {

@@ -152,11 +152,6 @@ final class FairShareQueues<T> {
     }
   }
 
-  /** Removes and returns all waiting items in round-robin order. */
-  List<T> releaseAll() {
-    return distribute(Double.MAX_VALUE / 2);
-  }
-
   /**
    * Decays the recorded demand, and removes parties that have been idle for the given number of
    * calls to this method.

@@ -19,6 +19,7 @@ class AdmissionControllerTest {
       new AdmissionController(
           AdmissionSettings.from(ConfigFactory.load().getConfig("signalbox.http.admission")),
           Runnable::run,
+          Runnable::run,
           () -> Duration.ZERO,
           full::get,
           System::nanoTime);

@@ -61,7 +61,7 @@ class FairShareQueuesTest {
     crowd("acme", 3);
     assertThat(shares.removeExpired(it -> !it.equals("acme 2")))
         .containsExactly("acme 0", "acme 1");
-    assertThat(shares.releaseAll()).containsExactly("acme 2");
+    assertThat(shares.distribute(1_000)).containsExactly("acme 2");
   }
 
   @Test

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.http.core.ProblemException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -18,14 +20,29 @@ import org.junit.jupiter.api.Test;
 
 class ModelOverloadTest {
   private final AtomicLong nanos = new AtomicLong();
+  private final Queue<Runnable> markers = new ArrayDeque<>();
   private Duration journalDelay = Duration.ZERO;
   private final AdmissionController admission =
       new AdmissionController(
           AdmissionSettings.from(ConfigFactory.load().getConfig("signalbox.http.admission")),
           Runnable::run,
+          markers::add,
           () -> journalDelay,
           () -> false,
           nanos::get);
+
+  @Test
+  void aBurstStartsAsFastAsTheThreadsWorkItOff() {
+    int burst = 10;
+    int round = AdmissionController.CALLS_PER_ROUND;
+    List<CompletableFuture<?>> calls = send("search", burst + round + 1);
+    assertThat(calls).filteredOn(Future::isDone).hasSize(burst);
+    markers.remove().run();
+    assertThat(calls).filteredOn(Future::isDone).hasSize(burst + round);
+    markers.remove().run();
+    assertThat(calls).allMatch(it -> it.state() == Future.State.SUCCESS);
+    assertThat(markers).isEmpty();
+  }
 
   @Test
   void aFloodIsAnsweredWithinASecondAndAnotherTeamDoesNotWait() {
@@ -38,6 +55,16 @@ class ModelOverloadTest {
     assertThat(flood.subList(0, 3_300))
         .allMatch(Future::isDone)
         .anyMatch(CompletableFuture::isCompletedExceptionally);
+  }
+
+  @Test
+  void theExcessOfALastingFloodIsRefusedAtOnce() {
+    int limit = 2 * AdmissionController.CALLS_PER_ROUND;
+    assertThat(send("flood", 500).getLast()).isNotDone();
+    for (int tenth = 0; tenth < 5; tenth++) {
+      passATenthOfASecond(Duration.ZERO);
+    }
+    assertThat(send("flood", limit + 1).getLast()).isCompletedExceptionally();
   }
 
   @Test
@@ -80,9 +107,8 @@ class ModelOverloadTest {
   private List<CompletableFuture<?>> send(String team, int calls) {
     return Stream.<CompletableFuture<?>>generate(
             () ->
-                admission
-                    .admit(new AdmissionParty("acme", team), AdmissionController.Kind.MODEL_CALL)
-                    .toCompletableFuture())
+                CompletableFuture.completedFuture(new AdmissionParty("acme", team))
+                    .thenCompose(it -> admission.admit(it, AdmissionController.Kind.MODEL_CALL)))
         .limit(calls)
         .toList();
   }
