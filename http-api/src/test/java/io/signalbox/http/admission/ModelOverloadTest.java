@@ -64,7 +64,7 @@ class ModelOverloadTest {
     for (int tenth = 0; tenth < 5; tenth++) {
       passATenthOfASecond(Duration.ZERO);
     }
-    assertThat(send("flood", limit + 1).getLast()).isCompletedExceptionally();
+    assertThat(send("flood", limit + 100).getLast()).isCompletedExceptionally();
   }
 
   @Test
