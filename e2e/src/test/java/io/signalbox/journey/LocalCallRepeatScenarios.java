@@ -70,9 +70,12 @@ record LocalCallRepeatScenarios(Client client, RecordingService provider) {
         assertThat(it.body().contains(padding)).isTrue();
       }
     }
-    JsonNode replay = client.post("/v1/policies/replay", "{policies: []}").expect(200).json();
+    JsonNode replay =
+        Eventually.get(
+            "the runs are listed, and the replay names a shortened call",
+            () -> client.post("/v1/policies/replay", "{policies: []}").expect(200).json(),
+            it -> it.path("skippedCalls").findValuesAsText("omitted").contains("shortened"));
     assertThat(replay.path("complete").asBoolean()).isFalse();
-    assertThat(replay.path("skippedCalls").findValuesAsText("omitted")).contains("shortened");
   }
 
   void sendOnlyTheJudgedValueOfARepeatedKey() throws Exception {
