@@ -215,12 +215,9 @@ class LoggedCallJourney {
     client.post("/v1/audit/erasures", "{reason: asked, runs: ['" + call + "']}").expect(200);
     String run = ask(client, "greet", "Idempotency-Key", "after the erasure");
 
-    var events =
-        Eventually.get(
-            "the sink has the later run",
-            () -> MODEL.outside().received("/sink"),
-            it -> it.toString().contains(run));
-    assertThat(events).filteredOn(it -> it.body().contains(call)).hasSize(1);
+    RecordingService sink = MODEL.outside();
+    Eventually.get("the run", () -> sink.received("/sink").toString(), it -> it.contains(run));
+    assertThat(sink.received("/sink")).filteredOn(it -> it.body().contains(call)).hasSize(1);
   }
 
   @Test

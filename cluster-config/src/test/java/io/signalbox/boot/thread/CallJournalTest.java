@@ -3,69 +3,33 @@ package io.signalbox.boot.thread;
 import static io.signalbox.boot.thread.CallJournalFixture.COST;
 import static io.signalbox.boot.thread.CallJournalFixture.ESTIMATE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.common.io.MoreFiles;
 import com.google.common.reflect.Reflection;
-import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.thread.CallJournalFixture.Call;
-import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.calllog.LoggedCall;
 import io.signalbox.protocol.llm.TokenUsage;
-import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.support.concurrent.Blocking;
-import io.signalbox.runtime.calllog.CallLogSettings;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.thread.CallLogBarrier;
 import io.signalbox.runtime.thread.PostgresThreadStore;
 import io.signalbox.runtime.thread.ThreadErasure;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
-class CallJournalTest {
-  @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
-  @TempDir static Path folder;
-  private static final Duration LONG = Duration.ofMinutes(1);
-
-  private final ThreadFixture threads;
-  private final Path spool;
-  private final List<CallJournalFixture> nodes = new ArrayList<>();
-  private final CallJournalFixture node;
-
-  CallJournalTest() throws IOException {
-    threads = new ThreadFixture(DATABASE.database(), folder);
-    spool = folder.resolve(threads.tenant);
-    sql("truncate call_writer, call_stage, call_open");
-    node = startNode(1 << 20, LONG, LONG);
-  }
-
-  @AfterEach
-  void stopNodes() {
-    nodes.forEach(CallJournalFixture::close);
-  }
+class CallJournalTest extends CallJournalHarness {
+  CallJournalTest() throws IOException {}
 
   @Test
   void aCallIsReadableInFlightAndWithItsContentAtAnotherNodeOnceItHasEnded() {
@@ -162,78 +126,6 @@ class CallJournalTest {
   }
 
   @Test
-  void aPaidReplyWaitsForTheDatabaseWhileOtherCallsContinue() {
-    Call waiting = node.open(false, "waits").start();
-    node.setAway(true);
-    CompletableFuture<Call> reply = Blocking.runOnVirtualThread(waiting::end);
-    await(() -> Files.exists(spoolFile()));
-    node.open(true, "continues").start().end();
-    assertThat(reply).isNotDone();
-
-    node.setAway(false);
-
-    reply.join();
-    await(() -> !Files.exists(spoolFile()));
-    assertCounted(2, 2 * COST);
-  }
-
-  @Test
-  @Tag("long")
-  void aPaidReplyIsReleasedFromTheSpoolAfterTheLongestWait() {
-    node.close();
-    CallJournalFixture hasty = startNode(0, LONG, Duration.ofSeconds(8));
-    Call sent = hasty.open(false, "sent").start();
-    hasty.setAway(true);
-
-    sent.end();
-
-    hasty.setAway(false);
-    await(() -> !Files.exists(spool.resolve(hasty.id + ".spool")));
-    assertCounted(1, COST);
-  }
-
-  @Test
-  void aSpoolWithATornEndIsImportedOnceHoweverOftenItIsFound() throws IOException {
-    node.setAway(true);
-    Call call = node.open(true, "confidential").start().end();
-    node.close();
-    byte[] bytes = Files.readAllBytes(spoolFile());
-    assertThat(new String(bytes, StandardCharsets.ISO_8859_1))
-        .doesNotContain("confidential", "master");
-
-    for (int torn : List.of(9, 0)) {
-      Files.write(spoolFile(), bytes);
-      Files.write(spoolFile(), Arrays.copyOf(bytes, torn), StandardOpenOption.APPEND);
-      startNode(0, LONG, LONG);
-      await(() -> !Files.exists(spoolFile()));
-      sql(
-          "update call_writer set seen_at = '2000-01-01'; update call_stage set staged_at = '2000-01-01'");
-      await(() -> threads.number("select count(*) from call_stage") == 0);
-      assertCounted(1, COST);
-    }
-    assertThat(threads.load(call.stored()).orElseThrow()).contains("confidential");
-    assertThat(MoreFiles.listFiles(spool)).containsExactly(spool.resolve("spool.key"));
-  }
-
-  @Test
-  void aSpoolWithoutItsKeyIsKeptAndHoldsUpNoOther() throws IOException {
-    node.setAway(true);
-    node.open(true, "other key").end();
-    node.close();
-    Files.delete(spool.resolve("spool.key"));
-    CallJournalFixture next = startNode(1 << 20, LONG, LONG);
-    next.setAway(true);
-    next.open(true, "same key").end();
-    next.close();
-
-    startNode(0, LONG, LONG);
-
-    await(() -> !Files.exists(spool.resolve(next.id + ".spool")));
-    assertCounted(1, COST);
-    assertThat(spoolFile()).exists();
-  }
-
-  @Test
   void anEntryWithoutItsMasterKeyHoldsUpNoHandOverAndNoReaderForEver() {
     node.mayApply = false;
     node.open(false, "unknown key").end();
@@ -247,21 +139,6 @@ class CallJournalTest {
     assertThat(threads.number("select count(*) from call_stage")).isOne();
 
     sql("update call_writer set seen_at = '2000-01-01'");
-    assertCounted(1, COST);
-  }
-
-  @Test
-  void aFullSpoolTakesNoNewCallButStillTakesAPaidReply() {
-    node.close();
-    CallJournalFixture small = startNode(1, LONG, Duration.ofMillis(1));
-    small.setAway(true);
-    Call sent = small.open(true, "sent").start();
-
-    assertThatThrownBy(small.open(true, "refused")::start).matches(DatabaseOutage::isUnavailable);
-    sent.end();
-
-    small.setAway(false);
-    await(() -> !Files.exists(spool.resolve(small.id + ".spool")));
     assertCounted(1, COST);
   }
 
@@ -329,61 +206,5 @@ class CallJournalTest {
 
     assertThat(threads.number("select count(*) from model_call where tenant = ?", threads.tenant))
         .isOne();
-  }
-
-  private CallJournalFixture startNode(long maxSpoolBytes, Duration lostAfter, Duration maxWait) {
-    nodes.add(
-        new CallJournalFixture(
-            threads, new CallLogSettings(spool, maxSpoolBytes, lostAfter), maxWait));
-    return nodes.getLast();
-  }
-
-  private Path spoolFile() {
-    return spool.resolve(node.id + ".spool");
-  }
-
-  private void sql(String statement) {
-    threads.database.callOrRefuse(it -> Sql.update(it, statement));
-  }
-
-  /** Verifies the audit log, and returns the actions that its search shows for the call. */
-  private List<String> verifiedActions(Call call) {
-    AuditArchive audit = node.audit();
-    assertThat(node.violations()).isEmpty();
-    var search =
-        new AuditArchive.Search(
-            threads.tenant,
-            false,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.of(call.facts().run().id()),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            10);
-    return Blocking.await(audit.search(search)).findValuesAsText("action");
-  }
-
-  private void assertCounted(long calls, long cost) {
-    CallLogBarrier.await(threads.database);
-    assertThat(threads.number("select count(*) from model_call where tenant = ?", threads.tenant))
-        .isEqualTo(calls);
-    for (String table : List.of("model_call", "model_usage", "budget_share_usage")) {
-      assertThat(
-              threads.number(
-                  "select sum(cost_micros) from " + table + " where tenant = ?", threads.tenant))
-          .as(table)
-          .isEqualTo(cost);
-    }
-  }
-
-  private static void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + LONG.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - deadline).as("the time beyond the deadline").isNegative();
-      Blocking.pause(Duration.ofMillis(10));
-    }
   }
 }
