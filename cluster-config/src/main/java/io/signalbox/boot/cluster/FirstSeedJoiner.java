@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Joins the first seed to its cluster. Pekko lets that node found a cluster whenever the others are
- * slow to answer. Here it may do so only if the database shows that none of them is working.
+ * slow to answer. Here it may do so only if the database shows that none of them is in a cluster.
  *
  * @param seeds all seeds, beginning with this node
  */
@@ -33,7 +33,7 @@ record FirstSeedJoiner(List<Address> seeds, NodeRegistry.ConnectionSource databa
   private static final String SELECT_WORKING =
       """
       select distinct address from cluster_node
-      where admitted and address <> ? and seen_at > now() - interval '15 s' and node_holds(id)
+      where joined and address <> ? and seen_at > now() - interval '15 s' and node_holds(id)
         and exists (select 1 from cluster_node where admitted and address = any (?))
       order by address
       """;

@@ -49,7 +49,7 @@ public final class NodeRegistry implements AutoCloseable {
       group by incarnation having not bool_or(node_holds(id))
       """;
   private static final String HEARTBEAT =
-      "update cluster_node set seen_at = now(), admitted = true where id = ?";
+      "update cluster_node set seen_at = now(), admitted = true, joined = ? where id = ?";
   private static final String DELETE_STALE =
       "delete from cluster_node where seen_at < now() - interval '1 day'";
 
@@ -164,7 +164,7 @@ public final class NodeRegistry implements AutoCloseable {
       }
       RetryPause.of(POLL_INTERVAL);
     }
-    heartbeat();
+    heartbeat(members.get());
   }
 
   /**
@@ -221,8 +221,8 @@ public final class NodeRegistry implements AutoCloseable {
         Sql.query(connection, SELECT_TERMINATED, row -> row.getString("incarnation"), nodes));
   }
 
-  private void heartbeat() throws SQLException {
-    Sql.update(entry.connection(), HEARTBEAT, entry.id());
+  private void heartbeat(Set<String> members) throws SQLException {
+    Sql.update(entry.connection(), HEARTBEAT, !members.isEmpty(), entry.id());
   }
 
   /** Keeps the entry alive, and registers again after a database outage. */
@@ -236,7 +236,7 @@ public final class NodeRegistry implements AutoCloseable {
           entry.connection().close();
           entry = insertEntry(connections, node);
         }
-        heartbeat();
+        heartbeat(members.get());
         if (!isInWrongCluster(peers(), members.get())) {
           lastUnifiedAt = System.nanoTime();
         } else if (System.nanoTime() - lastUnifiedAt > splitTimeout.toNanos()) {

@@ -121,6 +121,9 @@ class NodeRegistryTest {
             () ->
                 DriverManager.getConnection(DATABASE.url(), DATABASE.user(), DATABASE.password()));
     assertThat(joiner.findContacts()).isEqualTo(seeds);
+    try (var _ = enter(other.toString())) {
+      assertThat(joiner.findContacts()).as("the other node waits for this one").isEqualTo(seeds);
+    }
     try (var _ = enter(other.toString(), other.toString())) {
       assertThat(joiner.findContacts()).containsExactly(other);
     }
