@@ -1,5 +1,8 @@
 package io.signalbox.boot.telemetry;
 
+import scala.jdk.javaapi.CollectionConverters;
+import scala.collection.immutable.Seq;
+import java.util.List;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import java.util.UUID;
@@ -43,11 +46,36 @@ public final class MetricsSetup {
 
   /** Returns a reporter that also exports renamed metrics under their old names. */
   static PrometheusReporter prometheus(Config config) {
+    Config withoutServer = config.withValue("kamon.prometheus.start-embedded-http-server", ConfigValueFactory.fromAnyRef(false));
     return new PrometheusReporter("kamon.prometheus", config) {
+      private volatile String gauges = "";
+
+      /** A reporter never forgets a gauge, such as a deleted budget's, so a new one writes them. */
       @Override
       public void reportPeriodSnapshot(PeriodSnapshot snapshot) {
-        super.reportPeriodSnapshot(MetricAliases.withOldNames(snapshot));
+        PeriodSnapshot all = MetricAliases.withOldNames(snapshot);
+        PeriodSnapshot empty =
+            new PeriodSnapshot(all.from(), all.to(), none(), none(), none(), none(), none());
+        PrometheusReporter current = new PrometheusReporter("kamon.prometheus", withoutServer);
+        current.reportPeriodSnapshot(withGauges(empty, all));
+        gauges = current.scrapeData();
+        super.reportPeriodSnapshot(withGauges(all, empty));
+      }
+
+      @Override
+      public String scrapeData() {
+        return super.scrapeData() + gauges;
       }
     };
+  }
+
+  /** Returns a snapshot with the gauges of another. */
+  static PeriodSnapshot withGauges(PeriodSnapshot it, PeriodSnapshot other) {
+    return new PeriodSnapshot(
+        it.from(), it.to(), it.counters(), other.gauges(), it.histograms(), it.timers(), it.rangeSamplers());
+  }
+
+  private static <T> Seq<T> none() {
+    return CollectionConverters.asScala(List.<T>of()).toSeq();
   }
 }

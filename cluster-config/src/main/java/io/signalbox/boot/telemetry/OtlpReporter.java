@@ -39,7 +39,7 @@ final class OtlpReporter implements CombinedReporter {
   @Override
   public void reportPeriodSnapshot(PeriodSnapshot snapshot) {
     var _ = total.add(snapshot);
-    send("/v1/metrics", OtlpJson.metrics(total.peek()));
+    send("/v1/metrics", OtlpJson.metrics(MetricsSetup.withGauges(total.peek(), snapshot)));
   }
 
   @Override

@@ -39,6 +39,15 @@ class MetricAliasesTest {
   }
 
   @Test
+  void aRemovedGaugeDisappearsUnderBothNamesWhileCountersStay() {
+    PrometheusReporter reporter = MetricsSetup.prometheus(ConfigFactory.defaultReference());
+    reporter.reportPeriodSnapshot(snapshot());
+    reporter.reportPeriodSnapshot(
+        new MetricRegistry(ConfigFactory.defaultReference(), Kamon.clock()).snapshot(true));
+    assertThat(reporter.scrapeData()).contains("signalbox_tool_calls_total{").doesNotContain("signalbox_files_");
+  }
+
+  @Test
   void otlpHasEveryDataPointUnderBothNames() {
     JsonNode metrics = OtlpJson.metrics(snapshot()).findPath("metrics");
     assertThat(metrics).hasSize(2 * RENAMED.size());
