@@ -51,7 +51,7 @@ export function UsageReport({ rows, period, interval, filters, dimension, metric
         <div><dt>Failed calls</dt><dd>{totals.failed.toLocaleString('en')}</dd></div>
       </dl>
       {totals.unpriced > 0 && (
-        <Notice>The cost leaves out {countOf(totals.unpriced, 'call')} without a price. Group by model to see which models need a price on the page Providers.</Notice>
+        <Notice>The cost leaves out {countOf(totals.unpriced, 'call')} without a price or lost with a node. Group by model to see which models need a price on the page Providers.</Notice>
       )}
       <Card title={`${label} by ${interval}`}>
         <Suspense fallback={<div className={css.chart} />}><DailyChart days={days} series={series} metric={metric} /></Suspense>

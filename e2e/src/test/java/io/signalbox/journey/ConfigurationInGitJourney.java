@@ -244,6 +244,8 @@ class ConfigurationInGitJourney {
             .propertyStream()
             .filter(it -> it.getValue().has("put") && it.getKey().startsWith("/v1/"))
             .filter(it -> !it.getKey().startsWith("/v1/owners/")) // A definition holds its owner.
+            // Retention deletes data, so applying a folder must not change it.
+            .filter(it -> !it.getKey().equals("/v1/audit/retention"))
             .map(it -> it.getKey().replaceAll("/\\{.*", ""))
             .toList();
     assertThat(kinds.findValuesAsText("path")).as("the paths in KindAdapters").containsAll(storing);

@@ -102,7 +102,7 @@ final class TranscriptFormatter {
   static String cost(JsonNode call) {
     return call.has("costMicros")
         ? DisplayFormat.dollars(call.path("costMicros").asLong())
-        : "no price";
+        : call.path("status").asInt(200) == 200 ? "no price" : "unknown";
   }
 
   /** The text is indented, so that it cannot pass for the heading of another message. */

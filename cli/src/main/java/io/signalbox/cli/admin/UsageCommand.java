@@ -77,7 +77,7 @@ public final class UsageCommand extends AdminCommand {
     if (unpriced > 0) {
       out.println(
           AnsiStyle.YELLOW.apply(
-              "Calls without a price, which the cost leaves out: "
+              "Calls without a price or lost with their node, which the cost leaves out: "
                   + DisplayFormat.count(unpriced)));
     }
   }

@@ -1,10 +1,8 @@
 package io.signalbox.boot.telemetry;
 
-import scala.jdk.javaapi.CollectionConverters;
-import scala.collection.immutable.Seq;
-import java.util.List;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -12,6 +10,8 @@ import kamon.Kamon;
 import kamon.metric.PeriodSnapshot;
 import kamon.module.MetricReporter;
 import kamon.prometheus.PrometheusReporter;
+import scala.collection.immutable.Seq;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Starts metrics collection. All metrics are recorded by explicit calls, without bytecode
@@ -46,7 +46,9 @@ public final class MetricsSetup {
 
   /** Returns a reporter that also exports renamed metrics under their old names. */
   static PrometheusReporter prometheus(Config config) {
-    Config withoutServer = config.withValue("kamon.prometheus.start-embedded-http-server", ConfigValueFactory.fromAnyRef(false));
+    Config withoutServer =
+        config.withValue(
+            "kamon.prometheus.start-embedded-http-server", ConfigValueFactory.fromAnyRef(false));
     return new PrometheusReporter("kamon.prometheus", config) {
       private volatile String gauges = "";
 
@@ -72,7 +74,13 @@ public final class MetricsSetup {
   /** Returns a snapshot with the gauges of another. */
   static PeriodSnapshot withGauges(PeriodSnapshot it, PeriodSnapshot other) {
     return new PeriodSnapshot(
-        it.from(), it.to(), it.counters(), other.gauges(), it.histograms(), it.timers(), it.rangeSamplers());
+        it.from(),
+        it.to(),
+        it.counters(),
+        other.gauges(),
+        it.histograms(),
+        it.timers(),
+        it.rangeSamplers());
   }
 
   private static <T> Seq<T> none() {

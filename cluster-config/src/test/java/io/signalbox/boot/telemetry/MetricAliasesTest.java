@@ -44,7 +44,9 @@ class MetricAliasesTest {
     reporter.reportPeriodSnapshot(snapshot());
     reporter.reportPeriodSnapshot(
         new MetricRegistry(ConfigFactory.defaultReference(), Kamon.clock()).snapshot(true));
-    assertThat(reporter.scrapeData()).contains("signalbox_tool_calls_total{").doesNotContain("signalbox_files_");
+    assertThat(reporter.scrapeData())
+        .contains("signalbox_tool_calls_total{")
+        .doesNotContain("signalbox_files_");
   }
 
   @Test

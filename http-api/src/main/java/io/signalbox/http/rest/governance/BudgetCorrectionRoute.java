@@ -91,7 +91,7 @@ record BudgetCorrectionRoute(ModuleClients modules) {
         .orElseThrow(
             () ->
                 ProblemException.notFound(
-                        "There is no budget with this name that has a counter with this value in its current period. The budget's usage lists its values.")
+                        "There is no budget with this name that has a counter with this value in its current period. GET /v1/budgets/NAME lists its values, such as user:NAME for a member.")
                     .withCode(ErrorCode.forMissing("budget")));
   }
 }
