@@ -3,6 +3,7 @@ package io.signalbox.boot.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.util.List;
 import kamon.Kamon;
@@ -15,6 +16,10 @@ import scala.Option;
 
 class MetricAliasesTest {
   private record Renamed(String oldName, String name) {}
+
+  private static final Config WITHOUT_SERVER =
+      ConfigFactory.parseString("kamon.prometheus.start-embedded-http-server = no")
+          .withFallback(ConfigFactory.defaultReference());
 
   private static final List<Renamed> RENAMED =
       List.of(
@@ -29,7 +34,7 @@ class MetricAliasesTest {
 
   @Test
   void prometheusHasEverySampleUnderBothNames() {
-    PrometheusReporter reporter = MetricsSetup.prometheus(ConfigFactory.defaultReference());
+    PrometheusReporter reporter = MetricsSetup.prometheus(WITHOUT_SERVER);
     reporter.reportPeriodSnapshot(snapshot());
     String text = reporter.scrapeData();
     assertThat(text).contains("signalbox_jvm_heap_most_bytes{", "signalbox_hands_calls_total{");
@@ -40,7 +45,7 @@ class MetricAliasesTest {
 
   @Test
   void aRemovedGaugeDisappearsUnderBothNamesWhileCountersStay() {
-    PrometheusReporter reporter = MetricsSetup.prometheus(ConfigFactory.defaultReference());
+    PrometheusReporter reporter = MetricsSetup.prometheus(WITHOUT_SERVER);
     reporter.reportPeriodSnapshot(snapshot());
     reporter.reportPeriodSnapshot(
         new MetricRegistry(ConfigFactory.defaultReference(), Kamon.clock()).snapshot(true));
