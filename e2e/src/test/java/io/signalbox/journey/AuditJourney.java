@@ -133,17 +133,12 @@ class AuditJourney {
     }
     JsonNode refused =
         Eventually.get(
-                "the flood is told as one",
-                () -> client.get("/v1/audit?action=audit.get").expect(200).json().path("items"),
-                items -> items.size() >= 2)
-            .deepCopy();
-    long count = 0;
-    for (JsonNode item : refused) {
-      assertThat(item.path("result").asText()).isEqualTo("refused");
-      count += item.path("detail").path("count").asLong();
-    }
+            "the flood is counted",
+            () -> found(2, "action=audit.get"),
+            items ->
+                items.valueStream().mapToLong(it -> it.at("/detail/count").asLong()).sum() > 10);
+    assertThat(refused).map(it -> it.path("result").asText()).containsOnly("refused");
     assertThat(refused.size()).isLessThan(10);
-    assertThat(count).isGreaterThan(10);
   }
 
   @Test
@@ -295,8 +290,8 @@ class AuditJourney {
         "it goes once the hold is released",
         () -> client.get("/v1/runs/" + kept).status(),
         status -> status == 404);
-    assertThat(found("run=" + gone).get(0).path("action").asText()).isEqualTo("run.deleted");
     exported("");
+    assertThat(found("run=" + gone).get(0).path("action").asText()).isEqualTo("run.deleted");
     JsonNode verdict = verify();
     assertThat(verdict.path("valid").asBoolean()).as(verdict.toString()).isTrue();
   }

@@ -121,6 +121,7 @@ class ErasureJourney {
             .expect(200);
     String thread = reply.header("Signalbox-Thread");
     String run = reply.header("Signalbox-Run");
+    client.get("/v1/threads/" + thread).expect(200); // This waits until the thread is stored.
     assertThat(DatabaseDump.everything(GATEWAY.database()))
         .hasEntrySatisfying("content_key", it -> assertThat(it).contains("thread|"));
     JsonNode erased = erase("thread: '" + thread + "'").path("erased");

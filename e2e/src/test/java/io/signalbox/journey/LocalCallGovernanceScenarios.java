@@ -28,12 +28,17 @@ record LocalCallGovernanceScenarios(Client client) {
     assertThat(audited)
         .map(it -> it.path("target").asText() + " " + it.path("result").asText())
         .contains("look done", "wipe refused");
-    assertThat(
-            client
-                .get("/v1/audit?action=tool.allow&target=push")
-                .json()
-                .findValuesAsText("verdict"))
-        .containsOnly("held");
+    // The call log can be ahead of the views, which have the earlier calls that were held.
+    List<String> verdicts =
+        Eventually.get(
+            "the held calls are audited",
+            () ->
+                client
+                    .get("/v1/audit?action=tool.allow&target=push")
+                    .json()
+                    .findValuesAsText("verdict"),
+            it -> !it.isEmpty());
+    assertThat(verdicts).containsOnly("held");
     assertThat(local(Json.tree(client.history(run)), "/data"))
         .map(it -> it.path("type").asText())
         .startsWith("tool.reported", "tool.refused");
@@ -43,7 +48,11 @@ record LocalCallGovernanceScenarios(Client client) {
         .containsExactly("reported", "refused");
 
     String draft = "{policies: [{name: local-calls, rules: [{effect: deny, localTools: [push]}]}]}";
-    JsonNode replay = client.post("/v1/policies/replay", draft).expect(200).json();
+    JsonNode replay =
+        Eventually.get(
+            "the replay finds a held call",
+            () -> client.post("/v1/policies/replay", draft).expect(200).json(),
+            it -> it.path("changed").findValuesAsText("tool").contains("push"));
     assertThat(local(replay.path("changed"), ""))
         .map(
             it ->

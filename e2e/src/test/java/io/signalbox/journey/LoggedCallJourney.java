@@ -92,12 +92,7 @@ class LoggedCallJourney {
       var asCall = threads.submit(() -> client.post(CHAT, request("wait")));
       try {
         sent.await();
-        List<String> ids =
-            Eventually.get(
-                "both are listed",
-                () ->
-                    client.get("/v1/runs?hidden=true&status=running").json().findValuesAsText("id"),
-                it -> it.size() == 2);
+        List<String> ids = Eventually.get("both are listed", this::running, it -> it.size() == 2);
         assertAlike(ids.getFirst(), ids.getLast());
         assertThat(isVerified()).isTrue();
         for (String id : ids) {
@@ -224,22 +219,17 @@ class LoggedCallJourney {
   void reportsAndSinksHaveTheCall() throws Exception {
     String call = ask(client.keyFor("user:reported", "admin"), "greet");
 
-    Eventually.get(
-        "the sink has it",
-        () -> MODEL.outside().received("/sink").toString(),
-        it -> it.contains(call));
+    RecordingService sink = MODEL.outside();
+    Eventually.get("the event", () -> sink.received("/sink").toString(), it -> it.contains(call));
+    // The login reaches the audit log separately, and must not arrive between the two counts.
+    String login = "/v1/audit?action=login&actor=user:reported";
+    Eventually.get("the login", () -> client.get(login).json().path("items"), it -> !it.isEmpty());
     assertThat(client.get("/v1/audit/report").expect(200).json().path("actors"))
         .filteredOn(it -> it.path("actor").asText().equals("user:reported"))
         .map(it -> it.path("count").asInt())
         .containsExactly(client.get("/v1/audit?actor=user:reported").json().path("items").size());
-    assertThat(
-            client
-                .get("/v1/audit/export?actor=user:reported&target=openai/m")
-                .expect(200)
-                .response()
-                .body())
-        .contains(call)
-        .hasLineCount(1);
+    String export = "/v1/audit/export?actor=user:reported&target=openai/m";
+    assertThat(client.get(export).expect(200).response().body()).contains(call).hasLineCount(1);
   }
 
   @ParameterizedTest
@@ -299,6 +289,17 @@ class LoggedCallJourney {
 
   private JsonNode erase(String id) throws Exception {
     return client.post("/v1/audit/erasures", "{runs: [%s], reason: Asked.}".formatted(id)).json();
+  }
+
+  /** Returns nothing while the list still shows an earlier test's ended run as running. */
+  private List<String> running() throws Exception {
+    var ids = client.get("/v1/runs?hidden=true&status=running").json().findValuesAsText("id");
+    for (String id : ids) {
+      if (!client.get("/v1/runs/" + id).json().path("status").asText().equals("running")) {
+        return List.of();
+      }
+    }
+    return ids;
   }
 
   private List<String> actions(String id) throws Exception {

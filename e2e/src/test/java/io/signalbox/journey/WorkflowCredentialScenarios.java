@@ -123,7 +123,15 @@ record WorkflowCredentialScenarios(LiveGateway gateway) {
         () -> admin().get("/v1/audit?run=spread").response().body(),
         it -> it.contains("run.faulted"));
     String child =
-        admin().get("/v1/runs?workflow=inner&hidden=true").json().at("/items/0/id").asText();
+        Eventually.get(
+            "the child is listed",
+            () ->
+                admin()
+                    .get("/v1/runs?workflow=inner&hidden=true")
+                    .json()
+                    .at("/items/0/id")
+                    .asText(),
+            it -> !it.isEmpty());
     admin().send("DELETE", "/v1/workflows/closed/spread/1.0.0", "").expect(204);
     assertMasked(
         reader,
