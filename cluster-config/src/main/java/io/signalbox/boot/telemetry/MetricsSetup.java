@@ -52,7 +52,7 @@ public final class MetricsSetup {
     return new PrometheusReporter("kamon.prometheus", config) {
       private volatile String gauges = "";
 
-      /** A reporter never forgets a gauge, such as a deleted budget's, so a new one writes them. */
+      // A reporter never forgets a gauge, such as a deleted budget's, so a new one writes them.
       @Override
       public void reportPeriodSnapshot(PeriodSnapshot snapshot) {
         PeriodSnapshot all = MetricAliases.withOldNames(snapshot);
