@@ -44,7 +44,7 @@ public final class RequestOwner {
         .rawQueryString()
         .filter(it -> it.contains(END_USER_PARAMETER))
         .flatMap(_ -> request.getUri().query().get(END_USER_PARAMETER))
-        .filter(it -> !it.isEmpty())
+        .filter(it -> !it.isEmpty() && !namesAnothersSession(request, principal))
         .map(it -> forEndUser(named, it))
         .orElse(named);
   }
@@ -61,6 +61,12 @@ public final class RequestOwner {
                     .map(HttpHeader::value)
                     .filter(membership.teams()::contains))
         .or(membership::payingTeam);
+  }
+
+  /** There the parameter completes the owner's name, and the caller acts for itself. */
+  private static boolean namesAnothersSession(HttpRequest request, Principal principal) {
+    return request.getUri().path().startsWith("/v1/agents/")
+        && request.getUri().query().get("owner").filter(it -> !it.equals(principal.id())).isPresent();
   }
 
   static Principal forEndUser(Principal principal, String name) {
