@@ -66,7 +66,12 @@ public final class RequestOwner {
   /** There the parameter completes the owner's name, and the caller acts for itself. */
   private static boolean namesAnothersSession(HttpRequest request, Principal principal) {
     return request.getUri().path().startsWith("/v1/agents/")
-        && request.getUri().query().get("owner").filter(it -> !it.equals(principal.id())).isPresent();
+        && request
+            .getUri()
+            .query()
+            .get("owner")
+            .filter(it -> !it.equals(principal.id()))
+            .isPresent();
   }
 
   static Principal forEndUser(Principal principal, String name) {

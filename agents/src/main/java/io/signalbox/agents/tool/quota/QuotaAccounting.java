@@ -163,7 +163,8 @@ public final class QuotaAccounting implements QuotaPrefetcher, CallBudget, Quota
     boolean recalled = false;
     while (clock.instant().isBefore(deadline)) {
       try {
-        QuotaReply reply = attempt.make(recalled).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        long leftMillis = Duration.between(clock.instant(), deadline).toMillis();
+        QuotaReply reply = attempt.make(recalled).get(leftMillis, TimeUnit.MILLISECONDS);
         switch (reply) {
           case QuotaReply.Granted _ -> {
             return Optional.empty();
@@ -187,7 +188,7 @@ public final class QuotaAccounting implements QuotaPrefetcher, CallBudget, Quota
               pause(SHORT_PAUSE);
             }
             ask(tenant, to -> new QuotaCommand.Recall(contested.counters(), to))
-                .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+                .get(leftMillis, TimeUnit.MILLISECONDS);
             recalled = true;
           }
           case QuotaReply.Done _,
