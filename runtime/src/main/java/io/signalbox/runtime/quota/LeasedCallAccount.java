@@ -1,5 +1,6 @@
 package io.signalbox.runtime.quota;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.QuotaAmounts;
@@ -32,6 +33,7 @@ final class LeasedCallAccount implements BudgetLeases.Account {
   private final Duration maxWait;
   private final InstantSource clock;
   private final Map<String, ShareCharge> charges = new LinkedHashMap<>();
+  private Optional<Outcome.Failed> unreachable = Optional.empty();
   private QuotaState privateCounters = QuotaState.EMPTY;
   private Optional<CompletableFuture<ShareReporter.Result>> reservation = Optional.empty();
 
@@ -50,9 +52,13 @@ final class LeasedCallAccount implements BudgetLeases.Account {
 
   @Override
   public Optional<Outcome.Failed> reserve(Bill bill, Instant until) {
+    // A call waits once, however many attempts its route makes.
     Optional<Outcome.Failed> failure =
-        requester.repeat(bill.tenant(), maxWait, recalled -> attempt(bill, until, recalled));
+        unreachable.isPresent()
+            ? unreachable.filter(_ -> !isGranted(attempt(bill, until, false)))
+            : requester.repeat(bill.tenant(), maxWait, recalled -> attempt(bill, until, recalled));
     if (failure.isPresent()) {
+      unreachable = failure.filter(it -> it.errorCode() == ErrorCode.UNAVAILABLE);
       release(bill, ShareReporter::cancel);
       return failure;
     }
@@ -64,6 +70,10 @@ final class LeasedCallAccount implements BudgetLeases.Account {
         .filter(it -> !it.shares().isEmpty())
         .ifPresent(it -> charges.put(bill.key(), it.charge(bill.estimate().orElse(bill.most()))));
     return Optional.empty();
+  }
+
+  private static boolean isGranted(CompletableFuture<QuotaReply> reply) {
+    return reply.isDone() && reply.join() instanceof QuotaReply.Granted;
   }
 
   private CompletableFuture<QuotaReply> attempt(Bill bill, Instant until, boolean recalled) {

@@ -82,6 +82,13 @@ final class NodeShares {
     return Optional.of(start(ids, bill, now));
   }
 
+  /** Returns whether the shares have room for the call's estimate, if not for its maximum. */
+  boolean fitsEstimate(List<ChargedCounter> counters, Bill bill) {
+    Bill smaller =
+        new Bill(bill.tenant(), bill.key(), bill.path(), bill.estimate().orElse(bill.most()));
+    return counters.stream().allMatch(it -> fits(it, smaller));
+  }
+
   private boolean fits(ChargedCounter counter, Bill bill) {
     Slot slot = slots.get(counter.id().text());
     if (slot == null || BudgetLimitChecker.checkPrice(counter.budget(), bill).isPresent()) {

@@ -1,6 +1,9 @@
 package io.signalbox.runtime.quota;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.quota.Bill;
+import io.signalbox.protocol.quota.LimitExceeded;
+import io.signalbox.protocol.quota.OnLimit;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaReply;
 import io.signalbox.protocol.quota.ShareReport;
@@ -31,6 +34,14 @@ final class ShareReporter {
   private static final int MAX_WAITING = 10_000;
   private static final int MAX_BILLS_PER_REPORT = 40;
   private static final QuotaReply BUSY = new QuotaReply.Busy(Duration.ofMillis(200));
+
+  private static final QuotaReply TOO_LARGE =
+      new QuotaReply.Refused(
+          new LimitExceeded("budget", OnLimit.FAIL),
+          "The call is too large for this node's share of a budget.",
+          Duration.ZERO,
+          ErrorCode.BUDGET_EXCEEDED.asField(),
+          Optional.of(true));
 
   /** The reply to an attempt, with its reservation if it was granted. */
   record Result(QuotaReply reply, Optional<NodeShares.Hold> hold) {
@@ -91,8 +102,15 @@ final class ShareReporter {
     Bill bill = waiter.request().bill();
     nodesInOutage.get().ifPresent(it -> shares.refillRates(waiter.counters(), it, clock.instant()));
     Optional<NodeShares.Hold> hold = shares.tryReserve(waiter.counters(), bill, clock.instant());
-    hold.ifPresent(it -> waiter.result().complete(Result.granted(bill, it)));
-    return hold.isPresent();
+    if (hold.isPresent()) {
+      waiter.result().complete(Result.granted(bill, hold.get()));
+    } else if (bill.needed().isPresent()
+        && nodesInOutage.get().isPresent()
+        && shares.fitsEstimate(waiter.counters(), bill)) {
+      // A bill with headroom is tried again with a lower output limit, which need not wait.
+      waiter.result().complete(new Result(TOO_LARGE, Optional.empty()));
+    }
+    return waiter.result().isDone();
   }
 
   synchronized void want(List<ChargedCounter> counters) {

@@ -88,6 +88,19 @@ class BudgetSharesTest {
   }
 
   @Test
+  void duringAnOutageACallThatCanShrinkDoesNotWaitForALargerShare() {
+    spend(node, "a", 0);
+    Bill large = cluster.bill("a", 12_000);
+    assertThat(cluster.ask(node, large.withHeadroom(4), false)).isNotDone();
+
+    cluster.isDatabaseAway = true;
+
+    assertThat(cluster.ask(node, large.withHeadroom(4), false).resultNow().reply())
+        .isInstanceOf(QuotaReply.Refused.class);
+    assertThat(cluster.ask(node, large, false)).isNotDone();
+  }
+
+  @Test
   void aRateLimitIsSplitDuringAnOutageAndLeavesNoDebt() {
     cluster.budgets =
         List.of(
