@@ -71,7 +71,7 @@ function Budgets() {
           { name: 'Name', wraps: true, show: (budget) => budget.name },
           { name: 'Scope', show: ({ scope }) => describeScope(scope) },
           { name: 'Limit', show: describeLimits },
-          { name: 'Left', show: (budget) => <>
+          { name: 'Balance', show: (budget) => <>
             <BudgetBalance name={budget.name!} />
             {mayCorrect && (budget.limits || budget.allowances) && <DialogButton button="Correct …"><BudgetCorrectionForm name={budget.name!} /></DialogButton>}
           </> },

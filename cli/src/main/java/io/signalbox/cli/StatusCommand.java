@@ -35,6 +35,12 @@ final class StatusCommand extends ServerCommand {
             "warning",
             "Separation is off, so members of different teams can read each other's content. See the effect of turning it on with `signalbox separation teams --dry-run`.");
       }
+      // A node whose model calls continue stays ready without its database.
+      for (JsonNode check : readIfAllowed(client, "/health/ready").path("checks")) {
+        if (check.path("name").asText().equals("database") && check.path("status").asText().equals("down")) {
+          status.put("warning", "The database is unavailable, so only model calls that may continue are served.");
+        }
+      }
     }
     if (isJsonOutput()) {
       printJson(status);
