@@ -37,8 +37,11 @@ final class StatusCommand extends ServerCommand {
       }
       // A node whose model calls continue stays ready without its database.
       for (JsonNode check : readIfAllowed(client, "/health/ready").path("checks")) {
-        if (check.path("name").asText().equals("database") && check.path("status").asText().equals("down")) {
-          status.put("warning", "The database is unavailable, so only model calls that may continue are served.");
+        if (check.path("name").asText().equals("database")
+            && check.path("status").asText().equals("down")) {
+          status.put(
+              "warning",
+              "The database is unavailable, so only model calls that may continue are served.");
         }
       }
     }

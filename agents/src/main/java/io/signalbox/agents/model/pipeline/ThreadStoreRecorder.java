@@ -7,6 +7,7 @@ import io.signalbox.protocol.thread.ThreadStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -25,7 +26,8 @@ public record ThreadStoreRecorder(ThreadStore threads, BooleanSupplier isDatabas
 
   @Override
   public void ended(List<ModelCallRecord> attempts, Optional<ThreadStore.Response> response) {
-    CompletionStage<?> committed = threads.record(attempts, response);
+    CompletionStage<?> committed =
+        CompletableFuture.completedStage(attempts).thenCompose(it -> threads.record(it, response));
     if (response.isPresent()) {
       Blocking.join(committed);
       return;
