@@ -68,7 +68,10 @@ class CircuitBreakerJourney {
           "the metric shows that it is open, or by then half open",
           () -> metric("signalbox_tool_circuit", "shaky"),
           it -> it >= 1);
-      assertThat(metric("signalbox_tool_refused_total", "shaky")).isEqualTo(1);
+      Eventually.get(
+          "the metric counts the refused call",
+          () -> metric("signalbox_tool_refused_total", "shaky"),
+          it -> it == 1);
       // the way that the gateway names is followed by a retry: it goes on once one call got through
       works.set(true);
       client.deploy(

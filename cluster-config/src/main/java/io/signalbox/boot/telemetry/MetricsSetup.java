@@ -50,7 +50,7 @@ public final class MetricsSetup {
         config.withValue(
             "kamon.prometheus.start-embedded-http-server", ConfigValueFactory.fromAnyRef(false));
     return new PrometheusReporter("kamon.prometheus", config) {
-      private volatile String gauges = "";
+      private volatile String text = super.scrapeData();
 
       // A reporter never forgets a gauge, such as a deleted budget's, so a new one writes them.
       @Override
@@ -60,13 +60,13 @@ public final class MetricsSetup {
             new PeriodSnapshot(all.from(), all.to(), none(), none(), none(), none(), none());
         PrometheusReporter current = new PrometheusReporter("kamon.prometheus", withoutServer);
         current.reportPeriodSnapshot(withGauges(empty, all));
-        gauges = current.scrapeData();
         super.reportPeriodSnapshot(withGauges(all, empty));
+        text = super.scrapeData() + current.scrapeData();
       }
 
       @Override
       public String scrapeData() {
-        return super.scrapeData() + gauges;
+        return text;
       }
     };
   }
