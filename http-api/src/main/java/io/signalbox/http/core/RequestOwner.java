@@ -5,6 +5,7 @@ import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.TeamNames;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
@@ -44,9 +45,23 @@ public final class RequestOwner {
         .rawQueryString()
         .filter(it -> it.contains(END_USER_PARAMETER))
         .flatMap(_ -> request.getUri().query().get(END_USER_PARAMETER))
-        .filter(it -> !it.isEmpty())
+        .filter(it -> !it.isEmpty() && !namesAnotherOwner(request, principal))
         .map(it -> forEndUser(named, it))
         .orElse(named);
+  }
+
+  /**
+   * For sessions and jobs, the parameter then completes the owner's name, and the caller acts for
+   * itself.
+   */
+  private static boolean namesAnotherOwner(HttpRequest request, Principal principal) {
+    return Stream.of("/v1/agents/", "/jobs/").anyMatch(request.getUri().path()::startsWith)
+        && request
+            .getUri()
+            .query()
+            .get("owner")
+            .filter(it -> !it.equals(principal.id()))
+            .isPresent();
   }
 
   static Principal forEndUser(Principal principal, String name) {

@@ -147,7 +147,7 @@ public record SessionLocator(SessionJournalReader journals) {
     if (call.query("owner").map(OwnedNames::parseKey).flatMap(Owner::endUser).isPresent()) {
       throw missing();
     }
-    Owner caller = call.caller().owner();
+    Owner caller = call.query("onBehalfOf").map(call::forEndUser).orElse(call).caller().owner();
     return call.query("owner")
         .filter(it -> !it.equals(caller.principal()))
         .map(it -> new Owner(it, TeamNames.of(it), caller.endUser()))
