@@ -130,6 +130,9 @@ final class NodeDatabase implements AutoCloseable {
     try (migrationPool) {
       SchemaMigrations.run(migrationPool, address);
     }
+    // After an outage, a pool pauses between its attempts for longer than a caller waits.
+    SchemaMigrations.awaitConnection(pool, address);
+    SchemaMigrations.awaitConnection(journalPool, address);
   }
 
   /** Fails if the stored content needs a master key that this configuration lacks. */

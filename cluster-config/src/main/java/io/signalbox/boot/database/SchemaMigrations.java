@@ -31,18 +31,7 @@ public final class SchemaMigrations {
    * @param pool a pool whose connections have no statement timeout
    */
   public static void run(DataSource pool, DatabaseAddress address) throws IOException {
-    long startedAt = System.nanoTime();
-    for (Optional<SQLException> failure = connectionFailure(pool);
-        failure.isPresent();
-        failure = connectionFailure(pool)) {
-      failIfPermanent(failure.get(), address);
-      log.warn(
-          "Still waiting for the database at {} after {} s: {}",
-          address,
-          Duration.ofNanos(System.nanoTime() - startedAt).toSeconds(),
-          failure.get().getMessage());
-      RetryPause.of(RETRY_INTERVAL);
-    }
+    awaitConnection(pool, address);
     try {
       FluentConfiguration settings = configure().dataSource(pool);
       address.schema().ifPresent(settings::schemas);
@@ -62,6 +51,22 @@ public final class SchemaMigrations {
           result.migrationsExecuted);
     } catch (FlywayException e) {
       throw new IOException("The database could not be migrated: " + e.getMessage() + advice(e), e);
+    }
+  }
+
+  /** Waits until the pool has a connection, and fails on an error that waiting cannot fix. */
+  public static void awaitConnection(DataSource pool, DatabaseAddress address) throws IOException {
+    long startedAt = System.nanoTime();
+    for (Optional<SQLException> failure = connectionFailure(pool);
+        failure.isPresent();
+        failure = connectionFailure(pool)) {
+      failIfPermanent(failure.get(), address);
+      log.warn(
+          "Still waiting for the database at {} after {} s: {}",
+          address,
+          Duration.ofNanos(System.nanoTime() - startedAt).toSeconds(),
+          failure.get().getMessage());
+      RetryPause.of(RETRY_INTERVAL);
     }
   }
 
