@@ -208,7 +208,7 @@ class LoggedCallJourney {
   void aCallThatBecomesARunIsNotSentToSinksAgain() throws Exception {
     String call = ask(client, "greet");
     client.post("/v1/audit/erasures", "{reason: asked, runs: ['" + call + "']}").expect(200);
-    String run = ask(client, "greet", "Idempotency-Key", "after the erasure");
+    String run = ask(client, "greet", "Idempotency-Key", "after-the-erasure");
 
     RecordingService sink = MODEL.outside();
     Eventually.get("the run", () -> sink.received("/sink").toString(), it -> it.contains(run));
@@ -284,7 +284,9 @@ class LoggedCallJourney {
   }
 
   private static String ask(Client caller, String prompt, String... headers) throws Exception {
-    return caller.post(CHAT, request(prompt), headers).header("Signalbox-Run");
+    String id = caller.post(CHAT, request(prompt), headers).header("Signalbox-Run");
+    assertThat(id).as("the ID of the call").isNotEmpty();
+    return id;
   }
 
   private JsonNode erase(String id) throws Exception {
