@@ -246,6 +246,8 @@ class ConfigurationInGitJourney {
             .filter(it -> !it.getKey().startsWith("/v1/owners/")) // A definition holds its owner.
             .filter(
                 it -> !it.getKey().startsWith("/v1/me/")) // A personal token is no configuration.
+            // Retention deletes data, so applying a folder must not change it.
+            .filter(it -> !it.getKey().equals("/v1/audit/retention"))
             .map(it -> it.getKey().replaceAll("/\\{.*", ""))
             .toList();
     assertThat(kinds.findValuesAsText("path")).as("the paths in KindAdapters").containsAll(storing);

@@ -21,7 +21,6 @@ import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.QuotaCommand;
-import io.signalbox.protocol.run.BudgetLeases;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.QuotaPrefetcher;
@@ -171,7 +170,6 @@ public final class RuntimeModule {
       ExtensionEraser extensions) {
     InstantSource clock = InstantSource.system();
     ContentKeyStore keys = ContentKeyStore.of(Adapter.toClassic(system));
-    BudgetLeases leases = BudgetLeaseService.start(system, quotaRequester, clock);
     UnreadableEntityTable.start(system, database);
     Expressions.setLimits(settings.expressions());
     Catalog catalog =
@@ -287,12 +285,14 @@ public final class RuntimeModule {
             ? new DirectCallService(
                 parts,
                 callJournal,
-                leases,
+                BudgetLeaseService.start(system, catalog.tenantRules(), quotaRequester, clock),
                 modelCalls,
                 LiveExchanges.of(system),
                 DatabaseOutage.of(system))
             : DirectModelCalls.NONE,
-        () -> catalog.tenantRules().continuingTenants(DatabaseOutage.of(system).settings()),
+        executesCalls
+            ? () -> catalog.tenantRules().continuingTenants(DatabaseOutage.of(system).settings())
+            : Set::of,
         new BackgroundTranscriptAnalyzer(catalog.tenantRules()::load));
   }
 

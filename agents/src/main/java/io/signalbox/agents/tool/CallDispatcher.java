@@ -13,6 +13,7 @@ import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.trace.Traces;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -163,7 +164,7 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
     }
     Runnable task =
         () -> {
-          try {
+          try (var _ = Traces.enter(call.trace())) {
             reportOutcome(call, guardedCalls.execute(call, this::executeWithinBudget));
           } finally {
             permits.release().filter(_ -> !threads.isShutdown()).ifPresent(threads::execute);

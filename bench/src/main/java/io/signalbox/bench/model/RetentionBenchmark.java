@@ -11,6 +11,8 @@ import io.signalbox.bench.traffic.CallTally;
 import io.signalbox.bench.traffic.StandInModelServer;
 import io.signalbox.bench.traffic.TrafficGenerator;
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +20,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Makes unrelated model calls of 1 kB and lets retention delete them. Exits with 1 if their size,
- * the time or their remains miss a target.
+ * Makes unrelated model calls of 1 kB, multiplies them and lets retention delete them. Exits with 1
+ * if their size, the time or their remains miss a target.
  */
 public final class RetentionBenchmark implements Benchmark {
   private static final int CALLERS = 20;
+  private static final int MAX_MADE_CALLS = 25_000;
   private static final int MAX_STORED_BYTES = 2_500;
   private static final int MAX_SECONDS = 60;
   private static final int MAX_LEFT_BYTES = 20;
@@ -52,7 +55,14 @@ public final class RetentionBenchmark implements Benchmark {
       throws IOException, InterruptedException {
     BenchmarkResults results = new BenchmarkResults();
     Map<String, Long> empty = sizesAfter("vacuum full", gateway);
-    long calls = makeCalls(gateway, traffic, options);
+    int wanted = options.number("calls", options.quick() ? 50_000 : 1_000_000);
+    long made = makeCalls(gateway, traffic, Math.min(wanted, MAX_MADE_CALLS));
+    results.put(
+        "bytes stored per call before copying",
+        (total(DatabaseGrowth.readSettledSizes(gateway)) - total(empty)) / (double) made);
+    int copies = (int) Math.ceilDiv(wanted, made) - 1;
+    copyCalls(gateway, copies);
+    long calls = made * (copies + 1);
     results.count("calls", calls);
     double stored = report("stored", empty, sizesAfter("vacuum analyze", gateway), calls, results);
     double cpuMs = gateway.databaseUsage().orElseThrow().cpuMs();
@@ -74,10 +84,8 @@ public final class RetentionBenchmark implements Benchmark {
   }
 
   /** Returns the number of stored calls. A call that the gateway refuses under load is replaced. */
-  private static long makeCalls(
-      SignalboxUnderTest gateway, TrafficGenerator traffic, BenchmarkOptions options)
+  private static long makeCalls(SignalboxUnderTest gateway, TrafficGenerator traffic, int wanted)
       throws IOException, InterruptedException {
-    int wanted = options.number("calls", options.quick() ? 50_000 : 1_000_000);
     int answered = 0;
     while (answered < wanted) {
       int callsEach = Math.min(500, Math.ceilDiv(wanted - answered, CALLERS));
@@ -89,6 +97,15 @@ public final class RetentionBenchmark implements Benchmark {
       ProgressLog.print(answered + " of " + wanted + " calls");
     }
     return admin(gateway).get("/v1/usage?by=model").at("/items/0/calls").asLong();
+  }
+
+  private static void copyCalls(SignalboxUnderTest gateway, int copies) throws IOException {
+    ProgressLog.print("copying each call " + copies + " times");
+    try (Connection connection = gateway.database().connect()) {
+      new StoredCallCopier(connection).addCopies(copies);
+    } catch (SQLException e) {
+      throw new IOException("The calls cannot be copied: " + e.getMessage(), e);
+    }
   }
 
   /** Returns the seconds from the choice of a retention time until the last chain is dropped. */

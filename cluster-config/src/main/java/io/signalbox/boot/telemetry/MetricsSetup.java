@@ -2,6 +2,7 @@ package io.signalbox.boot.telemetry;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -9,6 +10,8 @@ import kamon.Kamon;
 import kamon.metric.PeriodSnapshot;
 import kamon.module.MetricReporter;
 import kamon.prometheus.PrometheusReporter;
+import scala.collection.immutable.Seq;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Starts metrics collection. All metrics are recorded by explicit calls, without bytecode
@@ -43,11 +46,44 @@ public final class MetricsSetup {
 
   /** Returns a reporter that also exports renamed metrics under their old names. */
   static PrometheusReporter prometheus(Config config) {
+    Config withoutServer =
+        config.withValue(
+            "kamon.prometheus.start-embedded-http-server", ConfigValueFactory.fromAnyRef(false));
     return new PrometheusReporter("kamon.prometheus", config) {
+      private volatile String text = super.scrapeData();
+
+      // A reporter never forgets a gauge, such as a deleted budget's, so a new one writes them.
       @Override
       public void reportPeriodSnapshot(PeriodSnapshot snapshot) {
-        super.reportPeriodSnapshot(MetricAliases.withOldNames(snapshot));
+        PeriodSnapshot all = MetricAliases.withOldNames(snapshot);
+        PeriodSnapshot empty =
+            new PeriodSnapshot(all.from(), all.to(), none(), none(), none(), none(), none());
+        PrometheusReporter current = new PrometheusReporter("kamon.prometheus", withoutServer);
+        current.reportPeriodSnapshot(withGauges(empty, all));
+        super.reportPeriodSnapshot(withGauges(all, empty));
+        text = super.scrapeData() + current.scrapeData();
+      }
+
+      @Override
+      public String scrapeData() {
+        return text;
       }
     };
+  }
+
+  /** Returns a snapshot with the gauges of another. */
+  static PeriodSnapshot withGauges(PeriodSnapshot it, PeriodSnapshot other) {
+    return new PeriodSnapshot(
+        it.from(),
+        it.to(),
+        it.counters(),
+        other.gauges(),
+        it.histograms(),
+        it.timers(),
+        it.rangeSamplers());
+  }
+
+  private static <T> Seq<T> none() {
+    return CollectionConverters.asScala(List.<T>of()).toSeq();
   }
 }

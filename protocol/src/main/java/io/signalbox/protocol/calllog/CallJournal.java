@@ -20,14 +20,14 @@ public interface CallJournal {
    */
   OpenCall open(ThreadStore.Submission submission, boolean mayContinue);
 
-  /** Waits until the tables show every entry that any node has committed so far. */
+  /** Waits until the tables show every entry that this node has accepted so far. */
   void awaitApplied();
 
   /** One call, which one thread records. After {@link #start}, it must call {@link #end}. */
   interface OpenCall {
     StoredRequest request();
 
-    /** Stores the request in its thread now, for a call that needs the thread before it starts. */
+    /** Stores the request in its thread now, unless the database is away. */
     void storeRequest();
 
     /**

@@ -4,8 +4,13 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.concurrent.StageFailures;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -22,6 +27,9 @@ public final class DatabaseOutage implements Extension {
 
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
+  /** The least time between two waiting requests that go on. A busy node takes longer by itself. */
+  private static final Duration TURN = Duration.ofMillis(5);
+
   private static final ExtensionId<DatabaseOutage> ID =
       new ExtensionId<>() {
         @Override
@@ -33,6 +41,7 @@ public final class DatabaseOutage implements Extension {
 
   private final OutageSettings settings;
   private final LongSupplier nanoTime;
+  private final Semaphore turn = new Semaphore(1, true);
   private volatile Optional<Doubt> doubt = Optional.empty();
 
   /** The start of the first probe since the last successful one, and whether a probe has failed. */
@@ -93,7 +102,41 @@ public final class DatabaseOutage implements Extension {
         }
       }
       Blocking.pause(RETRY_INTERVAL);
+      if (!isAway()) {
+        awaitTurn();
+      }
     }
+  }
+
+  /** If all waiting requests went on at once, the node would have to refuse the new ones. */
+  private void awaitTurn() {
+    turn.acquireUninterruptibly();
+    try {
+      Blocking.pause(TURN);
+    } finally {
+      turn.release();
+    }
+  }
+
+  /**
+   * Returns the result of a step that a call can do without, or nothing as soon as the database is
+   * away. The step must have a timeout of its own. This method blocks.
+   */
+  public <T> Optional<T> unlessAway(Supplier<CompletionStage<T>> step) {
+    if (isAway()) {
+      return Optional.empty();
+    }
+    CompletableFuture<T> result = step.get().toCompletableFuture();
+    while (!Blocking.awaitDone(result, RETRY_INTERVAL)) {
+      if (isAway()) {
+        return Optional.empty();
+      }
+    }
+    return result.state() == Future.State.FAILED
+            && (isUnavailable(result.exceptionNow())
+                || result.exceptionNow() instanceof SQLException)
+        ? Optional.empty()
+        : Optional.of(Blocking.join(result));
   }
 
   /** Returns whether a failure is the refusal of a step that needed the database. */

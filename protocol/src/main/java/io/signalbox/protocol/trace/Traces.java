@@ -4,6 +4,8 @@ import io.signalbox.protocol.Sha256;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import kamon.Kamon;
+import kamon.context.Context;
+import kamon.context.Storage;
 import kamon.trace.Identifier;
 import kamon.trace.Span;
 import kamon.trace.Trace;
@@ -45,6 +47,12 @@ public final class Traces {
   /** The id is hashed, because the ids of callers and of runs need not be random. */
   private static boolean isSelected(String traceId, double ratio) {
     return Integer.toUnsignedLong(ByteBuffer.wrap(Sha256.of(traceId)).getInt()) < ratio * 0x1p32;
+  }
+
+  /** Makes a span the current one of this thread, so that log lines name its trace. */
+  public static Storage.Scope enter(Optional<SpanId> id) {
+    return Kamon.storeContext(
+        id.map(it -> Context.of(Span.Key(), parent(it))).orElseGet(Kamon::currentContext));
   }
 
   /** Returns a remote span to use as a parent. This node makes its own sampling decision. */

@@ -11,6 +11,8 @@ import io.signalbox.protocol.audit.CallRetention;
 import io.signalbox.protocol.audit.DeletionRequest;
 import io.signalbox.protocol.audit.ErasureRequest;
 import io.signalbox.runtime.audit.ChainVerifier.Violation;
+import io.signalbox.runtime.calllog.LoggedCallIndex;
+import io.signalbox.runtime.calllog.LoggedCallReader;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.history.RunJournalReader;
 import io.signalbox.runtime.storage.Database;
@@ -110,12 +112,15 @@ public record JdbcAuditArchive(
     return database.call(connection -> verifyTenant(connection, tenant));
   }
 
-  private static JsonNode verifyTenant(Connection connection, String tenant) throws SQLException {
+  private JsonNode verifyTenant(Connection connection, String tenant) throws SQLException {
     AuditJournalReader journal = new AuditJournalReader(connection);
     journal.useSnapshotIsolation();
     Optional<AuditCheckpoint.Signed> latest = journal.latestCheckpoint();
     AuditJournalReader.Heads heads = journal.heads(Optional.of(tenant));
     AuditViewComparison view = new AuditViewComparison(connection, tenant, heads.ofTenant());
+    // A call enters its chain when it ends. Until then, its stored start stands for it.
+    LoggedCallReader.findInFlight(connection, contentKeys, tenant)
+        .forEach(it -> view.addLogged(LoggedCallIndex.auditEntries(it)));
     ChainVerifier verifier = new ChainVerifier(heads.ofTenant(), view::addRow);
     latest.ifPresent(
         signed -> {

@@ -1,18 +1,19 @@
 package io.signalbox.runtime.audit;
 
-import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.calllog.CallEnd;
+import com.google.common.collect.Comparators;
+import io.signalbox.protocol.calllog.CallStart;
 import io.signalbox.protocol.calllog.LoggedCall;
 import io.signalbox.protocol.journal.UnreadableRows;
-import io.signalbox.protocol.run.Outcome;
 import io.signalbox.runtime.audit.entry.AuditEntry;
+import io.signalbox.runtime.calllog.CallExpiryJournal;
 import io.signalbox.runtime.calllog.LoggedCallIndex;
 import io.signalbox.runtime.calllog.LoggedCallReader;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.thread.LoggedCallRows;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,38 +23,53 @@ import java.util.Set;
 final class LoggedCallEntries {
 
   private final Connection connection;
+  private final String expiryJournal;
+
+  /** By status, the end of the latest call that retention has deleted. */
   private final Map<String, Instant> expiredUpTo = new HashMap<>();
 
-  LoggedCallEntries(Connection connection, String tenant) throws SQLException {
+  LoggedCallEntries(Connection connection, String tenant) {
     this.connection = connection;
-    Sql.forEach(
-        connection,
-        "select 'calls|' || tenant || '|' || id as chain, expired_before from call_chain where tenant = ? and expired_before is not null",
-        row -> expiredUpTo.put(row.getString("chain"), Sql.instant(row, "expired_before")),
-        tenant);
+    this.expiryJournal = CallExpiryJournal.persistenceId(tenant);
   }
 
+  /** A damaged row has no entries. The chain verification reports it. */
   List<AuditEntry> of(ChainVerifier.Row row) throws SQLException {
-    // The chain verification reports a damaged row.
+    if (row.id().equals(expiryJournal)) {
+      UnreadableRows.read("event_journal", row.id(), () -> CallExpiryJournal.read(row.payload()))
+          .ifPresent(it -> expiredUpTo.merge(it.status(), it.endedAt(), Comparators::max));
+      return List.of();
+    }
     List<LoggedCall> calls =
         UnreadableRows.read(
                 "event_journal", row.id(), () -> LoggedCallReader.readMetadata(row.payload()))
             .orElse(List.of());
-    List<LoggedCall> removable = calls.stream().filter(it -> mayBeRemoved(row.id(), it)).toList();
+    List<LoggedCall> removable = new ArrayList<>();
+    for (LoggedCall call : calls) {
+      if (hasExpired(call) || (call.wasLost() && mayBeReplaced(call.start()))) {
+        removable.add(call);
+      }
+    }
     Set<String> kept =
         LoggedCallReader.findSecrets(connection, row.id(), row.seq(), removable).keySet();
     return calls.stream()
-        .filter(it -> !mayBeRemoved(row.id(), it) || kept.contains(it.start().run().id()))
+        .filter(it -> !removable.contains(it) || kept.contains(it.start().run().id()))
         .flatMap(it -> LoggedCallIndex.auditEntries(it).stream())
         .toList();
   }
 
-  /** Retention removes a call before its chain, and a late end replaces that of a lost call. */
-  private boolean mayBeRemoved(String chain, LoggedCall call) {
-    CallEnd end = call.end().orElseThrow();
-    return !end.at()
-            .truncatedTo(ChronoUnit.MICROS)
-            .isAfter(expiredUpTo.getOrDefault(chain, Instant.MIN))
-        || (end.outcome() instanceof Outcome.Failed it && it.errorCode() == ErrorCode.NODE_LOST);
+  private boolean hasExpired(LoggedCall call) {
+    LoggedCallRows.Listing listed = LoggedCallIndex.listing(call);
+    return !listed.endedAt().isAfter(expiredUpTo.getOrDefault(listed.status().text(), Instant.MIN));
+  }
+
+  /** A late entry replaces that of a lost call. It is verified itself, unless it has expired. */
+  private boolean mayBeReplaced(CallStart lost) throws SQLException {
+    return expiredUpTo.values().stream().anyMatch(lost.at()::isBefore)
+        || Sql.exists(
+            connection,
+            "select from logged_call where tenant = ? and id = ?",
+            lost.run().tenant(),
+            lost.run().id());
   }
 }

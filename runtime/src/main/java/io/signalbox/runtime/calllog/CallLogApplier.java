@@ -1,5 +1,6 @@
 package io.signalbox.runtime.calllog;
 
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.quota.ShareCharge;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -70,7 +71,7 @@ record CallLogApplier(
             }
           }
           EntryFrame faulty = stage.readAfter(stage.applied(), 1).getFirst();
-          reject(stage, faulty.entry());
+          reject(stage, faulty.entry(), it -> record(stage, new HashMap<>(Map.of(it.run(), it))));
           stage.markApplied(faulty.number(), own.isPresent());
           return new Progress(faulty.number(), true);
         });
@@ -192,22 +193,25 @@ record CallLogApplier(
   }
 
   /** Counts some of a silent writer's calls in flight as lost, each with its estimate. */
-  void countLost(long writer) throws SQLException {
-    locked(
-            writer,
-            stage -> {
-              OpenCallTable open = new OpenCallTable(stage.connection(), writer);
-              List<byte[]> taken = open.take(MAX_ENTRIES);
-              if (attempt(stage, _ -> countAsLost(stage, taken)).isEmpty()) {
-                for (byte[] entry : taken) {
-                  if (attempt(stage, _ -> countAsLost(stage, List.of(entry))).isEmpty()) {
-                    reject(stage, entry);
+  int countLost(long writer) throws SQLException {
+    int lost =
+        locked(
+                writer,
+                stage -> {
+                  OpenCallTable open = new OpenCallTable(stage.connection(), writer);
+                  List<byte[]> taken = open.take(MAX_ENTRIES);
+                  if (attempt(stage, _ -> countAsLost(stage, taken)).isEmpty()) {
+                    for (byte[] entry : taken) {
+                      if (attempt(stage, _ -> countAsLost(stage, List.of(entry))).isEmpty()) {
+                        reject(stage, entry, it -> countAsLost(stage, List.of(codec.encode(it))));
+                      }
+                    }
                   }
-                }
-              }
-              return taken.size();
-            })
-        .ifPresent(LOST::increment);
+                  return taken.size();
+                })
+            .orElse(0);
+    LOST.increment(lost);
+    return lost;
   }
 
   private int countAsLost(CallStageTable stage, List<byte[]> entries) throws SQLException {
@@ -228,8 +232,8 @@ record CallLogApplier(
     Savepoint before = stage.connection().setSavepoint();
     try {
       return Optional.of(work.execute(stage));
-    } catch (SQLException | UncheckedIOException | IllegalArgumentException e) {
-      if (e instanceof SQLException sql && !Database.isCausedByData(sql)) {
+    } catch (SQLException | RuntimeException e) {
+      if (!liesInEntries(e, stage)) {
         throw e;
       }
       log.warn(
@@ -241,11 +245,36 @@ record CallLogApplier(
     }
   }
 
-  private static void reject(CallStageTable stage, byte[] entry) throws SQLException {
-    stage.reject(entry);
+  /** After another failure, such as a missing master key, the other nodes get time to try. */
+  private static boolean liesInEntries(Exception failure, CallStageTable stage)
+      throws SQLException {
+    return switch (failure) {
+      case SQLException it -> Database.isCausedByData(it);
+      case UncheckedIOException _, IllegalArgumentException _ -> true;
+      case RefusalException _ -> false;
+      default -> stage.isStuck();
+    };
+  }
+
+  private interface EntryWork {
+    void execute(StagedEntry entry) throws SQLException;
+  }
+
+  /** Applies only the entry's usage. No copy is kept, because erasure would not find it. */
+  private void reject(CallStageTable stage, byte[] entry, EntryWork work) throws SQLException {
+    Optional<RunId> counted =
+        attempt(
+            stage,
+            _ -> {
+              StagedEntry reduced = StagedEntryCodec.decode(entry, keys).reducedToUsage();
+              work.execute(reduced);
+              return reduced.run();
+            });
     REJECTED.increment();
-    log.error(
-        "An entry of writer {} of the call log was moved to the table call_rejected.",
-        stage.writer());
+    counted.ifPresentOrElse(
+        run ->
+            log.error("The call log could record only the caller and the usage of call {}.", run),
+        () ->
+            log.error("A damaged entry of writer {} of the call log was dropped.", stage.writer()));
   }
 }

@@ -7,7 +7,7 @@ import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -33,6 +33,7 @@ final class CallSpool {
   private long imported;
   private long peeked;
   private boolean isDamaged;
+  private boolean hasForeignRecords;
 
   CallSpool(Path folder, long writer) {
     this.folder = folder;
@@ -51,6 +52,20 @@ final class CallSpool {
           .filter(Matcher::matches)
           .map(it -> Long.parseLong(it.group(1)))
           .toList();
+    }
+  }
+
+  /** Throws if an earlier start's spool is too old, or needs a key that this node lacks. */
+  void requireImportable(ContentKeyStore keys) throws IOException {
+    Instant oldest = Instant.now().minus(StoppedWriters.MAX_SPOOL_AGE);
+    if (Files.getLastModifiedTime(file).toInstant().isBefore(oldest)) {
+      throw new IOException("It is so old that its calls could be counted twice.");
+    }
+    List<EntryFrame> first = peek();
+    if (!first.isEmpty()) {
+      var _ = StagedEntryCodec.decode(first.getFirst().entry(), keys);
+    } else if (hasForeignRecords) {
+      throw new IOException("It cannot be decrypted with the spool.key in its folder.");
     }
   }
 
@@ -101,6 +116,7 @@ final class CallSpool {
     try {
       return EntryFrame.split(cipher().decrypt(record));
     } catch (IllegalArgumentException _) {
+      hasForeignRecords = true;
       isDamaged = true;
       return List.of();
     }
@@ -113,11 +129,9 @@ final class CallSpool {
       return;
     }
     if (isDamaged) {
-      Path kept = Files.createTempFile(folder, "calls", ".damaged");
-      Files.move(file, kept, StandardCopyOption.REPLACE_EXISTING);
       log.error(
-          "A part of the spool cannot be read, so the file is kept as {}. The rest was imported. A crash during a write causes this too, and then loses no acknowledged entry.",
-          kept);
+          "A part of the spool {} cannot be read and is dropped. The rest was imported. A crash during a write causes this too, and then loses no acknowledged entry.",
+          file);
     }
     Files.deleteIfExists(file);
     size = 0;

@@ -105,10 +105,12 @@ record CallStageTable(Connection connection, long writer) {
         writer);
   }
 
-  /** Keeps an entry that cannot be applied. */
-  void reject(byte[] entry) throws SQLException {
-    Sql.update(
-        connection, "insert into call_rejected (writer, entry) values (?, ?)", writer, entry);
+  /** Returns whether the writer has applied nothing for so long that it will not recover. */
+  boolean isStuck() throws SQLException {
+    return Sql.exists(
+        connection,
+        "select from call_writer where id = ? and seen_at < now() - interval '5 minutes'",
+        writer);
   }
 
   /** Returns the silent writers that have staged entries. */

@@ -5,10 +5,12 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.calllog.CallStart;
 import io.signalbox.protocol.quota.ShareCharge;
+import io.signalbox.runtime.audit.entry.AuditEntryExtractor;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -41,11 +43,11 @@ record OpenCallTable(Connection connection, long writer) {
         writer,
         Sql.column(starts, it -> it.run().tenant()),
         Sql.column(starts, it -> it.run().id()),
-        Sql.column(starts, CallStart::at),
+        Sql.column(starts, it -> it.at().truncatedTo(ChronoUnit.MICROS)),
         Sql.column(owners, Owner::principal),
         Sql.column(owners, it -> it.team().orElse(null)),
         Sql.column(owners, it -> it.endUser().orElse(null)),
-        Sql.column(starts, it -> it.target().replace('\0', '\ufffd')),
+        Sql.column(starts, it -> AuditEntryExtractor.truncate(it.target())),
         entries.stream().map(it -> codec.encode(it.withoutContent())).toArray(byte[][]::new));
   }
 

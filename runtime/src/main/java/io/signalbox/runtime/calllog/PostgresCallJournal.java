@@ -13,7 +13,6 @@ import io.signalbox.protocol.thread.StoredRequest;
 import io.signalbox.protocol.thread.ThreadStore;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
-import io.signalbox.runtime.thread.CallLogBarrier;
 import io.signalbox.runtime.thread.PendingRequest;
 import io.signalbox.runtime.thread.PostgresThreadStore;
 import java.io.IOException;
@@ -37,12 +36,12 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
   /** A larger request is stored by a write of its own, so that small calls do not wait for it. */
   private static final int MAX_STAGED_REQUEST_BYTES = 1 << 20;
 
-  private final Database database;
   private final PostgresThreadStore threads;
   private final DatabaseOutage outage;
   private final CallLogSettings settings;
   private final StagedEntryCodec codec;
   private final UnappliedEntries unapplied = new UnappliedEntries();
+  private final SharedTimeout outageCheck = new SharedTimeout(OUTAGE_CHECK_INTERVAL);
   private final CallLogWriter writer;
   private final CallLogWorkers workers;
 
@@ -58,7 +57,7 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
       PostgresThreadStore threads,
       DatabaseOutage outage,
       CallLogSettings settings) {
-    this.database = database;
+
     this.threads = threads;
     this.outage = outage;
     this.settings = settings;
@@ -109,11 +108,9 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
 
   @Override
   public void awaitApplied() {
-    outage.retry(
-        () -> {
-          CallLogBarrier.await(database);
-          return true;
-        });
+    if (!workers.awaitApplied(outage.settings().maxWait(), () -> true)) {
+      throw DatabaseOutage.unavailable();
+    }
   }
 
   /** Updates the gauges, which needs no database. */
@@ -148,8 +145,7 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
 
     @Override
     public void storeRequest() {
-      outage.retry(() -> Blocking.join(request.store()));
-      isRequestWritten = true;
+      isRequestWritten |= outage.unlessAway(request::store).isPresent();
     }
 
     @Override
@@ -207,10 +203,13 @@ public final class PostgresCallJournal implements CallJournal, AutoCloseable {
             return 0;
           }
           if (hasTimedOut || System.nanoTime() - deadline > 0) {
+            if (isPaid && trySpool(ticket)) {
+              return 0; // A refusal would make the client pay for the same reply again.
+            }
             hasTimedOut = true;
             throw DatabaseOutage.unavailable();
           }
-        } while (!Blocking.awaitDone(ticket.commit(), OUTAGE_CHECK_INTERVAL));
+        } while (!outageCheck.awaitDone(ticket.commit()));
         return ticket.commit().join();
       } finally {
         writer.release(ticket);

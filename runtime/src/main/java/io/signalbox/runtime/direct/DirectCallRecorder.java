@@ -69,6 +69,11 @@ final class DirectCallRecorder implements ModelCallRecorder {
     return catalogVersion.orElseThrow() > rulesVersion;
   }
 
+  /** Returns the version of the catalog at the call's first commit. */
+  long catalogVersion() {
+    return catalogVersion.orElseThrow();
+  }
+
   /** Commits the end. If the executor broke off after sending, that attempt counts as lost. */
   void end(CallEnd end) {
     log.end(
@@ -81,7 +86,8 @@ final class DirectCallRecorder implements ModelCallRecorder {
 
   /** Commits that the call was not sent and is left to a run. */
   void withdraw(Instant now) {
-    log.end(start, DirectCallDecider.handedOver(now), List.of(), Optional.empty(), List.of());
+    log.end(
+        start, DirectCallDecider.handedOver(now), List.of(), Optional.empty(), account.charges());
   }
 
   private void commitStart(List<ModelCallRecord> records) {

@@ -60,8 +60,7 @@ public record DirectCallService(
       return new Result.Unsent();
     }
     DirectCallDecider call = authorized.get();
-    if (call.perform().guards().filter(AppliedGuardrails::redacts).isPresent()
-        && !outage.isAway()) {
+    if (call.perform().guards().filter(AppliedGuardrails::redacts).isPresent()) {
       log.storeRequest(); // Pseudonyms are kept with the thread, which must therefore exist.
     }
     onAccepted.accept(log.request());
@@ -107,6 +106,8 @@ public record DirectCallService(
       throw e;
     }
     if (isOutdated) {
+      // Otherwise all calls until the next refresh would become runs too.
+      var _ = runs.tenantRules().load(call.start().run().tenant(), recorder.catalogVersion());
       recorder.withdraw(runs.clock().instant());
       return new Result.Unsent();
     }

@@ -6,6 +6,7 @@ import io.signalbox.protocol.quota.BudgetShare;
 import io.signalbox.protocol.quota.EvaluationRuns;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** A counter in which a call counts, with its budget. */
@@ -24,6 +25,17 @@ record ChargedCounter(Budget budget, QuotaCounterId id) {
   /** Returns the counters of a logged call that need a share. */
   static List<ChargedCounter> leased(List<Budget> budgets, Bill bill, Instant now) {
     return of(budgets, bill, now).stream().filter(it -> !isPrivateToCall(it.budget())).toList();
+  }
+
+  /** Returns the counters that a client's model call may need and that are known without a call. */
+  static List<ChargedCounter> foreseeable(List<Budget> budgets, Instant now) {
+    return budgets.stream()
+        .filter(it -> it.separateDimensions().isEmpty())
+        .filter(
+            it ->
+                Stream.of(Budget.AGENT, Budget.TOOL, Budget.RUN).noneMatch(it.scope()::containsKey))
+        .map(it -> new ChargedCounter(it, QuotaCounterId.of(it, Map.of(), now)))
+        .toList();
   }
 
   static boolean isPerRun(Budget budget) {

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.quota;
 
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.QuotaAmounts;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** Charges the attempts of one logged call to this node's shares. Not thread-safe. */
@@ -31,6 +33,7 @@ final class LeasedCallAccount implements BudgetLeases.Account {
   private final Duration maxWait;
   private final InstantSource clock;
   private final Map<String, ShareCharge> charges = new LinkedHashMap<>();
+  private Optional<Outcome.Failed> unreachable = Optional.empty();
   private QuotaState privateCounters = QuotaState.EMPTY;
   private Optional<CompletableFuture<ShareReporter.Result>> reservation = Optional.empty();
 
@@ -49,10 +52,14 @@ final class LeasedCallAccount implements BudgetLeases.Account {
 
   @Override
   public Optional<Outcome.Failed> reserve(Bill bill, Instant until) {
+    // A call waits once, however many attempts its route makes.
     Optional<Outcome.Failed> failure =
-        requester.repeat(bill.tenant(), maxWait, recalled -> attempt(bill, until, recalled));
+        unreachable.isPresent()
+            ? unreachable.filter(_ -> !isGranted(attempt(bill, until, false)))
+            : requester.repeat(bill.tenant(), maxWait, recalled -> attempt(bill, until, recalled));
     if (failure.isPresent()) {
-      release(bill, QuotaAmounts.NONE);
+      unreachable = failure.filter(it -> it.errorCode() == ErrorCode.UNAVAILABLE);
+      release(bill, ShareReporter::cancel);
       return failure;
     }
     QuotaDecider own = privateDecider();
@@ -65,8 +72,12 @@ final class LeasedCallAccount implements BudgetLeases.Account {
     return Optional.empty();
   }
 
+  private static boolean isGranted(CompletableFuture<QuotaReply> reply) {
+    return reply.isDone() && reply.join() instanceof QuotaReply.Granted;
+  }
+
   private CompletableFuture<QuotaReply> attempt(Bill bill, Instant until, boolean recalled) {
-    release(bill, QuotaAmounts.NONE);
+    release(bill, ShareReporter::cancel);
     if (privateDecider().reserve(bill, until) instanceof QuotaReply.Refused refusal) {
       return CompletableFuture.completedFuture(refusal);
     }
@@ -94,7 +105,10 @@ final class LeasedCallAccount implements BudgetLeases.Account {
               bill,
               budgets.stream().filter(it -> it.limitsCostOf(bill)).map(Budget::name).toList());
     }
-    release(bill, counted);
+    boolean isUnsent = end == End.FAILED && actual.isEmpty();
+    release(
+        bill,
+        isUnsent ? ShareReporter::cancel : (reporter, hold) -> reporter.settle(hold, counted));
     charges.computeIfPresent(bill.key(), (_, it) -> new ShareCharge(it.shares(), counted));
     QuotaDecider own = privateDecider();
     own.settle(bill.key(), end, actual);
@@ -107,13 +121,13 @@ final class LeasedCallAccount implements BudgetLeases.Account {
   }
 
   /** Ends the latest reservation, even if it is granted only after the call has stopped waiting. */
-  private void release(Bill bill, QuotaAmounts counted) {
+  private void release(Bill bill, BiConsumer<ShareReporter, NodeShares.Hold> end) {
     if (reservation.isPresent()) {
       ShareReporter reporter = reporters.apply(bill.tenant());
       var _ =
           reservation
               .get()
-              .thenAccept(result -> result.hold().ifPresent(it -> reporter.settle(it, counted)));
+              .thenAccept(result -> result.hold().ifPresent(it -> end.accept(reporter, it)));
       reservation = Optional.empty();
     }
   }

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.retention;
 
 import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.thread.LoggedCallRemover;
 import java.sql.Connection;
@@ -33,7 +34,7 @@ record CallRetentionRule(String tenant, String status, Duration keep) {
           .formatted(MessageOrigin.SYSTEM_NAMESPACE);
 
   /** An expired call, which is also a position in the list of such calls. */
-  record ExpiredCall(Instant startedAt, LoggedCallRemover.Target target) {}
+  record ExpiredCall(Instant startedAt, Instant endedAt, LoggedCallRemover.Target target) {}
 
   /** Returns the rules of all tenants that have made a choice or have logged calls. */
   static List<CallRetentionRule> findAll(Connection connection, RetentionSettings settings)
@@ -69,6 +70,7 @@ record CallRetentionRule(String tenant, String status, Duration keep) {
     Sql.forceIndexScans(connection);
     RetentionBacklog sum = RetentionBacklog.NONE;
     for (CallRetentionRule rule : rules) {
+      rule.choosePlan(connection);
       Object[] parameters = rule.parameters(Optional.empty(), RetentionBacklog.MAX_COUNT);
       sum =
           sum.plus(RetentionBacklog.measure(connection, rule.keep, EXPIRED, parameters))
@@ -80,15 +82,23 @@ record CallRetentionRule(String tenant, String status, Duration keep) {
   /** Returns the next expired calls of the log, oldest first. */
   List<ExpiredCall> findExpired(Connection connection, Optional<ExpiredCall> after, int limit)
       throws SQLException {
+    choosePlan(connection);
     return Sql.query(
         connection,
         EXPIRED,
         row ->
             new ExpiredCall(
                 Sql.instant(row, "run_started_at"),
+                Sql.instant(row, "ended_at"),
                 new LoggedCallRemover.Target(
                     row.getString("run"), Sql.optionalText(row, "thread"))),
         parameters(after, limit));
+  }
+
+  /** PostgreSQL would sort all completed calls for each batch. The others have a small index. */
+  private void choosePlan(Connection connection) throws SQLException {
+    Sql.execute(
+        connection, "set local enable_sort = " + !status.equals(RunStatus.COMPLETED.text()));
   }
 
   private Object[] parameters(Optional<ExpiredCall> after, int limit) {

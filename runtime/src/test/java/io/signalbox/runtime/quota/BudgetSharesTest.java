@@ -66,6 +66,41 @@ class BudgetSharesTest {
   }
 
   @Test
+  void aShareThatIsWantedInAdvanceServesTheFirstCallAndFollowsItsLimit() {
+    for (int limit : List.of(600, 60)) {
+      cluster.budgets = List.of(budget("'name': 'b', 'scope': {}, 'costMicros': " + limit));
+      node.reporter().want(ChargedCounter.foreseeable(cluster.budgets, cluster.now));
+      cluster.recall(List.of());
+    }
+
+    assertThat(IntStream.range(0, 20).filter(_ -> spendWithoutEntity(node)).count()).isEqualTo(10);
+  }
+
+  @Test
+  void aRateLimitDoesNotCountACallThatWasNeverSent() {
+    cluster.budgets =
+        List.of(
+            budget("'name': 'b', 'scope': {}, 'rate': {'calls': 1, 'per': 'PT1M', 'burst': 1}"));
+    node.reporter().cancel(cluster.reserve(node, cluster.bill("a", 1)).hold().orElseThrow());
+
+    assertThat(cluster.reserve(cluster.nodes.getLast(), cluster.bill("a", 1)).hold()).isPresent();
+    assertThat(cluster.reserve(node, cluster.bill("a", 1)).hold()).isEmpty();
+  }
+
+  @Test
+  void duringAnOutageACallThatCanShrinkDoesNotWaitForALargerShare() {
+    spend(node, "a", 0);
+    Bill large = cluster.bill("a", 12_000);
+    assertThat(cluster.ask(node, large.withHeadroom(4), false)).isNotDone();
+
+    cluster.isDatabaseAway = true;
+
+    assertThat(cluster.ask(node, large.withHeadroom(4), false).resultNow().reply())
+        .isInstanceOf(QuotaReply.Refused.class);
+    assertThat(cluster.ask(node, large, false)).isNotDone();
+  }
+
+  @Test
   void aRateLimitIsSplitDuringAnOutageAndLeavesNoDebt() {
     cluster.budgets =
         List.of(

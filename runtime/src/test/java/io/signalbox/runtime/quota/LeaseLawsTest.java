@@ -180,6 +180,9 @@ class LeaseLawsTest {
                 .sorted()
                 .filter(_ -> random.nextInt(4) == 0)
                 .toList();
+        if (random.nextBoolean()) {
+          node.reporter().want(ChargedCounter.foreseeable(cluster.budgets, cluster.now));
+        }
         var _ = node.reporter().flush(it -> it.giveBack(recalled));
       } else if (dice < 192) {
         cluster.now = cluster.now.plusMillis(random.nextInt(2000));

@@ -73,7 +73,12 @@ public final class ModelCallExecutor {
 
   /** Executes a call that a run has journalled, and reports its outcome. */
   public void executeForRun(Perform call, Consumer<RunCommand.Performed> report) {
-    exchanges.whileCalling(() -> report.accept(execute(call, pipeline.callLog())));
+    var _ =
+        exchanges.countAsCall(
+            () -> {
+              report.accept(execute(call, pipeline.callLog()));
+              return call;
+            });
   }
 
   /** Executes a call, and never throws. The recorder gets all its attempts at once, at the end. */
@@ -81,7 +86,7 @@ public final class ModelCallExecutor {
     return Kamon.runWithSpan(
         call.trace().map(Traces::parent).orElseGet(Kamon::currentSpan),
         false,
-        () -> executeSafely(call, recorder));
+        () -> pipeline.withAccountOf(recorder, () -> executeSafely(call, recorder)));
   }
 
   private RunCommand.Performed executeSafely(Perform call, ModelCallRecorder recorder) {

@@ -17,6 +17,7 @@ import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Sha256;
+import io.signalbox.protocol.calllog.AdoptCall;
 import io.signalbox.protocol.calllog.DirectModelCalls;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.llm.ModelApi;
@@ -35,7 +36,7 @@ import io.signalbox.protocol.thread.ModelCallReference.Delivery;
 import io.signalbox.protocol.thread.ModelCallReference.StoredResponse;
 import io.signalbox.protocol.thread.StoredRequest;
 import io.signalbox.protocol.thread.ThreadStore;
-import java.time.Duration;
+import io.signalbox.protocol.trace.Traces;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -59,9 +60,6 @@ public record ModelExchangeService(
     HeldReplyTenants heldTenants,
     InstantSource clock) {
 
-  /** A run can take over a held call for this long, which outlasts the loss of its node. */
-  private static final Duration ADOPTION_TIMEOUT = Duration.ofMinutes(2);
-
   /** A job can have the same approved reply made anew this often. */
   private static final int MAX_REPETITIONS = 100;
 
@@ -80,7 +78,9 @@ public record ModelExchangeService(
         () -> {
           try {
             Admission admitted = admission.get();
-            exchange(admitted.call(), admitted.request(), response);
+            try (var _ = Traces.enter(admitted.call().request().getAttribute(ApiCall.SPAN))) {
+              exchange(admitted.call(), admitted.request(), response);
+            }
           } catch (RuntimeException | Error e) {
             response.completeExceptionally(e);
           }
@@ -126,7 +126,8 @@ public record ModelExchangeService(
 
     Optional<ModelRequestHold> hold =
         inJob ? ModelRequestHold.find(jobs, threads, call, admitted.request()) : Optional.empty();
-    boolean isDirect = delivery == Delivery.ONCE && direct.accepts(admitted);
+    boolean isDirect =
+        delivery == Delivery.ONCE && direct.accepts(admitted.request().model(), admitted.form());
     // A request that is held can be stored only when it has its tool results.
     Optional<JsonNode> input =
         hold.isEmpty() && joined.isEmpty() && !isDirect
@@ -258,7 +259,7 @@ public record ModelExchangeService(
           case DirectModelCalls.Result.Ended it -> it.outcome();
           case DirectModelCalls.Result.Held it ->
               follower.followRun(
-                  jobs.modules().runs().adopt(it.start(), it.answer(), ADOPTION_TIMEOUT));
+                  jobs.modules().runs().adopt(it.start(), it.answer(), AdoptCall.TIMEOUT));
           case DirectModelCalls.Result.Unsent _ -> follower.followRun(start.get());
         };
     return new Concluded(outcome, 0);
