@@ -167,6 +167,8 @@ unrelated:
     /v1/me/keys/{id}: DELETE
     /v1/me/connections: GET
     /v1/me/connections/{server}: PUT DELETE
+    /v1/me/connections/{server}/grants: GET POST
+    /v1/me/connections/{server}/grants/{id}: DELETE
     /connect/{server}: GET
     /v1/connections: GET
     /v1/connections/return: GET
