@@ -61,7 +61,6 @@ abstract class CallJournalHarness {
   /** Verifies the audit log, and returns the actions that its search shows for the call. */
   List<String> verifiedActions(Call call) {
     AuditArchive audit = node.audit();
-    assertThat(node.violations()).isEmpty();
     var search =
         new AuditArchive.Search(
             threads.tenant,
@@ -75,7 +74,10 @@ abstract class CallJournalHarness {
             Optional.empty(),
             Optional.empty(),
             10);
-    return Blocking.await(audit.search(search)).findValuesAsText("action");
+    // The search comes first, so that it has to wait for the call by itself.
+    List<String> actions = Blocking.await(audit.search(search)).findValuesAsText("action");
+    assertThat(node.violations()).isEmpty();
+    return actions;
   }
 
   void assertCounted(long calls, long cost) {

@@ -34,6 +34,7 @@ import io.signalbox.runtime.policy.condition.PolicySet;
 import io.signalbox.runtime.policy.condition.RuleEvaluation;
 import io.signalbox.runtime.replay.PolicyReplayer;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.thread.CallLogBarrier;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -83,7 +84,8 @@ record PolicySimulator(
 
   private CompletionStage<JsonNode> replay(
       String tenant, PolicyReplayRequest request, TenantRules rules) {
-    return database.call(
+    return CallLogBarrier.callAfter(
+        database,
         connection -> {
           TenantRules candidates =
               withCandidates(rules, request.policies())

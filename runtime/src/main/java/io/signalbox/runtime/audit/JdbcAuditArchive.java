@@ -18,6 +18,7 @@ import io.signalbox.runtime.history.RunJournalReader;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.UnreadableEntityTable;
+import io.signalbox.runtime.thread.CallLogBarrier;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -43,12 +44,13 @@ public record JdbcAuditArchive(
     implements AuditArchive {
   @Override
   public CompletionStage<JsonNode> search(Search search) {
-    return database.call(connection -> searchTable(connection).page(search));
+    return CallLogBarrier.callAfter(database, connection -> searchTable(connection).page(search));
   }
 
   @Override
   public CompletionStage<List<AuditActivity>> activity(String tenant, Instant from, int limit) {
-    return database.call(
+    return CallLogBarrier.callAfter(
+        database,
         connection -> {
           setStatementTimeout(connection);
           return AuditActivityQuery.find(connection, tenant, from, limit);
@@ -68,6 +70,7 @@ public record JdbcAuditArchive(
   @Override
   public void export(Search search, boolean cef, UnaryOperator<JsonNode> mask, OutputStream out)
       throws IOException {
+    CallLogBarrier.await(database);
     runExport(
         connection ->
             new AuditSearch(connection, contentKeys)
@@ -158,7 +161,8 @@ public record JdbcAuditArchive(
 
   @Override
   public CompletionStage<JsonNode> report(String tenant, Instant from, Instant to) {
-    return database.call(
+    return CallLogBarrier.callAfter(
+        database,
         connection -> {
           setStatementTimeout(connection);
           return AuditReport.of(connection, tenant, from, to);

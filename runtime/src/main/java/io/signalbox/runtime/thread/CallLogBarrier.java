@@ -8,6 +8,8 @@ import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** Lets readers wait for the entries of the call log that are committed but not yet applied. */
 public final class CallLogBarrier {
@@ -58,6 +60,12 @@ public final class CallLogBarrier {
                       staged.writer(),
                       staged.last())));
     }
+  }
+
+  /** Executes work that must see every call that has been answered so far. */
+  public static <T> CompletionStage<T> callAfter(Database database, Database.Work<T> work) {
+    return CompletableFuture.runAsync(() -> await(database), database.threads())
+        .thenCompose(_ -> database.call(work));
   }
 
   /** Returns whether all committed calls of a writer have been counted, as ended or as lost. */
