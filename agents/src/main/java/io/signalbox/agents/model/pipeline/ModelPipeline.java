@@ -20,6 +20,7 @@ import io.signalbox.protocol.thread.ModelCallRecorder;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -74,21 +75,28 @@ public record ModelPipeline(
   private <T> ProviderResult<T> attempt(
       ModelCall<T, ?> call, Attempt attempt, TenantLimits limits, ModelCallRecorder recorder) {
     ProviderResult<T> result;
-    ModelCallRecord entry;
+    Instant startedAt;
+    Instant endedAt;
     try (BudgetReservation budgets = new BudgetReservation(ACCOUNT.orElse(quotas))) {
       Optional<ModelAnswer.Failed> refusal = budgets.reserve(call, attempt, limits, prices);
       if (refusal.isPresent()) {
         return ProviderResult.unsent(refusal.get());
       }
       recorder.started(List.of(toLostEntry(call, attempt)));
-      Instant startedAt = clock.instant();
+      startedAt = clock.instant();
       budgets.markSent();
       result = call.send(attempt, budgets.limit());
-      entry = toEntry(call, attempt, startedAt, result);
-      budgets.markEnded(result.consumption(), entry.result().latency());
+      endedAt = clock.instant();
+      budgets.markEnded(result.consumption(), Duration.between(startedAt, endedAt));
     }
-    observe(call, attempt, entry, result);
-    recorder.ended(List.of(entry), Optional.empty());
+    Instant resentAt = startedAt.plus(result.contact().droppedAfter().orElse(Duration.ZERO));
+    List<ModelCallRecord> entries = new ArrayList<>();
+    result
+        .contact()
+        .<T>findDropped()
+        .ifPresent(it -> entries.add(report(call, attempt, startedAt, resentAt, it)));
+    entries.add(report(call, attempt, resentAt, endedAt, result));
+    recorder.ended(entries, Optional.empty());
     return result;
   }
 
@@ -108,19 +116,27 @@ public record ModelPipeline(
             new ProviderResult.Consumption(TokenUsage.NONE, Optional.empty()));
   }
 
-  private <T> ModelCallRecord toEntry(
-      ModelCall<T, ?> call, Attempt attempt, Instant startedAt, ProviderResult<T> result) {
-    return call.caller()
-        .entry(
-            call.recordedModel(attempt, result),
-            new ModelCallRecord.Result(
-                result.status(),
-                result.findFailure().flatMap(it -> it.errorCode().asField()),
-                startedAt,
-                Duration.between(startedAt, clock.instant()),
-                result.contact().firstToken(),
-                result instanceof ProviderResult.Answered<T> it && it.passthrough()),
-            result.consumption().orElse(ProviderResult.Consumption.NONE));
+  /** Reports a request in the metrics and spans, and returns its entry for the call log. */
+  private static <T> ModelCallRecord report(
+      ModelCall<T, ?> call,
+      Attempt attempt,
+      Instant startedAt,
+      Instant endedAt,
+      ProviderResult<T> result) {
+    ModelCallRecord entry =
+        call.caller()
+            .entry(
+                call.recordedModel(attempt, result),
+                new ModelCallRecord.Result(
+                    result.status(),
+                    result.findFailure().flatMap(it -> it.errorCode().asField()),
+                    startedAt,
+                    Duration.between(startedAt, endedAt),
+                    result.contact().firstToken(),
+                    result instanceof ProviderResult.Answered<T> it && it.passthrough()),
+                result.consumption().orElse(ProviderResult.Consumption.NONE));
+    observe(call, attempt, entry, result);
+    return entry;
   }
 
   private static <T> void observe(

@@ -19,6 +19,7 @@ import io.signalbox.protocol.run.Outcome;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -43,6 +44,7 @@ final class ProviderConnection {
   private final CallTimer timer;
   private ProviderFailures failures;
   private Map<String, String> responseHeaders = Map.of();
+  private Optional<Duration> droppedAfter = Optional.empty();
   private boolean billable;
 
   ProviderConnection(ProviderEndpoint provider, ModelTimeouts timeouts) {
@@ -66,7 +68,12 @@ final class ProviderConnection {
   /** Describes the latest response. */
   ProviderContact contact() {
     return new ProviderContact(
-        provider.kind(), provider.address(), responseHeaders, timer.firstToken());
+        provider.kind(), provider.address(), responseHeaders, timer.firstToken(), droppedAfter);
+  }
+
+  /** Notes that the server dropped a request, which is about to be sent again. */
+  void markDropped(Duration after) {
+    droppedAfter = Optional.of(after);
   }
 
   /**

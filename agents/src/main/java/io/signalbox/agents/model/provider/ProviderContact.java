@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.provider;
 
+import io.signalbox.protocol.agent.ModelAnswer;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
@@ -14,17 +15,20 @@ import java.util.Optional;
  * @param headers the response headers for the client: the provider's request id and rate limits,
  *     and {@code Signalbox-Dropped} if a translation left something out
  * @param firstToken the time until the first output, if the provider streamed
+ * @param droppedAfter the time after which the provider closed the connection of a first request,
+ *     if the request was then sent again in another API
  */
 public record ProviderContact(
     String kind,
     Optional<URI> address,
     Map<String, String> headers,
-    Optional<Duration> firstToken) {
+    Optional<Duration> firstToken,
+    Optional<Duration> droppedAfter) {
   public static final ProviderContact NONE = of("", Optional.empty());
 
   /** Returns a contact without headers or a stream. */
   public static ProviderContact of(String kind, Optional<URI> address) {
-    return new ProviderContact(kind, address, Map.of(), Optional.empty());
+    return new ProviderContact(kind, address, Map.of(), Optional.empty(), Optional.empty());
   }
 
   /** Returns whether the attempt passed its budgets and named a provider that exists. */
@@ -32,10 +36,17 @@ public record ProviderContact(
     return !kind.isEmpty();
   }
 
+  /** Returns the failure of the dropped request, which is assumed to have cost nothing. */
+  public <T> Optional<ProviderResult<T>> findDropped() {
+    String detail = "The server closed the connection at /responses without an answer.";
+    return droppedAfter.map(
+        _ -> new ProviderResult.Failed<>(new ModelAnswer.Failed(503, detail), of(kind, address)));
+  }
+
   /** Returns a copy with one more header. */
   public ProviderContact withHeader(String name, String value) {
     Map<String, String> all = new HashMap<>(headers);
     all.put(name, value);
-    return new ProviderContact(kind, address, Map.copyOf(all), firstToken);
+    return new ProviderContact(kind, address, Map.copyOf(all), firstToken, droppedAfter);
   }
 }

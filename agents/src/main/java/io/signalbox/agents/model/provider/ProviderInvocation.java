@@ -77,15 +77,14 @@ final class ProviderInvocation {
     try {
       return open(operation);
     } catch (NoHttpResponseException closed) {
+      Duration elapsed = Duration.ofNanos(System.nanoTime() - startedAt);
       ProviderOperation next =
-          ApiFallbacks.afterSilentClose(
-                  operation,
-                  connection.provider().config(),
-                  Duration.ofNanos(System.nanoTime() - startedAt))
+          ApiFallbacks.afterSilentClose(operation, connection.provider().config(), elapsed)
               .orElseThrow(() -> closed);
       LOG.warn(
           "{} closed the connection at /responses without an answer, so the request is sent as a chat completion. If it lacks that API, set its `apis` to [chat].",
           connection.provider().name());
+      connection.markDropped(elapsed);
       return open(next);
     } catch (ProviderCallException refused) {
       ProviderOperation next = fallback(operation, refused).orElseThrow(() -> refused);

@@ -111,6 +111,10 @@ public final class ModelFallbackRouter {
                 new Attempt(
                     target, attempts.size() + 1, target.equals(targets.getLast()), timeouts),
                 modelCall);
+        result
+            .contact()
+            .findDropped()
+            .ifPresent(it -> attempts.add(RoutedResult.Tried.of(target.model(), it)));
         attempts.add(RoutedResult.Tried.of(target.model(), result));
         ModelAnswer.Failed failed = result.findFailure().orElse(null);
         if (failed == null
