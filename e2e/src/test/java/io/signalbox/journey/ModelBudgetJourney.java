@@ -123,6 +123,15 @@ class ModelBudgetJourney {
         Eventually.get("too dear", () -> say("counted", "s"), reply -> reply.status() == 429);
     assertThat(dear.problem(429).path("detail").asText())
         .contains("budget dollars has a limit of $0.03", "Set a lower max_tokens");
+    client
+        .put("/v1/budgets/dollars", "{scope: 'agent:counted', limits: {money: 0.01}}")
+        .expect(201);
+    String overspent =
+        Eventually.get(
+            "the lower limit applies",
+            () -> say("counted", "s").problem(429).path("detail").asText(),
+            it -> it.contains("limit of $0.01"));
+    assertThat(overspent).contains("is used up").doesNotContain("max_tokens");
   }
 
   @Test

@@ -6,11 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.Reflection;
 import io.signalbox.boot.thread.CallJournalFixture.Call;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.calllog.LoggedCall;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.protocol.view.RunDiagnosis;
+import io.signalbox.runtime.diagnosis.DiagnosisHistory;
+import io.signalbox.runtime.diagnosis.RunDiagnoser;
+import io.signalbox.runtime.run.interpreter.LoggedCallHistory;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.thread.CallLogBarrier;
@@ -81,6 +86,12 @@ class CallJournalTest extends CallJournalHarness {
   }
 
   @Test
+  void theAuditSearchFindsACallAsSoonAsItHasEnded() {
+    assertThat(verifiedActions(node.open(false, "hello").end()))
+        .containsExactly("model.call", "run.start");
+  }
+
+  @Test
   void verificationFindsAChangedCallInFlight() {
     Call call = node.open(false, "hello").start();
     assertThat(node.violations()).isEmpty();
@@ -143,6 +154,12 @@ class CallJournalTest extends CallJournalHarness {
     assertCounted(3, 2 * COST + ESTIMATE);
     assertThat(threads.load(ended.stored()).orElseThrow()).contains("\"a\"", "\"e\"");
     assertThat(lost.find().end().toString()).contains("node_lost");
+    DiagnosisHistory history = new DiagnosisHistory();
+    LoggedCallHistory.of(lost.find()).forEach(history::append);
+    assertThat(
+            RunDiagnoser.diagnose(history, Json.object(), RunDiagnosis.Alike.NONE, Instant.now())
+                .toString())
+        .contains("LOST_NODE", "A node of the gateway stopped");
     assertThat(verifiedActions(lost))
         .containsExactly("run.faulted", "call.fail", "model.call", "run.start");
 

@@ -49,8 +49,8 @@ class ExpiredCallCleanerTest {
             "content_key",
             "call_retention")
         .forEach(it -> sql("delete from " + it));
-    Duration patience = Duration.ofMinutes(1);
-    node = new CallJournalFixture(threads, new CallLogSettings(folder, 0, patience), patience);
+    Duration timeout = Duration.ofMinutes(1);
+    node = new CallJournalFixture(threads, new CallLogSettings(folder, 0, timeout), timeout);
   }
 
   @AfterEach

@@ -47,6 +47,9 @@ final class DiagnosisMessages {
 
   /** Returns the recommended action for a run that failed with this error. */
   static String remedy(Kind firstCause, WorkflowError error) {
+    if (firstCause == Kind.LOST_NODE && error.errorCode() == ErrorCode.NODE_LOST) {
+      return "A node of the gateway stopped during the call, which may have taken effect or been billed. Make the call again if you still need its result and a repetition is safe.";
+    }
     return firstCause == Kind.TOOL_ERROR && error.errorCode() == ErrorCode.ARGUMENTS_INVALID
         ? "Correct the arguments and make a new call, because a retry would send the same ones."
             + " GET /v1/tools/NAME returns their schema as `parameters`."
@@ -64,7 +67,7 @@ final class DiagnosisMessages {
       case RESULT -> "Fix the response at its source or handle it in the workflow, then retry.";
       case POLICY -> "Ask the owner of the policy, or change the workflow. Then retry.";
       case BUDGET ->
-          "Wait for the budget's next period or have it raised, then retry. A model call with a lower max_tokens needs less of a token or money budget.";
+          "Wait for the budget's next period or have it raised, then retry. If a token or money budget is not used up, a model call with a lower max_tokens may still fit.";
       case MODEL_REFUSAL -> "Rephrase the request to the agent, or use another model.";
       case EXPRESSION, RAISED ->
           "Correct the workflow and deploy it as a new version. Then migrate the run to it, or"

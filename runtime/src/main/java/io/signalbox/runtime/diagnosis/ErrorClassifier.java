@@ -66,6 +66,7 @@ final class ErrorClassifier {
   private static Kind classifyByPhrase(ErrorCode code) {
     return switch (code) {
       case EGRESS_DENIED -> Kind.EGRESS;
+      case NODE_LOST -> Kind.LOST_NODE;
       case MODEL_REFUSED -> Kind.MODEL_REFUSAL;
       case CONNECTION_REQUIRED -> Kind.CONNECTION;
       case SECRET_MISSING -> Kind.MISSING_SECRET;

@@ -31,6 +31,12 @@ final class BudgetLimitChecker {
       Instant now) {
     QuotaAmounts projected = counter.committed().plus(leased.amounts()).plus(max);
     Optional<Duration> retryAfter = budget.periodEnd(now).map(it -> Duration.between(now, it));
+    boolean isUsedUp =
+        budget.tokens().filter(it -> counter.used().tokens() >= it).isPresent()
+            || budget
+                .costMicrosFor(id.value())
+                .filter(it -> counter.used().costMicros() >= it)
+                .isPresent();
     return checkTotal(
             budget.calls(),
             projected.calls(),
@@ -48,7 +54,11 @@ final class BudgetLimitChecker {
                     .map(
                         it ->
                             explainReservation(
-                                it, budget, max, QuotaAmountFormat.count(max.tokens(), "token"))))
+                                it,
+                                budget,
+                                isUsedUp,
+                                max,
+                                QuotaAmountFormat.count(max.tokens(), "token"))))
         .or(
             () ->
                 checkTotal(
@@ -60,7 +70,11 @@ final class BudgetLimitChecker {
                     .map(
                         it ->
                             explainReservation(
-                                it, budget, max, QuotaAmountFormat.dollars(max.costMicros()))))
+                                it,
+                                budget,
+                                isUsedUp,
+                                max,
+                                QuotaAmountFormat.dollars(max.costMicros()))))
         .or(
             () ->
                 checkTotal(
@@ -113,9 +127,18 @@ final class BudgetLimitChecker {
                     retryAfter));
   }
 
-  /** Explains why an unused budget can refuse a model call. Only model calls reserve tokens. */
+  /** Explains whether a smaller model call would fit. Only model calls reserve tokens. */
   private static Violation explainReservation(
-      Violation violation, Budget budget, QuotaAmounts max, String reserved) {
+      Violation violation, Budget budget, boolean isUsedUp, QuotaAmounts max, String reserved) {
+    if (isUsedUp && max.tokens() > 0) {
+      return new Violation(
+          violation.code(),
+          "%s. The budget is used up, so a smaller call would be refused too. Raise the budget%s."
+              .formatted(
+                  violation.reason(),
+                  violation.retryAfter().isPresent() ? " or wait for its next period" : ""),
+          violation.retryAfter());
+    }
     // A model comparison sends recorded requests, so only the first remedy is open to it.
     String remedy =
         EvaluationRuns.describe(budget).isPresent()

@@ -82,7 +82,7 @@ final class NodeShares {
     return Optional.of(start(ids, bill, now));
   }
 
-  /** Returns whether the shares have room for the call's estimate, if not for its maximum. */
+  /** Returns whether the shares cover the call's estimate, if not its maximum. */
   boolean fitsEstimate(List<ChargedCounter> counters, Bill bill) {
     Bill smaller =
         new Bill(bill.tenant(), bill.key(), bill.path(), bill.estimate().orElse(bill.most()));
@@ -114,12 +114,12 @@ final class NodeShares {
         Duration interval =
             Duration.ofNanos(slot.share.terms().intervalNanos()).multipliedBy(nodes);
         long earned = Duration.between(slot.refilledAt, now).dividedBy(interval);
-        long room =
+        long capacity =
             Math.ceilDiv(slot.share.terms().limits().starts(), nodes) - slot.share.held().starts();
         slot.refilledAt = slot.refilledAt.plus(interval.multipliedBy(earned));
         slot.share =
             slot.share.plusSpare(
-                new QuotaCapacity(QuotaAmounts.NONE, 0, Math.max(0, Math.min(earned, room))));
+                new QuotaCapacity(QuotaAmounts.NONE, 0, Math.max(0, Math.min(earned, capacity))));
       }
     }
   }
