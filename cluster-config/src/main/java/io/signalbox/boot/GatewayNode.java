@@ -18,6 +18,7 @@ import io.signalbox.boot.telemetry.OtlpSettings;
 import io.signalbox.extension.ExtensionRegistry;
 import io.signalbox.http.HttpSettings;
 import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.outage.OutageSettings;
 import io.signalbox.runtime.RuntimeSettings;
 import io.signalbox.runtime.audit.CheckpointSigner;
@@ -209,6 +210,10 @@ public final class GatewayNode implements AutoCloseable {
   /** Completes when the node has terminated, including when the cluster shut it down. */
   public CompletionStage<Done> terminated() {
     return system.getWhenTerminated();
+  }
+
+  DatabaseOutage outage() {
+    return DatabaseOutage.of(system);
   }
 
   /** Completes when the node is asked to leave the cluster. The caller should then close it. */

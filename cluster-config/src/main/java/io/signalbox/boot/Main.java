@@ -87,6 +87,7 @@ public final class Main {
     OutboundNetwork.install(OutboundSettings.from(config), settings.data());
     GatewayNode gateway = GatewayNode.start(config, arguments);
     gateway.closeOnJvmShutdown();
+    LoggingSetup.limitRepetitions(gateway.outage());
     if (firstStart) {
       stderr.println(adminKeyNotice(AdminKey.file(settings.data())));
     }

@@ -12,6 +12,7 @@ import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.FileSize;
 import io.signalbox.boot.config.LogSettings;
+import io.signalbox.protocol.outage.DatabaseOutage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +53,12 @@ public final class LoggingSetup {
     // At debug level this library logs whole requests, with their keys and prompts.
     context.getLogger("org.apache.hc").setLevel(Level.WARN);
     return file;
+  }
+
+  /** Keeps the failures of a database outage from flooding the log. */
+  public static void limitRepetitions(DatabaseOutage outage) {
+    ((LoggerContext) LoggerFactory.getILoggerFactory())
+        .addTurboFilter(new OutageLogFilter(outage::isAway));
   }
 
   /** Logs only to standard error, for a program without a data folder. */
