@@ -76,6 +76,10 @@ public final class TestDatabase implements BeforeAllCallback, AfterAllCallback {
 
     private static String create(String name) {
       try {
+        // Each connection would hash the password 4,096 times, without the optimizing compiler.
+        administer(
+            "set scram_iterations = 1; alter role current_user password '%s'"
+                .formatted(Server.RUNNING.password()));
         administer("create database " + name);
       } catch (SQLException e) {
         throw new IllegalStateException("The template database cannot be created.", e);

@@ -3,6 +3,7 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.nimbusds.jose.JWSAlgorithm;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -117,6 +118,8 @@ class AuthorizationMatrixJourney {
           "POST /v1/cluster/members/{address}/drain");
 
   private final Client anybody = GATEWAY.client().as("");
+  private final Client withoutRoles = anybody.as(ACME.token("nora"));
+  private final Client member = anybody.as(ACME.token("mia", "all"));
 
   private record Route(String method, String pattern, boolean open) {
     /** Jobs and tasks are their caller's own, whatever anybody's rights. */
@@ -204,7 +207,7 @@ class AuthorizationMatrixJourney {
     if (route.open()) {
       return;
     }
-    Client.Reply reply = ask(anybody.as(ACME.token("nora")), route, seeds);
+    Client.Reply reply = ask(withoutRoles, route, seeds);
     tellsNothing(soft, "without the right", route, seeds, reply);
     if (route
         .toString()
@@ -262,7 +265,6 @@ class AuthorizationMatrixJourney {
               reply.json().path("detail").asText(reply.json().at("/error/message").asText()))
           .contains(permissions.get(route));
       if (rule.startsWith("permission:admin:")) {
-        Client member = anybody.as(ACME.token("mia", "all"));
         soft.assertThat(ask(member, route, seeds).status())
             .as("a member: %s", route)
             .isEqualTo(403);
@@ -348,17 +350,16 @@ class AuthorizationMatrixJourney {
               "/v1/roles/" + who,
               "permissions: ['" + permission + "']\nmembers: ['user:" + who + "']")
           .expect(201);
-      Client.Reply reply = ask(anybody.as(ACME.token(who)), route, seeds);
+      // Signing hundreds of tokens with RSA would take longer than the requests.
+      Client holder = anybody.as(ACME.token(JWSAlgorithm.EdDSA, ACME.claims(who).build()));
+      Client.Reply reply = ask(holder, route, seeds);
       soft.assertThat(reply.status())
           .as("with the right: %s %s", route, reply.response().body())
           .isNotIn(401, 500, 503)
           .matches(status -> status != 403 || route.pattern().startsWith("/v1/approvals"));
       if (route.pattern().equals("/v1/runs/{id}/fork")) {
         // With other data, a fork also needs run:start.
-        anybody
-            .as(ACME.token(who))
-            .post(seeds.path(route.pattern()), "{atSeq: 1, input: {}}")
-            .expect(403);
+        holder.post(seeds.path(route.pattern()), "{atSeq: 1, input: {}}").expect(403);
       }
       // A model is shown only to a caller that may also call it.
       if (route.method().equals("GET")

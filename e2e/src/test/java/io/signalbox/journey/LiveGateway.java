@@ -115,6 +115,8 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
         """
         signalbox.http.ask-timeout = %1$s
         signalbox.stop-timeout = 30s
+        # Every tick reads the timers of all earlier gateways in this JVM, so they must be small.
+        kamon.metric.factory.default-settings.timer.significant-value-digits = 1
         pekko.io.tcp.register-timeout = %1$s
         pekko.stream.materializer.subscription-timeout.timeout = %1$s
         """

@@ -32,13 +32,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 /** An OpenID Connect issuer on loopback, with discovery, key rotation and signed tokens. */
 final class LocalIssuer implements AutoCloseable {
   static final String AUDIENCE = "signalbox";
+
+  /** The keys of closed issuers are used again, because generating one takes seconds here. */
+  private static final Queue<RSAKey> SPARE_KEYS = new ConcurrentLinkedQueue<>();
 
   private final RecordingService outside;
   private final List<RSAKey> published = new CopyOnWriteArrayList<>();
@@ -116,7 +121,7 @@ final class LocalIssuer implements AutoCloseable {
 
   /** Publishes one more key, which signs from now on. */
   RSAKey rotate() {
-    RSAKey fresh = key();
+    RSAKey fresh = Optional.ofNullable(SPARE_KEYS.poll()).orElseGet(LocalIssuer::key);
     published.add(fresh);
     return fresh;
   }
@@ -207,5 +212,7 @@ final class LocalIssuer implements AutoCloseable {
   @Override
   public void close() {
     outside.close();
+    SPARE_KEYS.addAll(published);
+    published.clear();
   }
 }

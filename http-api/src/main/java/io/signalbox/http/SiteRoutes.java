@@ -34,17 +34,16 @@ final class SiteRoutes {
       ContentTypes.create(MediaTypes.text("plain"), HttpCharsets.UTF_8);
   private static final RawHeader CONTENT_SECURITY_POLICY =
       RawHeader.create("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'");
+  private static final byte[] OPEN_API_DOCUMENT = openApiDocument();
 
   private final Supplier<String> prometheus;
   private final boolean openMetrics;
-  private final byte[] openApiDocument;
   private final String frontPage;
   private final ConsoleRoute console;
 
   SiteRoutes(Supplier<String> prometheus, boolean openMetrics, ConsoleRoute console) {
     this.prometheus = prometheus;
     this.openMetrics = openMetrics;
-    this.openApiDocument = openApiDocument();
     this.frontPage = frontPage(console.isAvailable());
     this.console = console;
   }
@@ -61,9 +60,9 @@ final class SiteRoutes {
   private CompletionStage<ApiResponse> openApi(ApiCall call) {
     String prefix = PathPrefix.of(call.request());
     if (prefix.isEmpty()) {
-      return bytes(ContentTypes.APPLICATION_JSON, openApiDocument);
+      return bytes(ContentTypes.APPLICATION_JSON, OPEN_API_DOCUMENT);
     }
-    String members = new String(openApiDocument, StandardCharsets.UTF_8).substring(1);
+    String members = new String(OPEN_API_DOCUMENT, StandardCharsets.UTF_8).substring(1);
     return text(
         ContentTypes.APPLICATION_JSON, "{\"servers\":[{\"url\":\"" + prefix + "\"}]," + members);
   }
