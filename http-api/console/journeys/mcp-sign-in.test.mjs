@@ -24,7 +24,6 @@ const PEOPLE = { operator: ['gateway-admins'], ann: ['staff'], bob: ['staff'] }
 const settings = (certificate) => `
   signalbox.http.ask-timeout = 20s
   signalbox.outbound.ca-file = "${certificate}"
-  signalbox.agents.tools.egress.hosts = [localhost]
   signalbox.runtime.tokens.timeout = 12s
   signalbox.runtime.tokens.issuers = [{
     issuer = "${ISSUER}", tenant = default, audiences = [signalbox], principal.claim = email
@@ -141,6 +140,10 @@ describe('MCP clients with only the URL', { skip: browserPath ? false : 'Chromiu
     // The login needs a terminal.
     await signIn('bob', ['script', '-qec', `'${CLAUDE}' mcp login signalbox`, '/dev/null'], computer)
     assert.match(await computer.run(CLAUDE, '-p', 'Who am I?', '--allowedTools', tool), /The account is bob-at-tracker/)
+
+    for (const action of ['run.start', 'tool.call']) {
+      await until(`${action} names the client`, async () => JSON.stringify(await env.request('GET', `/v1/audit?action=${action}`)).includes('"client":"Claude Code'))
+    }
 
     const page = await visit('bob', `${GATEWAY}/account`)
     const row = page.getByRole('row', { name: /Claude Code/, includeHidden: true })

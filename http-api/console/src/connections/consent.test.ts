@@ -8,6 +8,6 @@ test('a wait names its server and its principal', () => {
 
 test('only the steps of a consent are continued', () => {
   expect(parseContinuation('/connect/tracker?for=1')?.server).toBe('tracker')
-  expect(parseContinuation('/v1/connections/return?code=1')).toEqual({ path: '/v1/connections/return?code=1' })
-  for (const path of [null, '//example.com/connect/a', '/connect/../keys', '/connect/a/../../keys']) expect(parseContinuation(path)).toBeUndefined()
+  expect(parseContinuation('/v1/connections/return/tracker?code=1')).toEqual({ path: '/v1/connections/return/tracker?code=1' })
+  for (const path of [null, '//example.com/connect/a', '/connect/../keys', '/v1/connections/return/../keys?', '/connect/a/../../keys']) expect(parseContinuation(path)).toBeUndefined()
 })

@@ -6,7 +6,7 @@ create table user_connection (
   id               text        not null unique, -- changes whenever the account may have changed
   account          text        not null,
   binding          text        not null, -- a digest of the places that may get the tokens
-  expired          boolean     not null default false,
+  state            text        not null default 'ACTIVE' check (state in ('ACTIVE', 'REJECTED', 'EXPIRED')),
   scopes           text[]      not null,
   missing_scopes   text[]      not null default '{}',
   of_administrator boolean     not null, -- it may list the server's tools

@@ -1,8 +1,8 @@
 -- Nodes cache MCP servers by the revision of the catalog. A trigger also covers the writes of older nodes.
 create function count_mcp_server_change() returns trigger language plpgsql as $$
 begin
-  if (old.body::text, old.health, old.trouble, old.offered::text, old.accepted::text)
-      is distinct from (new.body::text, new.health, new.trouble, new.offered::text, new.accepted::text) then
+  if (old.body::text, old.health, old.offered::text, old.accepted::text)
+      is distinct from (new.body::text, new.health, new.offered::text, new.accepted::text) then
     insert into catalog_version (tenant, version) values (coalesce(new.tenant, old.tenant), 1)
       on conflict (tenant) do update set version = catalog_version.version + 1;
   end if;

@@ -135,7 +135,7 @@ class AuthorizationMatrixJourney {
     int readStatus() {
       return switch (pattern) {
         case "/connect/{server}" -> 303;
-        case "/v1/connections/return" -> 403; // No consent has begun.
+        case "/v1/connections/return/{server}" -> 403; // No consent has begun.
         default -> pattern.endsWith("/v1/responses") ? 426 : 200;
       };
     }
@@ -229,7 +229,7 @@ class AuthorizationMatrixJourney {
     }
     if (route
         .pattern()
-        .matches("(/connect|/v1/me/connections)/\\{server}|/v1/connections/return")) {
+        .matches("(/connect|/v1/me/connections|/v1/connections/return)/\\{server}")) {
       soft.assertThat(reply.status())
           .as("only its own: %s", route)
           .isEqualTo(route.method().equals("DELETE") ? 204 : route.readStatus());

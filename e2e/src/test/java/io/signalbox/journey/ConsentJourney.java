@@ -275,7 +275,7 @@ class ConsentJourney {
 
   private static void consent(Client person, String link, String code) throws Exception {
     String state = parameter(person.get(link).expect(303).header("Location"), "state");
-    person.get("/v1/connections/return?code=" + code + "&state=" + state).expect(303);
+    person.get("/v1/connections/return/tracker?code=" + code + "&state=" + state).expect(303);
   }
 
   private static String parameter(String query, String name) {

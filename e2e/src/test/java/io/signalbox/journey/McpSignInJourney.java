@@ -37,6 +37,7 @@ class McpSignInJourney {
       new LiveGateway(
           """
           signalbox.agents.tools.egress.loopback = refused
+          signalbox.http.mcp.advertise-client-documents = true
           signalbox.runtime.tokens.issuers = [{
             issuer = "%s", tenant = default, audiences = [signalbox]
             roles { claim = "/realm/groups", map { staff = member } }
@@ -145,6 +146,8 @@ class McpSignInJourney {
   void aRefreshFollowsTheProviderAndRotatesBothTokens() throws Exception {
     JsonNode first = signIn("di");
     ISSUER.answerTokenRequests(_ -> Said.json(503, "{}"));
+    client.refresh(first).expect(503);
+    ISSUER.answerTokenRequests(_ -> Said.json(401, "{\"error\": \"invalid_client\"}"));
     client.refresh(first).expect(503);
     issuerAnswers("first", "second", ISSUER.claims("di", "staff"));
     JsonNode second = client.refresh(first).expect(200).json();

@@ -59,8 +59,12 @@ final class StandInAccountServer implements AutoCloseable {
   String authorize(Client person, String link, String account) throws Exception {
     String location = person.get(link).expect(303).header("Location");
     assertThat(location).startsWith(url() + "/authorize?");
-    return "/v1/connections/return?code=%s&state=%s"
-        .formatted(issue(grants, account), field(URI.create(location).getRawQuery(), "state"));
+    String query = URI.create(location).getRawQuery();
+    return "%s?code=%s&state=%s"
+        .formatted(
+            URI.create(field(query, "redirect_uri")).getPath(),
+            issue(grants, account),
+            field(query, "state"));
   }
 
   void connect(Client person, String server, String account) throws Exception {

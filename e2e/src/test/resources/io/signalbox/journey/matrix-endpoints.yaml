@@ -171,8 +171,8 @@ unrelated:
     /v1/me/connections/{server}/grants/{id}: DELETE
     /connect/{server}: GET
     /v1/connections: GET
-    /v1/connections/return: GET
-    /v1/connections/client: GET
+    /v1/connections/return/{server}: GET
+    /v1/connections/client/{server}: GET
     /v1/connections/keys: GET
     /v1/teams: GET
     /v1/teams/{name}: GET PUT DELETE

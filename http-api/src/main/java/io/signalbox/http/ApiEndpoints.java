@@ -153,7 +153,7 @@ final class ApiEndpoints {
     return Stream.of(
             sessions.endpoints(),
             resources.endpoints(),
-            new AuthorizationServerRoutes(resources, access.clients(), documents).endpoints(),
+            new AuthorizationServerRoutes(resources, access.clients()).endpoints(),
             new ClientConsentRoutes(resources, access.clients(), documents, sessions).endpoints())
         .flatMap(List::stream)
         .toList();

@@ -3045,15 +3045,17 @@ paths:
       tags: [people]
       parameters: [{name: principal, in: query, schema: {type: string}}, {$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses: {"200": {description: A page of connections., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Connection"}}, nextCursor: {type: string}}}}}}, default: {$ref: "#/components/responses/Problem"}}
-  /v1/connections/return:
+  /v1/connections/return/{server}:
+    parameters: [{name: server, in: path, required: true, schema: {type: string}}]
     get:
       operationId: completeConsent
       summary: Complete a consent
-      description: The OAuth redirect URI of connections. Only the principal that began the consent can complete it.
+      description: The OAuth redirect URI of one server's connections. Only the principal that began the consent can complete it.
       tags: [people]
       parameters: [{name: state, in: query, schema: {type: string}}, {name: code, in: query, schema: {type: string}}, {name: iss, in: query, schema: {type: string}}, {name: error, in: query, schema: {type: string}}, {name: error_description, in: query, schema: {type: string}}]
       responses: {"303": {description: A redirect to the console.}, default: {$ref: "#/components/responses/Problem"}}
-  /v1/connections/client:
+  /v1/connections/client/{server}:
+    parameters: [{name: server, in: path, required: true, schema: {type: string}}]
     get:
       operationId: getConnectionClient
       summary: Get the gateway's client ID metadata document

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.TestDatabase;
+import io.signalbox.protocol.account.ConnectionKey;
+import io.signalbox.protocol.account.UserConnection;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.crypto.EntityKeyExchange;
+import io.signalbox.runtime.account.JdbcUserConnectionStore;
 import io.signalbox.runtime.catalog.Catalog;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.MasterKeyCheck;
@@ -20,9 +23,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterAll;
@@ -30,7 +35,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that stored secrets follow the rotation of the master key and stay within a tenant. */
+/**
+ * Tests that stored secrets and tokens follow the rotation of the master key and stay within a
+ * tenant.
+ */
 class SecretRotationTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
@@ -90,5 +98,50 @@ class SecretRotationTest {
 
     assertThat(read(onlyNew, "acme")).containsExactly(Optional.of(VALUE));
     assertThat(read(onlyNew, "globex")).isEmpty();
+  }
+
+  @Test
+  void aConnectionSurvivesTheRotationOfTheMasterKey(@TempDir Path folder) throws Exception {
+    UserConnection connection = connect("rotated", keyFile(folder, OLD));
+    var onlyNew = connections(keyFile(folder, NEW));
+    assertThat(onlyNew.find(connection.key())).isEmpty();
+
+    ContentKeyStore both = ContentKeyStore.of(keyFile(folder, NEW, OLD));
+    DATABASE.database().callBlocking(it -> both.rewrap(it, 10));
+
+    assertThat(onlyNew.find(connection.key()).orElseThrow().tokens()).isEqualTo(VALUE);
+  }
+
+  @Test
+  void aNewTokenReloadsOnlyTheAccounts(@TempDir Path folder) throws Exception {
+    var cache = TestCatalogs.open(DATABASE.database(), List.of()).tenantRules();
+    connect("busy", keyFile(folder, NEW));
+    var before = Blocking.await(cache.load("busy"));
+
+    UserConnection next = connect("busy", keyFile(folder, NEW));
+    var after = Blocking.await(cache.load("busy", before.version() + 1));
+
+    assertThat(after.accounts().orElseThrow().connections()).containsValue(next);
+    assertThat(after.accessRules()).isSameAs(before.accessRules());
+  }
+
+  private static JdbcUserConnectionStore connections(Config config) {
+    return new JdbcUserConnectionStore(
+        DATABASE.database(), ContentKeyStore.of(config), _ -> {}, "");
+  }
+
+  private static UserConnection connect(String tenant, Config config) {
+    var connection =
+        new UserConnection(
+            new ConnectionKey(tenant, "user:ann", "tracker"),
+            UUID.randomUUID().toString(),
+            "ann",
+            "binding",
+            UserConnection.State.ACTIVE,
+            new UserConnection.Scopes(List.of(), List.of()),
+            Instant.EPOCH,
+            Optional.empty());
+    connections(config).save(connection, VALUE, false);
+    return connection;
   }
 }

@@ -130,7 +130,7 @@ public record JobRoutes(JobService jobs, SuiteCaseSource suiteCases) {
         describe(
             call,
             jobs.replays()
-                .startRun(forOwnerOf(run, call), id, request, recording, options, copied));
+                .startRun(forOwnerOf(run, call, options), id, request, recording, options, copied));
     if (copied.size() < histories.size()) {
       view.withObject("/replay").withArrayProperty("warnings").add(Json.tree(EMPTY_SESSIONS));
     }
@@ -209,14 +209,13 @@ public record JobRoutes(JobService jobs, SuiteCaseSource suiteCases) {
 
   /**
    * A replay inherits its source's owner. Without separation anybody may replay a run, and must not
-   * spend another's budget.
+   * spend another's budget. Live reads must not use another's accounts, sessions or memories.
    */
-  private static ApiCall forOwnerOf(RunView source, ApiCall call) {
+  private static ApiCall forOwnerOf(RunView source, ApiCall call, ReplayOptions options) {
+    boolean mayInherit = call.caller().membership().separated() && !options.liveReads();
     return source
         .owner()
-        .filter(
-            it ->
-                call.caller().membership().separated() || it.principal().equals(call.caller().id()))
+        .filter(it -> mayInherit || it.principal().equals(call.caller().id()))
         .map(it -> call.withAttribute(RunStarter.INHERITED_OWNER, it))
         .orElse(call);
   }

@@ -19,7 +19,6 @@ import com.nimbusds.oauth2.sdk.pkce.CodeChallengeMethod;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
-import io.signalbox.protocol.access.ClientDocumentSource;
 import io.signalbox.protocol.access.ClientGrants;
 import java.net.URI;
 import java.util.LinkedHashSet;
@@ -31,8 +30,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** The routes that an MCP client calls itself: discovery, registration, tokens and revocation. */
-public record AuthorizationServerRoutes(
-    McpResourceMetadata resources, ClientGrants grants, ClientDocumentSource documents) {
+public record AuthorizationServerRoutes(McpResourceMetadata resources, ClientGrants grants) {
   /** The well-known path of the authorization server's metadata (RFC 8414). */
   public static final String METADATA_PATH = "/.well-known/oauth-authorization-server";
 
@@ -77,7 +75,8 @@ public record AuthorizationServerRoutes(
         List.of("urn:ietf:params:oauth:grant-profile:id-jag"));
     // A client that is offered documents does not register, even if its document is out of reach.
     metadata.setCustomParameter(
-        "client_id_metadata_document_supported", documents.reachesAnyHost());
+        "client_id_metadata_document_supported",
+        resources.origins().settings().advertisesClientDocuments());
     return OAuthHttpAdapter.json(200, metadata.toJSONObject());
   }
 

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param delegated the rights of the authors of the workflows that led to the run, which are a
  *     further limit; absent if there is none
  * @param ownedBy the owner of the work, unless it follows from {@code id}; use {@link #owner}
+ * @param client the {@link Membership#client} that made the request
  */
 public record Caller(
     String id,
@@ -27,7 +28,8 @@ public record Caller(
     Optional<Behalf> behalf,
     Optional<Permissions> scopes,
     Optional<Permissions> delegated,
-    Optional<Owner> ownedBy) {
+    Optional<Owner> ownedBy,
+    Optional<String> client) {
   public Caller {
     roles = roles.map(Set::copyOf);
   }
@@ -48,7 +50,7 @@ public record Caller(
       Optional<Set<String>> roles,
       Optional<Behalf> behalf,
       Optional<Permissions> scopes) {
-    this(id, roles, behalf, scopes, Optional.empty(), Optional.empty());
+    this(id, roles, behalf, scopes, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   /** Creates a caller without scopes. */
@@ -70,7 +72,7 @@ public record Caller(
   public Caller limitedTo(Optional<Permissions> limit) {
     return limit.isEmpty()
         ? this
-        : new Caller(id, roles, behalf, scopes, intersect(delegated, limit), ownedBy);
+        : new Caller(id, roles, behalf, scopes, intersect(delegated, limit), ownedBy, client);
   }
 
   /** Returns the owner of the caller's work, who also pays for it. */
@@ -104,7 +106,7 @@ public record Caller(
   /** Returns a caller whose work belongs to this owner. */
   public Caller withOwner(Owner owner) {
     Optional<Owner> stored = Optional.of(owner).filter(it -> !it.equals(Owner.of(id)));
-    return new Caller(id, roles, behalf, scopes, delegated, stored);
+    return new Caller(id, roles, behalf, scopes, delegated, stored, client);
   }
 
   private static Optional<Permissions> intersect(

@@ -4,8 +4,6 @@ import java.net.URI;
 
 /** Fetches the metadata documents of OAuth clients under the egress rules. */
 public interface ClientDocumentSource {
-  /** Returns false if the egress rules allow only some hosts. */
-  boolean reachesAnyHost();
 
   /** Returns the document, or throws a {@code RefusalException}. It blocks. */
   String fetch(URI address);

@@ -16,6 +16,7 @@ import java.util.Set;
  * @param namedTeam the team that its key or its request names as the payer
  * @param endUser the end user for whom the request is made
  * @param separated whether its tenant separates teams
+ * @param client the name and the grant of the MCP client that signed in for it
  */
 public record Membership(
     Set<String> groups,
@@ -23,7 +24,8 @@ public record Membership(
     Set<String> led,
     Optional<String> namedTeam,
     Optional<String> endUser,
-    boolean separated) {
+    boolean separated,
+    Optional<String> client) {
   /** The membership of a principal whose teams have not been resolved. */
   public static final Membership NONE = claimed(Set.of(), Optional.empty());
 
@@ -35,7 +37,8 @@ public record Membership(
 
   /** Returns what a credential says, from which {@link Teams#resolve} derives the rest. */
   public static Membership claimed(Set<String> groups, Optional<String> namedTeam) {
-    return new Membership(groups, Set.of(), Set.of(), namedTeam, Optional.empty(), false);
+    return new Membership(
+        groups, Set.of(), Set.of(), namedTeam, Optional.empty(), false, Optional.empty());
   }
 
   /** Returns the team that pays: the named one, or else the first. */
@@ -45,11 +48,16 @@ public record Membership(
 
   /** Returns a copy that names the paying team. */
   public Membership paidBy(String team) {
-    return new Membership(groups, teams, led, Optional.of(team), endUser, separated);
+    return new Membership(groups, teams, led, Optional.of(team), endUser, separated, client);
   }
 
   /** Returns a copy for a request that is made for this end user. */
   public Membership forEndUser(String name) {
-    return new Membership(groups, teams, led, namedTeam, Optional.of(name), separated);
+    return new Membership(groups, teams, led, namedTeam, Optional.of(name), separated, client);
+  }
+
+  /** Returns a copy for a request that this MCP client makes. */
+  public Membership through(String name) {
+    return new Membership(groups, teams, led, namedTeam, endUser, separated, Optional.of(name));
   }
 }

@@ -63,7 +63,15 @@ public record Principal(
 
   /** Returns the identity that is recorded in runs that the principal starts. */
   public Caller caller() {
-    return new Caller(id, Optional.of(roles), onBehalfOf, scopes).withOwner(owner());
+    return new Caller(
+            id,
+            Optional.of(roles),
+            onBehalfOf,
+            scopes,
+            Optional.empty(),
+            Optional.empty(),
+            membership.client())
+        .withOwner(owner());
   }
 
   /** Returns the owner of everything that the principal's request creates. */

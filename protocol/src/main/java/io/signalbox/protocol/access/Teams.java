@@ -139,7 +139,8 @@ public final class Teams {
             .map(Team::name)
             .collect(Collectors.toSet());
     Optional<String> named = claimed.namedTeam().or(() -> TeamNames.of(principal));
-    return new Membership(claimed.groups(), teams, led, named, claimed.endUser(), separated);
+    return new Membership(
+        claimed.groups(), teams, led, named, claimed.endUser(), separated, claimed.client());
   }
 
   /**

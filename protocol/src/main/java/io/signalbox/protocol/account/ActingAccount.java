@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param principal the run's owner, or the person who lent the connection
  * @param consent absent if that principal has no connection
  * @param loan the id of the loan, if the connection is borrowed
+ * @param client the MCP client that signed in and started the run
  * @param agent the hosted agent that requested the call
  * @param approvedBy the people who approved the call for this account
  */
@@ -24,6 +25,7 @@ public record ActingAccount(
     String principal,
     Optional<Consent> consent,
     Optional<String> loan,
+    Optional<String> client,
     Optional<String> agent,
     List<String> approvedBy) {
   /** The field of a tool's config and of an approval's details. */

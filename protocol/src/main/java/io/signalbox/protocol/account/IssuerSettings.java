@@ -22,13 +22,21 @@ public record IssuerSettings(
     List<String> scopes,
     Map<String, String> endpoints,
     Optional<String> metadataDocument) {
-  private static final Pattern URL = Pattern.compile("https?://[^\\s/?#@]+(/[^\\s#]*)?");
+  private static final Pattern URL =
+      Pattern.compile(
+          "(https://[^\\s/?#@]+|http://(localhost|127\\.0\\.0\\.1|\\[::1])(:\\d+)?)(/[^\\s#]*)?");
   private static final Pattern DOCUMENT = Pattern.compile("none|https://\\S+/\\S+");
-  private static final String URL_RULE = "must be an http or https address";
+  private static final String URL_RULE =
+      "must be an https address, or an http address on localhost";
 
   public IssuerSettings {
     scopes = List.copyOf(scopes);
     endpoints = Map.copyOf(endpoints);
+  }
+
+  /** Returns whether an issuer may have this address: it uses HTTPS, or stays on this host. */
+  public static boolean isSecure(String address) {
+    return URL.matcher(address).matches();
   }
 
   static IssuerSettings ofScopes(List<String> scopes) {

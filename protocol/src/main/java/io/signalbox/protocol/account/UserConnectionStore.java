@@ -45,6 +45,10 @@ public interface UserConnectionStore {
   /** Notes scopes for the next consent. */
   void addMissingScopes(ConnectionKey key, List<String> scopes);
 
+  /** Notes that this version was rejected. */
+  void recordRejection(Stored stored);
+
+  /** Notes the start of a call, which clears an earlier rejection. */
   void recordUse(ConnectionKey key);
 
   /** Returns the loans of these connections. */

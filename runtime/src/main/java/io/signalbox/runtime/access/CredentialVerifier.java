@@ -109,12 +109,15 @@ public record CredentialVerifier(
   AuthenticationResult authenticateGrant(
       Connection connection, ClientGrantTable.Row grant, JsonNode claims) throws SQLException {
     AuthenticationResult holder = authenticateClaims(connection, claims, grant.since());
-    return holder instanceof Authenticated(Principal it)
-            && !(it.tenant().equals(grant.tenant()) && it.id().equals(grant.principal()))
-        ? new Rejected(
+    if (!(holder instanceof Authenticated(Principal it))) {
+      return holder;
+    }
+    String client = "%s (%s)".formatted(grant.request().clientName(), grant.id());
+    return it.tenant().equals(grant.tenant()) && it.id().equals(grant.principal())
+        ? new Authenticated(it.with(it.membership().through(client)))
+        : new Rejected(
             "token:principal",
-            "Another person allowed this client. Sign out of the console, and connect the client again.")
-        : holder;
+            "Another person allowed this client. Sign out of the console, and connect the client again.");
   }
 
   private Verified authenticateKey(Connection connection, String hash) throws SQLException {

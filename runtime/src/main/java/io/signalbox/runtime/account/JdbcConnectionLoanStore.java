@@ -43,6 +43,16 @@ public record JdbcConnectionLoanStore(Database database) implements ConnectionLo
         all.isEmpty() ? List.of() : query(connection, "tenant = ?", tenant));
   }
 
+  /** Ends the loans of the connection that this one replaces, unless it keeps them. */
+  static void endUnlessKept(Connection connection, UserConnection next) throws SQLException {
+    Object[] key = {next.key().tenant(), next.key().principal(), next.key().server()};
+    String sql = "select * from user_connection where " + OF_CONNECTION + " for update";
+    if (!Sql.query(connection, sql, UserConnectionTable::read, key).stream()
+        .allMatch(next::keepsLoansOf)) {
+      Sql.update(connection, "delete from connection_loan where " + OF_CONNECTION, key);
+    }
+  }
+
   @Override
   public List<ConnectionLoan> list(ConnectionKey key) {
     return database.callOrRefuse(

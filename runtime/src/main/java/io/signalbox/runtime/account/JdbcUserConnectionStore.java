@@ -40,7 +40,7 @@ public record JdbcUserConnectionStore(
   @Override
   public Optional<Stored> findForListing(String tenant, ConnectionTarget target) {
     return findActive(
-        "tenant = ? and server = ? and binding = ? and of_administrator and not expired order by connected_at desc limit 1",
+        "tenant = ? and server = ? and binding = ? and of_administrator and state <> 'EXPIRED' order by state = 'REJECTED', connected_at desc limit 1",
         tenant,
         target.name(),
         target.binding());
@@ -84,7 +84,7 @@ public record JdbcUserConnectionStore(
         on conflict (tenant, principal, server) do update set id = excluded.id,
           account = excluded.account, binding = excluded.binding, scopes = excluded.scopes,
           of_administrator = excluded.of_administrator, connected_at = excluded.connected_at,
-          expired = false, missing_scopes = default, version = default, renewing_until = null
+          state = default, missing_scopes = default, version = default, renewing_until = null
         """;
     database.callOrRefuse(
         connection -> {
@@ -98,6 +98,7 @@ public record JdbcUserConnectionStore(
                 key.tenant(),
                 key.server());
           }
+          JdbcConnectionLoanStore.endUnlessKept(connection, it);
           return Sql.update(
               connection,
               sql,
@@ -130,7 +131,7 @@ public record JdbcUserConnectionStore(
     String sql =
         """
         update user_connection set renewing_until = now() + ? * interval '1 millisecond'
-        where id = ? and version = ? and not expired and coalesce(renewing_until < now(), true)
+        where id = ? and version = ? and state <> 'EXPIRED' and coalesce(renewing_until < now(), true)
         """;
     return update(sql, lease.toMillis(), stored.connection().id(), stored.version());
   }
@@ -153,10 +154,17 @@ public record JdbcUserConnectionStore(
   @Override
   public void expire(Stored stored) {
     String sql =
-        "update user_connection set expired = true where id = ? and version = ? and not expired";
+        "update user_connection set state = 'EXPIRED' where id = ? and version = ? and state <> 'EXPIRED'";
     if (update(sql, stored.connection().id(), stored.version())) {
       record("connection.expire", stored.connection());
     }
+  }
+
+  @Override
+  public void recordRejection(Stored stored) {
+    String sql =
+        "update user_connection set state = 'REJECTED' where id = ? and version = ? and state = 'ACTIVE'";
+    update(sql, stored.connection().id(), stored.version());
   }
 
   @Override
@@ -174,7 +182,8 @@ public record JdbcUserConnectionStore(
   @Override
   public void recordUse(ConnectionKey key) {
     update(
-        "update user_connection set last_used_at = now() where " + KEY,
+        "update user_connection set last_used_at = now(), state = replace(state, 'REJECTED', 'ACTIVE') where "
+            + KEY,
         key.tenant(),
         key.principal(),
         key.server());

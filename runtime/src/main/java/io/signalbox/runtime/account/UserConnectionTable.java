@@ -26,7 +26,7 @@ public final class UserConnectionTable {
         row.getString("id"),
         row.getString("account"),
         row.getString("binding"),
-        row.getBoolean("expired"),
+        UserConnection.State.valueOf(row.getString("state")),
         new UserConnection.Scopes(Sql.texts(row, "scopes"), Sql.texts(row, "missing_scopes")),
         Sql.instant(row, "connected_at"),
         Sql.optionalInstant(row, "last_used_at"));

@@ -58,7 +58,7 @@ final class McpListingCache {
       TenantCatalogCache.Snapshot known,
       @Nullable Cached<CompletableFuture<CatalogReply>> last) {
     if (last != null
-        && last.covers(known.server(), known.version())
+        && last.covers(known.server(), known.definitions())
         && !last.value().isCompletedExceptionally()) {
       return last;
     }
@@ -66,11 +66,11 @@ final class McpListingCache {
         database.call(
             connection ->
                 new CatalogReply.McpListing(
-                    known.version(),
-                    serversOf(connection, tenant, known.version()),
+                    known.definitions(),
+                    serversOf(connection, tenant, known.definitions()),
                     readDefinitions(connection, tenant),
                     known.rules().accessRules().owners()));
-    return new Cached<>(known.server(), known.version(), read.toCompletableFuture());
+    return new Cached<>(known.server(), known.definitions(), read.toCompletableFuture());
   }
 
   /** Returns the servers of all tenants. */
@@ -79,7 +79,7 @@ final class McpListingCache {
     for (var it :
         Sql.query(
             connection,
-            "select tenant, version from catalog_version",
+            "select tenant, version - account_changes as version from catalog_version",
             row -> Map.entry(row.getString("tenant"), row.getLong("version")))) {
       all.addAll(serversOf(connection, it.getKey(), it.getValue()));
     }

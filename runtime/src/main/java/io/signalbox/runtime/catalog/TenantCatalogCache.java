@@ -69,8 +69,10 @@ final class TenantCatalogCache {
    * A tenant's catalog at one revision. The revision is -1 before the first load.
    *
    * @param server the count of server changes when it was read; after a failover, revisions repeat
+   * @param definitions the revision without the changes of accounts
    */
-  record Snapshot(TenantRules rules, List<WorkflowDefinition> scheduled, long server) {
+  record Snapshot(
+      TenantRules rules, List<WorkflowDefinition> scheduled, long server, long definitions) {
     Snapshot {
       scheduled = List.copyOf(scheduled);
     }
@@ -99,7 +101,7 @@ final class TenantCatalogCache {
    */
   Snapshot current(String tenant) {
     return snapshots.computeIfAbsent(
-        tenant, _ -> new Snapshot(new TenantRules(-1, builtins, Map.of()), List.of(), 0));
+        tenant, _ -> new Snapshot(new TenantRules(-1, builtins, Map.of()), List.of(), 0, -1));
   }
 
   /** Returns the catalogs that this node has loaded, by tenant. */
@@ -220,8 +222,31 @@ final class TenantCatalogCache {
   private Snapshot read(Connection connection, String tenant) throws SQLException {
     // Read the revision first, so that a change that commits in between is read again instead of
     // missed.
-    long version = versions(connection, List.of(tenant)).getOrDefault(tenant, 0L);
+    record Revision(long all, long definitions) {}
+    Revision revision =
+        Sql.single(
+            connection,
+            "select max(version) as version, max(version - account_changes) as definitions from catalog_version where tenant = ?",
+            row -> new Revision(row.getLong("version"), row.getLong("definitions")),
+            tenant);
     long server = database.serverChanges().count();
+    Snapshot last = current(tenant);
+    if (last.server() != server
+        || last.definitions() != revision.definitions()
+        || last.version() == revision.all()) {
+      return readAll(connection, tenant, revision.all(), server, revision.definitions());
+    }
+    var accounts = Optional.of(JdbcConnectionLoanStore.readAccounts(connection, tenant));
+    return new Snapshot(
+        last.rules().withAccounts(revision.all(), accounts),
+        last.scheduled(),
+        server,
+        last.definitions());
+  }
+
+  private Snapshot readAll(
+      Connection connection, String tenant, long version, long server, long definitions)
+      throws SQLException {
     Map<String, ToolDefinition> tools = new HashMap<>();
     Map<String, AgentDefinition> agents = new HashMap<>();
     List<Budget> budgets = new ArrayList<>();
@@ -304,7 +329,8 @@ final class TenantCatalogCache {
                 SecretTable.load(connection, keys, tenant, secretVersions), providers),
             Optional.of(JdbcConnectionLoanStore.readAccounts(connection, tenant))),
         WorkflowAuthorTable.withAuthors(connection, tenant, scheduled),
-        server);
+        server,
+        definitions);
   }
 
   private static <T> void put(Map<String, T> byName, T value, Function<T, String> name) {

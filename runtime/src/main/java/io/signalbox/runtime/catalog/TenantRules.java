@@ -84,8 +84,12 @@ public record TenantRules(
 
   /** Returns a copy under which no call needs an account. */
   public TenantRules withoutAccounts() {
+    return withAccounts(version, Optional.empty());
+  }
+
+  TenantRules withAccounts(long newVersion, Optional<ConnectedAccounts> others) {
     return new TenantRules(
-        version,
+        newVersion,
         tools,
         agents,
         grants,
@@ -95,7 +99,7 @@ public record TenantRules(
         guardrails,
         modelRoutes,
         connections,
-        Optional.empty());
+        others);
   }
 
   /** Returns the check of a workflow's calls against the permissions of its author. */

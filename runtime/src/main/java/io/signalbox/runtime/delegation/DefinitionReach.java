@@ -111,7 +111,13 @@ public record DefinitionReach(DefinitionOwners owners, TenantRoles tenantRoles) 
             caller.behalf(),
             caller.scopes(),
             new Membership(
-                Set.of(), caller.teams(teams), Set.of(), Optional.empty(), Optional.empty(), true));
+                Set.of(),
+                caller.teams(teams),
+                Set.of(),
+                Optional.empty(),
+                Optional.empty(),
+                true,
+                Optional.empty()));
     return owners.allowsUse(Visibility.of(principal), target);
   }
 }

@@ -94,8 +94,13 @@ final class OidcClient {
   /** Asks about a person again. Claims or a token that the issuer does not send stay the same. */
   IssuerTokens refresh(JsonNode known, SecretValue token)
       throws IOException, TokenRejectedException, KeySourceException {
-    JsonNode response =
-        requestTokens(Map.of("grant_type", "refresh_token", "refresh_token", token.text()));
+    JsonNode response;
+    try {
+      response =
+          requestTokens(Map.of("grant_type", "refresh_token", "refresh_token", token.text()));
+    } catch (OidcDiscovery.RefusedException e) {
+      throw e.endsGrant() ? e : new IOException(e.getMessage());
+    }
     JsonNode claims =
         response.hasNonNull("id_token")
             ? tokenVerifier.claims(parseIdToken(response.path("id_token").asText()))

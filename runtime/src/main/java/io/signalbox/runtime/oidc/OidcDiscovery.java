@@ -108,7 +108,7 @@ record OidcDiscovery(OidcIssuer issuer, TokenSettings settings, HttpClient http)
         IssuerError.describe(
             error.path("error").asText(), error.path("error_description").asText());
     return (status == 400 || status == 401) && !said.isEmpty()
-        ? new RefusedException(said)
+        ? new RefusedException(error.path("error").asText(), said)
         : new IOException((uri + " answers " + status + " " + said).strip());
   }
 
@@ -116,8 +116,16 @@ record OidcDiscovery(OidcIssuer issuer, TokenSettings settings, HttpClient http)
   static final class RefusedException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    RefusedException(String message) {
+    private final String error;
+
+    RefusedException(String error, String message) {
       super(message);
+      this.error = error;
+    }
+
+    /** Any other error concerns the gateway's client, and not the person. */
+    boolean endsGrant() {
+      return error.equals("invalid_grant");
     }
   }
 }

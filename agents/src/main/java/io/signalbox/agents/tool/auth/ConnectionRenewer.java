@@ -5,6 +5,8 @@ import io.signalbox.agents.tool.secrets.SecretMasker;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.account.IssuerSettings;
 import io.signalbox.protocol.account.UserAuthentication;
@@ -12,7 +14,9 @@ import io.signalbox.protocol.account.UserConnectionStore;
 import io.signalbox.protocol.account.UserConnectionStore.Stored;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
@@ -25,14 +29,17 @@ record ConnectionRenewer(
   static final Duration TIMEOUT = Duration.ofSeconds(15);
   static final Duration LEASE = TIMEOUT.multipliedBy(2);
 
+  private static final Duration WRITE_INTERVAL = Duration.ofMillis(250);
   private static final String TOKEN_TYPE = "urn:ietf:params:oauth:token-type:";
 
   /** Stores new tokens, or marks the connection as expired if only a new consent can help. */
   void renew(Stored stored) throws CallException {
     ConnectionTokens tokens = ConnectionTokens.of(stored);
     boolean exchanges = target.authentication().provider().isPresent();
+    Optional<String> refresh = tokens.granted().refreshToken();
+    Instant leaseEnd = http.now().plus(LEASE);
+    boolean isRefreshed = false;
     try {
-      Optional<String> refresh = tokens.granted().refreshToken();
       if (refresh.isPresent()) {
         OAuthToken fresh =
             request(
@@ -40,6 +47,7 @@ record ConnectionRenewer(
                     Map.of("grant_type", "refresh_token", "refresh_token", refresh.get()))
                 .succeeding(tokens.granted());
         tokens = tokens.with(fresh, Optional.of(fresh).filter(_ -> !exchanges), http.now());
+        isRefreshed = true;
       } else if (!exchanges || tokens.granted().expires().filter(http.now()::isAfter).isPresent()) {
         store.expire(stored);
         return;
@@ -53,10 +61,34 @@ record ConnectionRenewer(
           && it.errorCode() == ErrorCode.CONNECTION_REQUIRED)) {
         throw e;
       }
+      if (isRefreshed) {
+        // The grant is alive, so a new consent would meet the same refusal of the exchange.
+        throw OAuthIssuerClient.authenticationFailure(it.detail());
+      }
+      if (refresh.isEmpty()) {
+        // Either the token or the definition is at fault, so other calls still try.
+        store.recordRejection(stored);
+        throw e;
+      }
       store.expire(stored);
     } finally {
       // A rotated refresh token is kept even if the exchange after it has failed.
-      store.finishRenewal(stored, SecretValue.ofJson(tokens));
+      finish(stored, tokens, leaseEnd);
+    }
+  }
+
+  /** If the new tokens were lost, the next renewal would send a used refresh token again. */
+  private void finish(Stored stored, ConnectionTokens tokens, Instant leaseEnd) {
+    while (true) {
+      try {
+        store.finishRenewal(stored, SecretValue.ofJson(tokens));
+        return;
+      } catch (RefusalException e) {
+        if (!(e.refusal() instanceof Refusal.TooBusy) || http.now().isAfter(leaseEnd)) {
+          throw e;
+        }
+        Blocking.pause(WRITE_INTERVAL);
+      }
     }
   }
 

@@ -2,6 +2,10 @@ package io.signalbox.agents.tool.auth;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.nimbusds.oauth2.sdk.id.State;
+import com.nimbusds.oauth2.sdk.pkce.CodeChallenge;
+import com.nimbusds.oauth2.sdk.pkce.CodeChallengeMethod;
+import com.nimbusds.oauth2.sdk.pkce.CodeVerifier;
 import io.signalbox.agents.tool.http.HttpCallScope;
 import io.signalbox.agents.tool.http.HttpRequestEncoder;
 import io.signalbox.agents.tool.http.OutboundHttpTransport;
@@ -24,16 +28,15 @@ import io.signalbox.protocol.account.UserConnectionStore;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.run.Outcome;
 import java.net.URI;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -49,7 +52,6 @@ public record ConsentService(
     UserConnectionStore store, SecretStore secrets, Supplier<OutboundHttpTransport> transports)
     implements ConnectionService {
   private static final Logger LOG = LoggerFactory.getLogger(ConsentService.class);
-  private static final SecureRandom RANDOM = new SecureRandom();
   private static final Duration CONSENT_TIME = Duration.ofMinutes(15);
   private static final String PENDING = "consent|";
 
@@ -78,12 +80,13 @@ public record ConsentService(
     return execute(
         http -> {
           UpstreamOAuthClient client = chooseClient(http, caller, target, publicUrl);
-          String state = target.name() + "~" + randomText();
+          String state = new State().getValue();
+          CodeVerifier verifier = new CodeVerifier();
           Pending pending =
               new Pending(
                   Sha256.hex(state),
-                  new SecretValue(randomText()),
-                  publicUrl + RETURN_PATH,
+                  new SecretValue(verifier.getValue()),
+                  publicUrl + RETURN_PATH + target.name(),
                   client,
                   target,
                   chooseScopes(caller, target, client.issuer()),
@@ -94,7 +97,9 @@ public record ConsentService(
                   .put("client_id", client.id(masker(caller.tenant())))
                   .put("redirect_uri", pending.redirectUri())
                   .put("state", state)
-                  .put("code_challenge", encode(Sha256.of(pending.verifier().text())))
+                  .put(
+                      "code_challenge",
+                      CodeChallenge.compute(CodeChallengeMethod.S256, verifier).getValue())
                   .put("code_challenge_method", "S256");
           client.issuer().resource().ifPresent(it -> query.put("resource", it));
           if (!pending.scopes().isEmpty()) {
@@ -113,9 +118,11 @@ public record ConsentService(
     IssuerDiscovery discovery = new IssuerDiscovery(http);
     IssuerMetadata issuer =
         provider.isPresent() ? discovery.find(settings) : discovery.find(target);
-    if (settings.issuer().isEmpty() && !issuer.supports("code_challenge_methods", "S256")) {
+    boolean isPkceAssumed =
+        settings.issuer().isPresent() && !issuer.document().has("code_challenge_methods_supported");
+    if (!isPkceAssumed && !issuer.supports("code_challenge_methods", "S256")) {
       throw OAuthTokenRequest.invalid(
-          "The issuer %s does not state that it supports PKCE. If it does, name it in authentication.user.issuer."
+          "The issuer %s does not state that it supports PKCE with S256. If it does and lists no methods, name it in authentication.user.issuer."
               .formatted(issuer.issuer()));
     }
     Optional<String> failedId =
@@ -148,8 +155,9 @@ public record ConsentService(
   }
 
   @Override
-  public UserConnection completeConsent(Principal caller, Map<String, String> response) {
-    Pending pending = takePending(caller, response.getOrDefault("state", ""));
+  public UserConnection completeConsent(
+      Principal caller, String server, Map<String, String> response) {
+    Pending pending = takePending(caller, server, response.getOrDefault("state", ""));
     IssuerMetadata issuer = pending.client().issuer();
     // RFC 9207: a code of another issuer must not be sent to this one.
     if ((response.containsKey("iss") || issuer.supports("authorization_response_iss_parameter"))
@@ -185,18 +193,16 @@ public record ConsentService(
                 Optional.of(pending)));
   }
 
-  private Pending takePending(Principal caller, String state) {
+  private Pending takePending(Principal caller, String server, String state) {
     Predicate<Pending> matches = it -> it.stateHash().equals(Sha256.hex(state));
     return updatePending(
-            caller,
-            state.split("~", 2)[0],
-            stored -> stored.filter(it -> !matches.test(it.parse(Pending.class))))
+            caller, server, stored -> stored.filter(it -> !matches.test(it.parse(Pending.class))))
         .filter(matches)
         .filter(it -> Instant.now().isBefore(it.expires()))
         .orElseThrow(
             () ->
                 refuse(
-                    "This consent was not begun by %s, or it has been used or has expired."
+                    "This consent was not begun by %s for this server, or it has been used or has expired."
                         .formatted(caller.id())));
   }
 
@@ -233,21 +239,23 @@ public record ConsentService(
                 target.name(),
                 target.binding(),
                 consent.map(it -> it.client().issuer().issuer()).orElse(""),
-                claims.path("sub").asText(randomText()))
+                claims.path("sub").asText(UUID.randomUUID().toString()))
             .substring(0, 32);
     String account =
         Stream.of("email", "preferred_username", "sub")
             .map(it -> claims.path(it).asText(""))
             .filter(it -> it.matches("\\P{C}{1,200}"))
             .findFirst()
-            .orElse((consent.isPresent() ? "account " : "personal token ") + id.substring(0, 8));
+            .orElse(
+                (consent.isPresent() ? "account " : "personal token ")
+                    + UserConnection.shorten(id));
     var connection =
         new UserConnection(
             keyOf(caller, target),
             id,
             account,
             target.binding(),
-            false,
+            UserConnection.State.ACTIVE,
             new UserConnection.Scopes(
                 access.scope().map(AuthChallenge::splitScopes).orElse(requested), List.of()),
             http.now().truncatedTo(ChronoUnit.MICROS),
@@ -311,15 +319,5 @@ public record ConsentService(
     return new RefusalException(
         new Refusal.NotAllowed(reason + " Connect the account again.", "consent")
             .withCode(ErrorCode.PERMISSION_DENIED));
-  }
-
-  private static String randomText() {
-    byte[] bytes = new byte[32];
-    RANDOM.nextBytes(bytes);
-    return encode(bytes);
-  }
-
-  private static String encode(byte[] bytes) {
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 }

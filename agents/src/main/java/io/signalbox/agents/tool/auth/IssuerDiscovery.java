@@ -54,7 +54,7 @@ record IssuerDiscovery(HttpCallScope http) {
             .issuer()
             .or(() -> Optional.ofNullable(resource.at("/authorization_servers/0").textValue()));
     String issuer = named.orElse(SecretOrigins.of(url));
-    requireNoDowngrade(url, issuer);
+    requireSecure(url, issuer);
     JsonNode document =
         readIssuer(issuer)
             .or(
@@ -127,7 +127,7 @@ record IssuerDiscovery(HttpCallScope http) {
             "The metadata of %s belongs to another issuer, %s.".formatted(issuer, stated));
       }
       for (String name : List.of("authorization", "token", "registration", "revocation")) {
-        requireNoDowngrade(uri, found.get().path(name + "_endpoint").asText(issuer));
+        requireSecure(uri, found.get().path(name + "_endpoint").asText(issuer));
       }
     }
     return found;
@@ -162,10 +162,21 @@ record IssuerDiscovery(HttpCallScope http) {
     return document;
   }
 
+  private static void requireSecure(URI source, String address) throws CallException {
+    requireNoDowngrade(source, address);
+    if (!IssuerSettings.isSecure(SecretOrigins.of(parse(address)))) {
+      throw insecure(address);
+    }
+  }
+
   private static void requireNoDowngrade(URI source, String address) throws CallException {
     if (parse(address).getScheme().equals("http") && source.getScheme().equals("https")) {
-      throw OAuthTokenRequest.invalid("The OAuth address " + address + " must use https.");
+      throw insecure(address);
     }
+  }
+
+  private static CallException insecure(String address) {
+    return OAuthTokenRequest.invalid("The OAuth address " + address + " must use https.");
   }
 
   private static CallException noMetadata(String issuer) {

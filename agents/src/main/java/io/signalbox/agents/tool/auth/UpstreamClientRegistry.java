@@ -60,11 +60,15 @@ record UpstreamClientRegistry(UserConnectionStore store, String tenant, Connecti
     if (settings.client().isPresent()) {
       return configured(settings, issuer);
     }
-    String document = settings.metadataDocument().orElse(publicUrl + ConnectionService.CLIENT_PATH);
+    String document =
+        settings
+            .metadataDocument()
+            .orElse(publicUrl + ConnectionService.CLIENT_PATH + target.name());
     if (document.startsWith("https:") && issuer.supports("client_id_metadata_document")) {
       return new UpstreamOAuthClient(issuer, Optional.empty(), Map.of("id", document));
     }
-    String name = "client|" + Sha256.hexOfLines(target.url(), issuer.issuer(), publicUrl);
+    String name =
+        "client|" + Sha256.hexOfLines(target.name(), target.url(), issuer.issuer(), publicUrl);
     Optional<Registration> known =
         store
             .getAndUpdate(tenant, "", name, UnaryOperator.identity())
@@ -85,7 +89,7 @@ record UpstreamClientRegistry(UserConnectionStore store, String tenant, Connecti
     }
   }
 
-  private static Registration register(HttpCallScope http, IssuerMetadata issuer, String publicUrl)
+  private Registration register(HttpCallScope http, IssuerMetadata issuer, String publicUrl)
       throws CallException {
     String endpoint =
         issuer
@@ -95,11 +99,13 @@ record UpstreamClientRegistry(UserConnectionStore store, String tenant, Connecti
                     OAuthTokenRequest.invalid(
                         "The issuer %s does not register clients. Register one with the redirect address %s, and name its secret in authentication.user.client."
                             .formatted(
-                                issuer.issuer(), publicUrl + ConnectionService.RETURN_PATH)));
+                                issuer.issuer(),
+                                publicUrl + ConnectionService.RETURN_PATH + target.name())));
     String method =
         issuer.chooseAuthentication("client_secret_post", "client_secret_basic").orElse("none");
     ObjectNode request =
-        ConnectionService.describeClient(publicUrl).put("token_endpoint_auth_method", method);
+        ConnectionService.describeClient(publicUrl, target.name())
+            .put("token_endpoint_auth_method", method);
     var headers =
         Map.of("Accept", List.of("application/json"), "Content-Type", List.of("application/json"));
     var response =

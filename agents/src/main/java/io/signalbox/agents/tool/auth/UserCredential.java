@@ -86,30 +86,37 @@ public final class UserCredential implements RequestAuthorization {
   public Optional<OutboundRequest> retryAfterUnauthorized(
       HttpCallScope http, OutboundRequest rejected, OutboundResponse response)
       throws CallException {
-    return account.target().needsConnection()
-        ? Optional.of(rejected.withHeader(headerName(), headerValue(token(http, sentIn(rejected)))))
-        : Optional.empty();
+    if (!account.target().needsConnection()) {
+      return Optional.empty();
+    }
+    if (ConnectionTokens.of(load()).granted().refreshToken().isEmpty()) {
+      checkRefusal(rejected, response);
+    }
+    return Optional.of(
+        rejected.withHeader(headerName(), headerValue(token(http, sentIn(rejected)))));
   }
 
   @Override
   public void checkRefusal(OutboundRequest rejected, OutboundResponse response)
       throws CallException {
-    if (account.target().authentication().method() != UserAuthentication.Method.OAUTH) {
+    UserAuthentication.Method method = account.target().authentication().method();
+    if (method != UserAuthentication.Method.OAUTH && method != UserAuthentication.Method.TOKEN) {
       return;
     }
     Stored stored = load();
-    if (response.status() == 401
-        && currentOf(stored).filter(it -> isSent(it, sentIn(rejected))).isPresent()) {
-      source.update(it -> it.expire(stored));
-      throw UserCredentials.consentRequired(account.key(), "must be connected again");
-    }
     AuthChallenge challenge = AuthChallenge.bearerOf(response);
     // A second request for the same scopes would only repeat the refusal.
-    if (challenge.parameter("error").equals(Optional.of("insufficient_scope"))
+    if (method == UserAuthentication.Method.OAUTH
+        && challenge.parameter("error").equals(Optional.of("insufficient_scope"))
         && !ConnectionTokens.of(stored).requested().containsAll(challenge.scopes())) {
       source.update(it -> it.addMissingScopes(account.key(), challenge.scopes()));
       throw UserCredentials.consentRequired(
           account.key(), "needs consent to " + String.join(", ", challenge.scopes()));
+    }
+    if (response.status() == 401
+        && currentOf(stored).filter(it -> isSent(it, sentIn(rejected))).isPresent()) {
+      source.update(it -> it.recordRejection(stored));
+      throw UserCredentials.consentRequired(account.key(), "must be connected again");
     }
   }
 

@@ -15,6 +15,7 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.account.ConnectionKey;
 import io.signalbox.protocol.account.ConnectionTarget;
+import io.signalbox.protocol.account.UserConnection;
 import io.signalbox.protocol.account.UserConnectionStore;
 import io.signalbox.protocol.account.UserConnectionStore.Stored;
 import io.signalbox.protocol.mcp.McpDirectRequest;
@@ -93,15 +94,16 @@ public final class UserCredentials {
     if (!target.needsConnection()) {
       return open(new UserCredential.Account(key, owner, "", target), Optional.empty());
     }
-    return use(load(key, target), target);
+    return open(load(key, target), target);
   }
 
   private UserCredential use(Stored stored, ConnectionTarget target) throws CallException {
-    if (stored
-        .connection()
-        .lastUsedAt()
-        .filter(Instant.now().minus(USE_PRECISION)::isBefore)
-        .isEmpty()) {
+    if (stored.connection().state() == UserConnection.State.REJECTED
+        || stored
+            .connection()
+            .lastUsedAt()
+            .filter(Instant.now().minus(USE_PRECISION)::isBefore)
+            .isEmpty()) {
       update(it -> it.recordUse(stored.connection().key()));
     }
     return open(stored, target);

@@ -31,11 +31,6 @@ public final class ClientDocumentFetcher implements ClientDocumentSource {
   }
 
   @Override
-  public boolean reachesAnyHost() {
-    return egress.hosts().contains("*");
-  }
-
-  @Override
   public String fetch(URI address) {
     if (!permits.tryAcquire()) {
       throw RefusalException.busy("Too many client documents are being fetched. Retry later.");

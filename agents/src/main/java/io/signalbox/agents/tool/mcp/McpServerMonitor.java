@@ -70,7 +70,7 @@ public final class McpServerMonitor {
   }
 
   /** When a server's next check is due, and how many checks have failed in a row. */
-  private record NextCheck(String digest, Instant dueAt, int failures) {}
+  private record NextCheck(String digest, Instant dueAt, int failures, Optional<String> trouble) {}
 
   private McpServerMonitor(
       ActorContext<Message> context,
@@ -180,13 +180,14 @@ public final class McpServerMonitor {
         new NextCheck(
             it.digest(),
             Instant.now().plus(failed ? retryDelay(failures) : settings.healthCheckInterval()),
-            failures));
+            failures,
+            result.trouble()));
     boolean changed =
         last == null
             || (!failed
                 && !result.offer().map(McpPins::digest).equals(it.offered().map(McpPins::digest)))
             || !it.health().equals(failed ? "down" : "up")
-            || !result.trouble().equals(it.trouble());
+            || !result.trouble().equals(last.trouble());
     if (changed) {
       context.ask(
           CatalogReply.class,

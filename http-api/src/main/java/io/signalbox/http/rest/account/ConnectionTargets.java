@@ -2,50 +2,56 @@ package io.signalbox.http.rest.account;
 
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
-import io.signalbox.http.runs.CatalogLister;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Finds the servers, services and tools to which a caller can connect. Methods block. */
-public final class ConnectionTargets {
-  private ConnectionTargets() {}
+/** Finds the servers, services and tools to which a caller can connect. */
+public record ConnectionTargets(CatalogReply.McpListing listing, Principal caller) {
+  /** Reads the node's cached listing. It blocks. */
+  public static ConnectionTargets read(ModuleClients modules, ApiCall call) {
+    return new ConnectionTargets(
+        Blocking.await(
+            modules
+                .catalogFor(call)
+                .ask(
+                    CatalogReply.McpListing.class,
+                    to -> new CatalogCommand.GetMcpListing(call.tenant(), to))),
+        call.caller());
+  }
 
   /** Lists the targets that teams do not hide, including servers that have no tools yet. */
-  public static List<ConnectionTarget> list(ModuleClients modules, ApiCall call) {
-    return list(modules, call, _ -> true);
+  public List<ConnectionTarget> list() {
+    return list(_ -> true);
   }
 
   /** Lists the targets whose names the caller may learn. */
-  static List<ConnectionTarget> listPermitted(ModuleClients modules, ApiCall call) {
-    return list(modules, call, call.caller().rights()::allowsInAnyNamespace);
+  List<ConnectionTarget> listPermitted() {
+    return list(caller.rights()::allowsInAnyNamespace);
   }
 
-  private static List<ConnectionTarget> list(
-      ModuleClients modules, ApiCall call, Predicate<String> permits) {
-    var servers =
-        Blocking.await(
-            modules
-                .catalog()
-                .ask(
-                    CatalogReply.McpStatuses.class,
-                    to ->
-                        new CatalogCommand.GetMcpStatus(
-                            Optional.of(call.tenant()), Optional.empty(), to)));
-    var tools = Blocking.await(new CatalogLister(modules, call).listAll(ResourceId.TOOL));
+  private List<ConnectionTarget> list(Predicate<String> permits) {
+    Visibility visibility = Visibility.of(caller);
     return Stream.concat(
-            servers.standings().stream()
+            listing.servers().stream()
                 .filter(_ -> permits.test("mcp-server:read"))
                 .flatMap(
                     it -> ConnectionTarget.of(it.server().name(), it.server().reach()).stream()),
-            tools.stream()
+            listing.definitions().values().stream()
+                .filter(it -> it.kind().equals(ResourceId.TOOL))
+                .filter(
+                    it ->
+                        listing
+                            .owners()
+                            .allowsUse(visibility, new ResourceId(it.kind(), it.name())))
                 .filter(it -> permits.test("tool:" + it.name() + ":call"))
                 .flatMap(
                     it ->
@@ -57,10 +63,9 @@ public final class ConnectionTargets {
         .toList();
   }
 
-  /** Returns the target that the path parameter {@code server} names, or fails with 404. */
-  static ConnectionTarget find(ModuleClients modules, ApiCall call) {
-    String name = call.path("server");
-    return list(modules, call).stream()
+  /** Returns the target with this name, or fails with 404. */
+  ConnectionTarget find(String name) {
+    return list().stream()
         .filter(it -> it.name().equals(name))
         .findFirst()
         .orElseThrow(

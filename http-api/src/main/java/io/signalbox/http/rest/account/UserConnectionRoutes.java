@@ -52,9 +52,12 @@ public record UserConnectionRoutes(
         own(
             "write",
             HttpEndpoint.get(
-                ConnectionService.RETURN_PATH, HttpEndpoint.blocking(this::completeConsent))),
+                ConnectionService.RETURN_PATH + "{server}",
+                HttpEndpoint.blocking(this::completeConsent))),
         HttpEndpoint.get("/v1/connections", HttpEndpoint.blocking(this::listAll)).admin(),
-        HttpEndpoint.get(ConnectionService.CLIENT_PATH, HttpEndpoint.blocking(this::describeClient))
+        HttpEndpoint.get(
+                ConnectionService.CLIENT_PATH + "{server}",
+                HttpEndpoint.blocking(this::describeClient))
             .unauthenticated(),
         HttpEndpoint.get("/v1/connections/keys", HttpEndpoint.blocking(this::assertionKeys))
             .unauthenticated());
@@ -74,7 +77,7 @@ public record UserConnectionRoutes(
       return response;
     }
     String path = request.getUri().getPathString();
-    if (!(path.startsWith("/connect/") || path.equals(ConnectionService.RETURN_PATH))
+    if (!(path.startsWith("/connect/") || path.startsWith(ConnectionService.RETURN_PATH))
         || request.getHeader("Accept").filter(it -> it.value().contains("text/html")).isEmpty()) {
       return response;
     }
@@ -88,9 +91,11 @@ public record UserConnectionRoutes(
 
   private ApiResponse listOwn(ApiCall call) {
     QueryParameters.requireOnly(call);
-    List<ConnectionTarget> targets = ConnectionTargets.list(modules, call);
+    ConnectionTargets catalog = ConnectionTargets.read(modules, call);
+    List<ConnectionTarget> targets = catalog.list();
     Map<String, ObjectNode> items = new TreeMap<>();
-    ConnectionTargets.listPermitted(modules, call)
+    catalog
+        .listPermitted()
         .forEach(
             it ->
                 items.put(
@@ -109,7 +114,7 @@ public record UserConnectionRoutes(
   private ApiResponse listAll(ApiCall call) {
     QueryParameters.requireOnly(call, "principal", "limit", "cursor");
     int limit = QueryParameters.limit(call);
-    List<ConnectionTarget> targets = ConnectionTargets.list(modules, call);
+    List<ConnectionTarget> targets = ConnectionTargets.read(modules, call).list();
     List<UserConnection> found =
         connections
             .store()
@@ -118,7 +123,7 @@ public record UserConnectionRoutes(
   }
 
   private ApiResponse putToken(ApiCall call) {
-    ConnectionTarget target = ConnectionTargets.find(modules, call);
+    ConnectionTarget target = ConnectionTargets.read(modules, call).find(keyOf(call).server());
     JsonFieldReader fields = JsonFieldReader.of(call.json());
     String token = fields.requiredText("token").strip().replaceFirst("(?i)^Bearer +", "");
     if (!token.isEmpty() && !TOKEN.matcher(token).matches()) {
@@ -143,7 +148,7 @@ public record UserConnectionRoutes(
           "This link is for another person, and you are signed in as %s. Only that person can use it."
               .formatted(call.caller().id()));
     }
-    ConnectionTarget target = ConnectionTargets.find(modules, call);
+    ConnectionTarget target = ConnectionTargets.read(modules, call).find(keyOf(call).server());
     return target.authentication().method() == UserAuthentication.Method.TOKEN
         ? toConsole("connect", target.name())
         : redirect(
@@ -157,14 +162,18 @@ public record UserConnectionRoutes(
     Stream.of("state", "code", "iss", "error", "error_description")
         .forEach(name -> call.query(name).ifPresent(it -> response.put(name, it)));
     return toConsole(
-        "connected", connections.completeConsent(call.caller(), response).key().server());
+        "connected",
+        connections.completeConsent(call.caller(), keyOf(call).server(), response).key().server());
   }
 
   private ApiResponse describeClient(ApiCall call) {
+    if (!call.path("server").matches("\\w[\\w.-]*")) {
+      throw ProblemException.notFound("This address does not end with the name of a server.");
+    }
     String base = publicUrl.apply(call.request());
     return ApiResponse.ok(
-        ConnectionService.describeClient(base)
-            .put("client_id", base + ConnectionService.CLIENT_PATH));
+        ConnectionService.describeClient(base, call.path("server"))
+            .put("client_id", base + ConnectionService.CLIENT_PATH + call.path("server")));
   }
 
   private ApiResponse assertionKeys(ApiCall call) {
@@ -173,7 +182,13 @@ public record UserConnectionRoutes(
         connections.store().assertionKeys(call.query("tenant").orElse("default")));
   }
 
+  /** All end users of a principal would act under the account that one of them connected. */
   static ConnectionKey keyOf(ApiCall call) {
+    if (call.caller().membership().endUser().isPresent()) {
+      throw ProblemException.invalid(
+          "An end user has no connections, because all end users share those of %s. Remove onBehalfOf and the header Signalbox-On-Behalf-Of, or use the method assertion."
+              .formatted(call.caller().id()));
+    }
     return new ConnectionKey(call.tenant(), call.caller().id(), call.path("server"));
   }
 
@@ -184,7 +199,11 @@ public record UserConnectionRoutes(
         Json.object()
             .put("server", it.key().server())
             .put("principal", it.key().principal())
-            .put("state", target.filter(it::serves).isPresent() ? "connected" : "expired")
+            .put(
+                "state",
+                it.state() == UserConnection.State.ACTIVE && target.filter(it::serves).isPresent()
+                    ? "connected"
+                    : "expired")
             .put("id", it.id())
             .put("account", it.account())
             .put("connectedAt", it.connectedAt().toString());

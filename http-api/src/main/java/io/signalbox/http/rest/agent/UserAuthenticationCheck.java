@@ -48,7 +48,7 @@ final class UserAuthenticationCheck {
       throw ProblemException.conflict(
           "A node of an earlier version would ignore authentication.user. Finish the upgrade first.");
     }
-    if (ConnectionTargets.list(context.modules(), context.call()).stream()
+    if (ConnectionTargets.read(context.modules(), context.call()).list().stream()
         .anyMatch(it -> it.name().equals(target.name()) && !it.kind().equals(target.kind()))) {
       throw ProblemException.conflict(
           "Another server, service or tool has connections named '%s'. Choose another name."

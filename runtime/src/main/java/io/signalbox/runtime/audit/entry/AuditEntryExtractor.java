@@ -239,6 +239,8 @@ public final class AuditEntryExtractor {
         detail.set(inner, event.path(inner));
       }
     }
+    Optional.ofNullable(event.path("caller").get("client"))
+        .ifPresent(it -> detail.set("client", it));
     JsonNode config = event.at("/tool/config");
     if (config.has(ActingAccount.FIELD)) {
       detail.set(ActingAccount.FIELD, config.get(ActingAccount.FIELD));

@@ -4,9 +4,14 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.delegation.FederatedCallResolver;
 import io.signalbox.runtime.run.interpreter.MigrationChecker;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunStartInfo;
@@ -16,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * Decides whether a run may migrate to another definition. It replays the journal off the actor's
@@ -76,6 +82,15 @@ final class RunMigrator {
     }
     RunCommand.Migrate request = checked.command();
     RunStartInfo startInfo = state.startInfo();
+    if (!request.by().equals(startInfo.owner().principal())
+        && mayActAsOwner(replay.definition(), dependencies.tenantRules().current(run.tenant()))) {
+      return new Step.Refuse(
+          new Refusal.NotAllowed(
+                  "Version %s could call tools under the account of the run's owner. Ask the owner to migrate the run, or fork it."
+                      .formatted(request.workflow().version()),
+                  "owner-account")
+              .withCode(ErrorCode.PERMISSION_DENIED));
+    }
     if (request.dryRun() || startInfo.digest().equals(request.digest())) {
       return new Step.KeepDefinition();
     }
@@ -87,6 +102,27 @@ final class RunMigrator {
             request.workflow(),
             request.digest()),
         replay.definition());
+  }
+
+  /** An agent, a child workflow or a computed name can lead to any tool of the tenant. */
+  private static boolean mayActAsOwner(WorkflowDefinition definition, TenantRules rules) {
+    Predicate<ToolDefinition> isPersonal = it -> ConnectionTarget.of(it).isPresent();
+    Predicate<WorkflowTask.Call> mayBePersonal =
+        call ->
+            switch (call.kind()) {
+              case TOOL ->
+                  FederatedCallResolver.isFederated(call.with())
+                      || rules
+                          .tool(call.with().path("tool").asText())
+                          .map(isPersonal::test)
+                          .orElse(true);
+              case AGENT, WORKFLOW, JOB -> true;
+              case MODEL, HTTP, OPENAPI, A2A, PROCESS, APPROVAL -> false;
+            };
+    return rules.tools().values().stream().anyMatch(isPersonal)
+        && definition.steps().values().stream()
+            .anyMatch(
+                it -> it.task() instanceof WorkflowTask.Call call && mayBePersonal.test(call));
   }
 
   /** Returns a refusal if the run's state does not allow a migration. */
@@ -135,6 +171,7 @@ final class RunMigrator {
         .thenCombine(
             dependencies.blobs().resolve(run.tenant(), state.startInfo().input()),
             MigrationChecker::withInput)
+        .thenCombine(dependencies.tenantRules().load(run.tenant()), (replay, _) -> replay)
         .thenCompose(
             replay ->
                 continueCheck(new InternalRunCommand.MigrationChecked(request, replay, 0, 0)));

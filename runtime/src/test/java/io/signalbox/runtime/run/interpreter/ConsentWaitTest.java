@@ -77,7 +77,7 @@ class ConsentWaitTest {
             "id-" + account,
             account,
             ConnectionTarget.of(TRACKER).orElseThrow().binding(),
-            false,
+            UserConnection.State.ACTIVE,
             new UserConnection.Scopes(List.of(), List.of()),
             run.now,
             Optional.empty()));

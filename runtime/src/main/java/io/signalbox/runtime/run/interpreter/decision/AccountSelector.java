@@ -54,6 +54,7 @@ public record AccountSelector(DecisionContext context, TaskExecution execution) 
         principal,
         findConsent(accounts, target, principal),
         loan.map(ConnectionLoan::id),
+        context.state().startInfo().starter().client(),
         agent,
         approvers().distinct().toList());
   }
