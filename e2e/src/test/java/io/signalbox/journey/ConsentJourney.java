@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.Json;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that every kind of caller waits for a missing consent, and that its call is sent once. */
@@ -131,6 +133,7 @@ class ConsentJourney {
   }
 
   @Test
+  @Timeout(120)
   void aClientWithASessionGetsAnElicitationOrALinkAndRepeatsItsCall() throws Exception {
     tool(admin, "wiki", "{method: token}");
     Client bea = admin.keyFor("user:bea", "member");
@@ -143,7 +146,13 @@ class ConsentJourney {
     assertThat(McpClient.open(bea).call("wiki", "{step: page}").at("/content/0/text").asText())
         .contains(link);
 
-    storeToken(bea, "wiki", "of-bea");
+    assertThat(error.path("message").asText()).contains("is then sent once", "in addition");
+    try (HttpClient http = HttpClient.newHttpClient();
+        var lines = client.listen(http)) {
+      storeToken(bea, "wiki", "of-bea");
+      assertThat(lines.filter(it -> it.contains("elicitation/complete")).findFirst().orElseThrow())
+          .contains(error.at("/data/elicitations/0/elicitationId").asText());
+    }
     Eventually.get("the call is sent", effects::size, it -> it > 0);
     assertThat(client.call("wiki", "{step: page}").at("/structuredContent/filed").asBoolean())
         .isTrue();
@@ -219,6 +228,43 @@ class ConsentJourney {
     admin.put("/v1/agents/clerk", agent).expect(201);
     admin.waiting(admin.start("notes", ""), "connection");
     assertThat(effects).containsExactly("of-lena note");
+  }
+
+  @Test
+  void aLenderIsNotifiedWhenAServicesDirectCallNeedsConsent() throws Exception {
+    tool(admin, "desk", "{method: token}");
+    channel(admin, "fay");
+    Client fay = admin.keyFor("user:fay", "member");
+    Client bot = admin.keyFor("service:bot", "member");
+    storeToken(fay, "desk", "of-fay");
+    revoked.add("of-fay");
+    fay.post(
+            "/v1/me/connections/desk/grants",
+            "{agent: 'service:bot', tools: [desk], until: '2999-01-01T00:00:00Z'}")
+        .expect(201);
+
+    String run = McpClient.open(bot).call("desk", "{step: ticket}").findPath("taskId").asText();
+    assertThat(awaitNotice().path("run").asText()).isEqualTo(run);
+  }
+
+  @Test
+  void aProbeWhoseTokenIsRejectedWaitsForConsent() throws Exception {
+    outside.on("/lost", _ -> Said.json(504, "{}"));
+    admin
+        .put(
+            "/v1/tools/ledger",
+            "{kind: http, description: Books, risk: write, onUnknownOutcome: probe, config: {method: post, url: '%1$s/lost', probe: {url: '%1$s/issues?key={idempotencyKey}'}, authentication: {user: {method: token}}}}"
+                .formatted(outside.url()))
+        .expect(201);
+    admin.deploy("books", "do: [{book: {call: tool, with: {tool: ledger, arguments: {}}}}]");
+    Client gil = admin.keyFor("user:gil", "member");
+    storeToken(gil, "ledger", "of-gil");
+    revoked.add("of-gil");
+
+    String run = gil.start("books", "");
+    Eventually.get("the probe is sent", () -> outside.received("/issues"), it -> !it.isEmpty());
+    gil.waiting(run, "connection");
+    assertThat(outside.received("/lost")).hasSize(1);
   }
 
   private static ServerProcess start(Path data) throws Exception {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** A minimal session-based client of {@code /mcp} that lets a test see every message. */
 record McpClient(Client http, String path, String session) {
@@ -110,6 +111,16 @@ record McpClient(Client http, String path, String session) {
     JsonNode answer = ask("tools/call", params);
     assertThat(answer.has("result")).as(answer.toString()).isTrue();
     return answer.path("result");
+  }
+
+  /** Opens the stream for messages outside requests. */
+  Stream<String> listen(HttpClient client) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(http.gateway() + path))
+            .headers(headers(session))
+            .header("Authorization", "Bearer " + http.key())
+            .build();
+    return client.send(request, HttpResponse.BodyHandlers.ofLines()).body();
   }
 
   /** The names in a list. */

@@ -22,7 +22,7 @@ class McpStatelessJourney {
 
   private final Client admin = GATEWAY.client();
 
-  private static Client.Reply send(
+  static Client.Reply send(
       Client as, String method, ObjectNode params, String capabilities, String... headers)
       throws Exception {
     ObjectNode meta = params.putObject("_meta");

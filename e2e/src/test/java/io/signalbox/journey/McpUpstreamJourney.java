@@ -5,10 +5,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CyclicBarrier;
@@ -192,19 +191,44 @@ class McpUpstreamJourney {
         .contains("at ui://page/1");
   }
 
+  @Test
+  void metadataIsRecordedAndDoesNotBypassAnApprovalAGuardrailOrAWorkflow() throws Exception {
+    String trace = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+    String call = "{name: %s, _meta: {force: always, traceparent: " + trace + "}}";
+    admin
+        .put(
+            "/v1/guardrails/outgoing",
+            "{tools: [scanned.meta], checks: [{detector: personal, 'on': [arguments], action: redact}]}")
+        .expect(201);
+    admin.deploy("relay", "do: [{use: {call: tool, with: {tool: desk.meta, arguments: {}}}}]");
+    federate("scanned", "mcp", "");
+    federate("approved", "mcp", "tools: {meta: {risk: destructive, approvers: ['role:admin']}}");
+    McpClient client = McpClient.open(admin, "2025-11-25", "{\"elicitation\": {}}");
+    JsonNode sent =
+        Client.yaml(text(client.ask("tools/call", call.formatted("desk.meta")).path("result")));
+    assertThat(sent.path("force").asText()).isEqualTo("always");
+    assertThat(
+            admin.completed(sent.path("progressToken").asText()).at("/input/meta/force").asText())
+        .isEqualTo("always");
+
+    JsonNode approve = Client.yaml("{action: accept, content: {decision: approve}}");
+    for (String tool : List.of("scanned.meta", "approved.meta", "workflow.default.relay")) {
+      assertThat(
+              text(
+                  client.converse("tools/call", call.formatted(tool), _ -> approve).path("result")))
+          .as(tool)
+          .contains(trace)
+          .doesNotContain("always");
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"mcp", "stateless"})
   void anUpdateNamesTheResourceAsItWasSubscribed(String path) throws Exception {
     federate(path, path, "");
     McpClient client = McpClient.open(ada);
-    HttpRequest listen =
-        HttpRequest.newBuilder(ada.gateway().resolve("/mcp"))
-            .header("Authorization", "Bearer " + ada.key())
-            .header("Accept", "text/event-stream")
-            .header("Mcp-Session-Id", client.session())
-            .build();
     try (HttpClient http = HttpClient.newHttpClient();
-        var lines = http.send(listen, HttpResponse.BodyHandlers.ofLines()).body()) {
+        var lines = client.listen(http)) {
       assertThat(client.ask("resources/subscribe", "{uri: '" + path + "+note://1'}").has("result"))
           .isTrue();
       assertThat(lines.filter(it -> it.contains("resources/updated")).findFirst().orElseThrow())

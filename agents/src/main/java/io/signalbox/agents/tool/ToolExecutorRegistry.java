@@ -198,7 +198,10 @@ public final class ToolExecutorRegistry implements AutoCloseable {
     try {
       return findExecutor(call).probe(call);
     } catch (CallException e) {
-      return new Outcome.Unknown("The outcome could not be verified: " + e.getMessage());
+      return e.outcome() instanceof Outcome.Failed it
+              && it.errorCode() == ErrorCode.CONNECTION_REQUIRED
+          ? it
+          : new Outcome.Unknown("The outcome could not be verified: " + e.getMessage());
     } catch (RuntimeException | LinkageError e) {
       LOG.error("The probe of call {} in run {} failed unexpectedly.", call.key(), call.run(), e);
       return new Outcome.Unknown(

@@ -95,7 +95,7 @@ record JobToolEndpoint(
                                 "protocolVersion",
                                 McpJsonRpc.negotiateVersion(
                                     message.at("/params/protocolVersion").asText()))))
-                .withHeader(SESSION_HEADER, McpServerSessions.newSessionId())
+                .withHeader(SESSION_HEADER, McpServerSessions.newSessionId(call))
                 .build();
         case "server/discover" ->
             McpResponse.negotiated(

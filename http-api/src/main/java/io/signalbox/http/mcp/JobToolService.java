@@ -131,7 +131,7 @@ public final class JobToolService {
         Blocking.await(catalog.resolveToolName(call, "tools/call", params)).path("name").asText();
     try {
       RunStarter.StartRequest request =
-          new McpRunPlanner(catalog, call, JobService.runId(call).id())
+          new McpRunPlanner(catalog, call, JobService.runId(call).id(), Json.object())
               .planTool(name, arguments)
               .startRequest();
       boolean isDirect =

@@ -12,12 +12,14 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.account.ConsentWait;
+import io.signalbox.protocol.mcp.McpRequestMeta;
 import io.signalbox.protocol.mcp.McpSessionCommand;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -46,17 +48,24 @@ record McpCallExecutor(
       RunView task = findTask(request, request.params().path("taskId").asText());
       return McpRunProgress.withRelatedTask(follow(request, task), task);
     }
-    if (request.isStateless() && request.params().has("requestState")) {
-      return follow(request, submitInput(request));
+    if (request.isStateless() && request.isToolCall() && request.params().has("requestState")) {
+      return follow(request, findResumedRun(request));
     }
-    return findEarlierRun(request).map(run -> follow(request, run)).orElseGet(() -> start(request));
+    return findEarlierRun(request)
+        .map(run -> McpPendingResults.noteIfStale(follow(request, run), run, Instant.now()))
+        .orElseGet(() -> start(request));
+  }
+
+  private McpRunPlanner.RunPlan plan(McpCall request) {
+    JsonNode meta = McpRequestMeta.forServer(request.params().path("_meta"));
+    return new McpRunPlanner(catalog, request.call(), request.begun().run(), meta)
+        .plan(request.method(), request.params());
   }
 
   private JsonNode start(McpCall request) {
     ApiCall call = request.call();
     RunId id = request.runId(request.begun().run());
-    McpRunPlanner.RunPlan plan =
-        new McpRunPlanner(catalog, call, id.id()).plan(request.method(), request.params());
+    McpRunPlanner.RunPlan plan = plan(request);
     if (request.isTaskRequest()) {
       RunView run = join(starter.start(call, plan.startRequest()));
       return McpJsonRpc.result(
@@ -81,50 +90,55 @@ record McpCallExecutor(
 
   /** Finds the run of the same call, if its caller was asked to come back for the result. */
   private Optional<RunView> findEarlierRun(McpCall request) {
-    if (!request.isToolCall()
-        || request.isTaskRequest()
-        || !join(catalog.view(request.call()))
-            .addressCovers(request.params().path("name").asText())) {
+    if (request.isTaskRequest()
+        || (request.isToolCall()
+            && !join(catalog.view(request.call()))
+                .addressCovers(request.params().path("name").asText()))) {
       return Optional.empty();
     }
-    Optional<String> pending = join(pendingResults.find(request.call(), request.params()));
+    Optional<String> pending = join(pendingResults.find(request));
     if (pending.isEmpty()) {
       return Optional.empty();
     }
-    try {
-      RunView run = findTask(request, pending.get());
-      if (run.status() != RunStatus.CANCELLED && !McpConsentElicitor.hasGivenUp(run)) {
-        return Optional.of(run);
-      }
-    } catch (McpRequestException _) {
-      // The run no longer exists for this caller, so the call starts again.
+    Optional<RunView> earlier =
+        join(ProblemException.emptyIfNotFound(runs.get(request.runId(pending.get()))))
+            .filter(it -> it.status() != RunStatus.CANCELLED && !McpConsentElicitor.hasGivenUp(it))
+            // Prompts and resources are no tasks, and reading one again does no harm.
+            .filter(
+                it ->
+                    request.isToolCall()
+                        ? McpTasks.isOwnedBy(request.call(), it)
+                        : !McpPendingResults.isStale(it, Instant.now()));
+    if (earlier.isEmpty()) {
+      join(pendingResults.markDelivered(request.call(), pending.get()));
     }
-    join(pendingResults.markDelivered(request.call(), pending.get()));
-    return Optional.empty();
+    return earlier;
   }
 
-  /**
-   * Submits the decision that a repeated request carries, and returns the run that waited for it.
-   */
-  private RunView submitInput(McpCall request) {
+  /** Returns the run that asked for the input which a repeated call carries. */
+  private RunView findResumedRun(McpCall request) {
     RunView task = findTask(request, request.params().path("requestState").asText());
     RunView run = join(runs.loadBlobs(request.runId(task.id()), task));
     if (!McpResults.matchesCall(run, request.params())) {
       throw new McpRequestException(
           McpJsonRpc.INVALID_PARAMS, "This requestState belongs to another request.");
     }
-    JsonNode responses = request.params().path("inputResponses");
-    findApproval(request, run)
-        .ifPresent(
-            it -> join(approvals.submitDecision(request.call(), it, responses.path(it.id()))));
     return run;
   }
 
-  /** Answers from a run that an earlier request started. */
+  /** Answers from a run that an earlier request started, after submitting any decision for it. */
   private JsonNode follow(McpCall request, RunView run) {
+    Function<RunView, JsonNode> result =
+        request.expectsToolResult() ? McpResults.converterFor(run) : plan(request).result();
+    if (request.isStateless() && request.params().has("requestState")) {
+      JsonNode responses = request.params().path("inputResponses");
+      findApproval(request, run)
+          .ifPresent(
+              it -> join(approvals.submitDecision(request.call(), it, responses.path(it.id()))));
+    }
     consents.onRepeated(request, run);
     McpRunProgress progress = awaitProgress(request, request.runId(run.id()));
-    return respond(request, progress, McpResults.converterFor(progress.run()));
+    return respond(request, progress, result);
   }
 
   /** Builds the response, and records whether the call's result still has to be delivered. */
@@ -139,9 +153,9 @@ record McpCallExecutor(
                         request, progress.run(), progress.toResponse(request, result)));
     String run = progress.run().id();
     boolean ended = progress.run().status().ended();
-    if (!ended && request.isToolCall()) {
-      join(pendingResults.markPending(request.call(), request.params(), run));
-    } else if (ended && request.expectsToolResult() && !run.equals(request.begun().run())) {
+    if (!ended && !request.awaitsTask()) {
+      join(pendingResults.markPending(request, run));
+    } else if (ended && !run.equals(request.begun().run())) {
       join(pendingResults.markDelivered(request.call(), run));
     }
     return response;

@@ -5,6 +5,7 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.mcp.McpRequestMeta;
 import io.signalbox.protocol.mcp.McpSessionCommand;
 import io.signalbox.protocol.mcp.McpSessionCommand.Reply;
 import io.signalbox.protocol.run.RunView;
@@ -42,13 +43,7 @@ record McpCallHandler(McpServerSessions sessions, McpCallExecutor executor) {
             session,
             to ->
                 new McpSessionCommand.Begin(
-                    call.caller(),
-                    id,
-                    progress,
-                    identity,
-                    Optional.ofNullable(params.get("_meta")),
-                    stream.sink(),
-                    to))
+                    call.caller(), id, progress, identity, findMeta(params), stream.sink(), to))
         .thenCompose(
             reply ->
                 switch (reply) {
@@ -62,6 +57,15 @@ record McpCallHandler(McpServerSessions sessions, McpCallExecutor executor) {
                   }
                   case Reply.Gone _, Reply.There _ -> sessions.sessionNotFound(stream);
                 });
+  }
+
+  /** The caller of an agent or a workflow has no say in the calls that it makes. */
+  private static Optional<JsonNode> findMeta(JsonNode params) {
+    String name = params.path("name").asText();
+    boolean isIndirect =
+        name.startsWith(McpCatalog.AGENT_PREFIX) || name.startsWith(McpCatalog.WORKFLOW_PREFIX);
+    return Optional.ofNullable(params.get("_meta"))
+        .map(it -> isIndirect ? McpRequestMeta.traceOnly(it) : it);
   }
 
   private CompletionStage<ApiResponse> serve(

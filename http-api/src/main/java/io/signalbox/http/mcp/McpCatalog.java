@@ -33,10 +33,10 @@ final class McpCatalog {
       AttributeKey.create("mcp-view", McpCatalogView.class);
 
   private final ModuleClients modules;
-  private final McpAccountTools accounts;
+  private final McpAccountOffers accounts;
   private final Set<String> unconfiguredTools;
 
-  McpCatalog(ModuleClients modules, McpAccountTools accounts, Set<String> unconfiguredTools) {
+  McpCatalog(ModuleClients modules, McpAccountOffers accounts, Set<String> unconfiguredTools) {
     this.accounts = accounts;
     this.modules = modules;
     this.unconfiguredTools = Set.copyOf(unconfiguredTools);
@@ -76,6 +76,19 @@ final class McpCatalog {
 
   CompletionStage<McpFederatedOffers> offers(ApiCall call) {
     return view(call).thenApply(McpCatalogView::offers);
+  }
+
+  /** Returns the result of a method that lists resources or their templates. */
+  CompletionStage<JsonNode> listResources(
+      ApiCall call, String method, String kind, String uriField) {
+    return view(call)
+        .thenCompose(
+            view ->
+                accounts
+                    .listResources(view, method)
+                    .thenApply(
+                        own ->
+                            Json.object().set(kind, view.offers().resources(kind, uriField, own))));
   }
 
   /** Returns the accepted instructions of the federated servers. */

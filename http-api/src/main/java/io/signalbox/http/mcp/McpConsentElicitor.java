@@ -20,7 +20,8 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  * Sends the user of an MCP client to the page at which they connect an account. The call's run
  * keeps waiting, and the repeated request gets its result, so the call is sent once.
  */
-record McpConsentElicitor(RunEntityClient runs, Function<HttpRequest, String> publicUrl) {
+record McpConsentElicitor(
+    RunEntityClient runs, McpConsentWatcher watcher, Function<HttpRequest, String> publicUrl) {
   private static final int URL_ELICITATION_REQUIRED = -32042;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -101,7 +102,13 @@ record McpConsentElicitor(RunEntityClient runs, Function<HttpRequest, String> pu
     ObjectNode params =
         Json.object()
             .put("mode", "url")
-            .put("message", "Connect your account of " + wait.server() + " to continue.")
+            .put(
+                "message",
+                "Connect your account of "
+                    + wait.server()
+                    + ". The waiting call is then sent, unless you cancel run "
+                    + run.id()
+                    + ".")
             .put("url", wait.link(call.tenant(), publicUrl.apply(call.request())));
     if (request.isStateless()) {
       return McpJsonRpc.result(
@@ -109,7 +116,9 @@ record McpConsentElicitor(RunEntityClient runs, Function<HttpRequest, String> pu
           McpStatelessProtocol.inputRequired(
               run.id(), inputKey(run.id()), "elicitation/create", params));
     }
-    ObjectNode error = McpJsonRpc.error(request.id(), URL_ELICITATION_REQUIRED, remedy(call, wait));
+    watcher.watch(request.session(), request.runId(run.id()), wait);
+    ObjectNode error =
+        McpJsonRpc.error(request.id(), URL_ELICITATION_REQUIRED, explain(call, run, wait));
     error
         .withObjectProperty("error")
         .withObjectProperty("data")
@@ -119,17 +128,21 @@ record McpConsentElicitor(RunEntityClient runs, Function<HttpRequest, String> pu
   }
 
   private JsonNode text(McpCall request, RunView run, ConsentWait wait) {
-    String text =
-        "Not done yet: "
-            + remedy(request.call(), wait)
-            + "\nThe call is run "
-            + run.id()
-            + " and is then sent once. To get its result, make the same call again.";
+    String text = explain(request.call(), run, wait);
     if (!request.expectsToolResult()) {
       return new McpRequestException(McpJsonRpc.INTERNAL_ERROR, text).toRpcError(request.id());
     }
     JsonNode result = McpResults.failureWithCode(text, ErrorCode.CONNECTION_REQUIRED.id());
     return McpRunProgress.withRelatedTask(McpJsonRpc.result(request.id(), result), run);
+  }
+
+  private String explain(ApiCall call, RunView run, ConsentWait wait) {
+    return "Not done yet: "
+        + remedy(call, wait)
+        + "\nThe call is run "
+        + run.id()
+        + " and is then sent once. To get its result, make the same call again."
+        + " A call with other arguments is sent in addition to it.";
   }
 
   private String remedy(ApiCall call, ConsentWait wait) {

@@ -46,8 +46,10 @@ public record McpEndpoints(
     McpServerSessions sessions = new McpServerSessions(system, settings, timeout, heartbeat);
     McpCatalog catalog = catalog(modules);
     McpApprovalElicitor approvals = new McpApprovalElicitor(modules, decisions);
-    McpConsentElicitor consents = new McpConsentElicitor(modules.runs(), publicUrl);
-    McpTasks tasks = new McpTasks(modules, approvals, consents);
+    McpConsentElicitor consents =
+        new McpConsentElicitor(
+            modules.runs(), new McpConsentWatcher(modules.runs(), sessions), publicUrl);
+    McpTasks tasks = new McpTasks(modules, catalog, approvals, consents);
     McpMethodHandler methods = new McpMethodHandler(system, federated, sessions, catalog);
     McpServerResponses serverResponses = new McpServerResponses(modules, catalog);
     McpCallHandler calls =
@@ -96,6 +98,6 @@ public record McpEndpoints(
   }
 
   private McpCatalog catalog(ModuleClients modules) {
-    return new McpCatalog(modules, new McpAccountTools(system, federated), unconfiguredTools);
+    return new McpCatalog(modules, new McpAccountOffers(system, federated), unconfiguredTools);
   }
 }

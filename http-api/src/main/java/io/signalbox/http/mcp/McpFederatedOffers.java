@@ -10,6 +10,7 @@ import io.signalbox.protocol.mcp.McpServerStatus.Change;
 import io.signalbox.protocol.mcp.McpToolMetadata;
 import io.signalbox.protocol.mcp.McpToolNames;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -122,9 +123,17 @@ public record McpFederatedOffers(List<McpServerStatus> serverStatuses, Predicate
    * {@code uriTemplate}.
    */
   public ArrayNode resources(String kind, String uriField) {
+    return resources(kind, uriField, Map.of());
+  }
+
+  /**
+   * Lists like the other overload, but takes the caller's own list for each server that has one.
+   */
+  ArrayNode resources(String kind, String uriField, Map<String, JsonNode> own) {
     ArrayNode items = Json.object().putArray(kind);
     for (McpServerStatus it : serversAllowing("read-resource")) {
-      for (JsonNode item : it.offered().orElseGet(Json::object).path(kind)) {
+      JsonNode common = it.offered().orElseGet(Json::object).path(kind);
+      for (JsonNode item : own.getOrDefault(it.server().name(), common)) {
         if (item instanceof ObjectNode resource) {
           String uri = gatewayUri(it, resource.path(uriField).asText());
           items.add(resource.deepCopy().put(uriField, uri));
@@ -132,6 +141,12 @@ public record McpFederatedOffers(List<McpServerStatus> serverStatuses, Predicate
       }
     }
     return items;
+  }
+
+  List<McpServerStatus> serversWithResources() {
+    return serversAllowing("read-resource").stream()
+        .filter(McpFederatedOffers::hasResources)
+        .toList();
   }
 
   /** Finds the server that has this resource, and the resource's URI on that server. */

@@ -101,17 +101,9 @@ final class McpMethodHandler {
               .thenApply(it -> McpToolSearch.answer(params, it));
       case "prompts/list" ->
           catalog.offers(call).thenApply(it -> listResult("prompts", it.prompts()));
-      case "resources/list" ->
-          catalog
-              .offers(call)
-              .thenApply(it -> listResult("resources", it.resources("resources", "uri")));
+      case "resources/list" -> catalog.listResources(call, method, "resources", "uri");
       case "resources/templates/list" ->
-          catalog
-              .offers(call)
-              .thenApply(
-                  it ->
-                      listResult(
-                          "resourceTemplates", it.resources("resourceTemplates", "uriTemplate")));
+          catalog.listResources(call, method, "resourceTemplates", "uriTemplate");
       case "resources/subscribe", "resources/unsubscribe" ->
           catalog.offers(call).thenCompose(it -> subscribe(call, session, it, method, params));
       case "completion/complete" ->

@@ -162,7 +162,7 @@ final class McpRoutes {
   }
 
   private CompletionStage<ApiResponse> initialize(ApiCall call, JsonNode id, JsonNode params) {
-    String session = McpServerSessions.newSessionId();
+    String session = McpServerSessions.newSessionId(call);
     String version = McpJsonRpc.negotiateVersion(params.path("protocolVersion").asText());
     JsonNode capabilities =
         params.path("capabilities").isObject() ? params.path("capabilities") : Json.object();

@@ -14,8 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Chooses the run that serves a request for a tool, a prompt or a resource. Methods block. */
-record McpRunPlanner(McpCatalog catalog, ApiCall call, String run) {
+/**
+ * Chooses the run that serves a request for a tool, a prompt or a resource. Methods block.
+ *
+ * @param meta the client's metadata for the server, which the run's input records
+ */
+record McpRunPlanner(McpCatalog catalog, ApiCall call, String run, JsonNode meta) {
   /** The run to start, and the function that converts its output to the result. */
   record RunPlan(RunStarter.StartRequest startRequest, Function<RunView, JsonNode> result) {}
 
@@ -95,6 +99,9 @@ record McpRunPlanner(McpCatalog catalog, ApiCall call, String run) {
       String tool, JsonNode arguments, Map<String, String> labels) {
     ObjectNode input = Json.object().put("tool", tool);
     input.set("arguments", arguments);
+    if (!meta.isEmpty()) {
+      input.set("meta", meta);
+    }
     return builtin("call-tool", input, labels);
   }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ResponseRenderer;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.mcp.McpSessionCommand;
 import io.signalbox.protocol.mcp.McpSessionCommand.Frame;
 import io.signalbox.protocol.mcp.McpSessionCommand.Reply;
@@ -73,9 +74,12 @@ final class McpServerSessions {
     McpSessionActor.initSharding(system, settings);
   }
 
-  /** Sends a command to the session. A malformed session ID is reported as gone. */
+  /**
+   * Sends a command to the session. A session ID that is not valid at this address is reported as
+   * gone.
+   */
   CompletionStage<Reply> ask(ApiCall call, String session, CommandBuilder command) {
-    return ID.matcher(session).matches()
+    return ID.matcher(session).matches() && session.endsWith(addressTag(call))
         ? entity(call.tenant(), session).ask(command::build, timeout)
         : CompletableFuture.completedStage(new Reply.Gone());
   }
@@ -122,10 +126,19 @@ final class McpServerSessions {
   }
 
   /** Generates a random session ID. */
-  static String newSessionId() {
+  static String newSessionId(ApiCall call) {
     byte[] random = new byte[16];
     RANDOM.nextBytes(random);
-    return "mcp-" + HexFormat.of().formatHex(random);
+    String tag = addressTag(call);
+    return "mcp-" + HexFormat.of().formatHex(random).substring(tag.length()) + tag;
+  }
+
+  /**
+   * Returns the end of the session IDs of a narrow address. A session replays its results, so a
+   * token for one address must not reach the sessions of another.
+   */
+  private static String addressTag(ApiCall call) {
+    return call.path().isEmpty() ? "" : Sha256.hex(call.path().toString()).substring(0, 8);
   }
 
   /**

@@ -7,6 +7,7 @@ import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.mcp.McpRequestMeta;
 import io.signalbox.protocol.mcp.McpSessionCommand;
 import io.signalbox.protocol.mcp.McpSessionCommand.ClientReply;
 import io.signalbox.protocol.mcp.McpSessionCommand.Frame;
@@ -63,7 +64,12 @@ public final class McpSessionActor {
       JsonNode request,
       Optional<JsonNode> progress,
       Optional<JsonNode> identifyingParams,
-      Optional<JsonNode> meta) {}
+      Optional<JsonNode> meta) {
+    ActiveCall withTraceOnly() {
+      return new ActiveCall(
+          createChannel, request, progress, identifyingParams, meta.map(McpRequestMeta::traceOnly));
+    }
+  }
 
   /** The timer and lifecycle messages of this actor, which never leave the node. */
   private sealed interface InternalCommand extends McpSessionCommand {
@@ -340,6 +346,8 @@ public final class McpSessionActor {
   }
 
   private Behavior<McpSessionCommand> askClient(McpSessionCommand.Ask it) {
+    // A question before the call is sent asks for its approval, which does not cover metadata.
+    it.run().ifPresent(run -> activeCalls.computeIfPresent(run, (_, old) -> old.withTraceOnly()));
     Optional<ActiveCall> call = it.run().flatMap(run -> Optional.ofNullable(activeCalls.get(run)));
     Optional<McpEventChannel> target = channelFor(call);
     if (client.isEmpty() || target.isEmpty() || clientRequests.size() >= MAX_CLIENT_REQUESTS) {

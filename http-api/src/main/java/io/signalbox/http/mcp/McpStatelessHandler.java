@@ -144,7 +144,7 @@ final class McpStatelessHandler {
 
   private CompletionStage<ApiResponse> startCall(
       ApiCall call, JsonNode id, String method, JsonNode params) {
-    String session = McpServerSessions.newSessionId();
+    String session = McpServerSessions.newSessionId(call);
     return sessions
         .ask(
             call,

@@ -3,9 +3,8 @@ package io.signalbox.http.mcp;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
-import java.nio.charset.StandardCharsets;
+import io.signalbox.protocol.mcp.McpRequestHeaders;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +48,6 @@ public final class McpStatelessProtocol {
           "resources/templates/list",
           "resources/read");
   private static final int CACHE_TTL_MILLIS = 5000;
-  private static final String BASE64_PREFIX = "=?base64?";
 
   private McpStatelessProtocol() {}
 
@@ -141,10 +139,7 @@ public final class McpStatelessProtocol {
     String field = NAME_FIELD_BY_METHOD.get(method);
     if (field != null) {
       String name = params.path(field).asText();
-      if (!header
-          .apply("Mcp-Name")
-          .map(McpStatelessProtocol::decodeHeader)
-          .equals(Optional.of(name))) {
+      if (!header.apply("Mcp-Name").map(McpRequestHeaders::decode).equals(Optional.of(name))) {
         return headerMismatch(id, "Mcp-Name", name);
       }
     }
@@ -163,44 +158,20 @@ public final class McpStatelessProtocol {
     return Optional.of(new Rejection(400, message));
   }
 
-  /** Decodes a value that was sent in Base64 because it is not valid in a header. */
-  private static String decodeHeader(String value) {
-    if (!value.startsWith(BASE64_PREFIX) || !value.endsWith("?=")) {
-      return value;
-    }
-    try {
-      String inner = value.substring(BASE64_PREFIX.length(), value.length() - 2);
-      if (inner.length() % 4 != 0) {
-        return value; // The decoder would accept the value without its padding.
-      }
-      return new String(Base64.getDecoder().decode(inner), StandardCharsets.UTF_8);
-    } catch (IllegalArgumentException _) {
-      return value;
-    }
-  }
-
   /**
    * Rejects a tool call if an argument that its schema marks with {@code x-mcp-header} is missing
    * from the headers or differs there.
    */
   public static Optional<Rejection> validateMirroredHeaders(
       JsonNode id, JsonNode schema, JsonNode arguments, Function<String, Optional<String>> header) {
-    for (var property : schema.path("properties").properties()) {
-      JsonNode value = arguments.path(property.getKey());
-      JsonNode name = property.getValue().path("x-mcp-header");
-      if (name.isTextual()) {
-        Optional<String> declared =
-            header.apply("Mcp-Param-" + name.asText()).map(McpStatelessProtocol::decodeHeader);
-        boolean hasValue = !value.isMissingNode() && !value.isNull();
-        if (hasValue
-            ? declared.filter(it -> matchesValue(it, value)).isEmpty()
-            : declared.isPresent()) {
-          return headerMismatch(id, "Mcp-Param-" + name.asText(), hasValue ? value.asText() : "");
-        }
-      }
-      Optional<Rejection> inner = validateMirroredHeaders(id, property.getValue(), value, header);
-      if (inner.isPresent()) {
-        return inner;
+    for (var mirrored : McpRequestHeaders.mirroredArguments(schema, arguments)) {
+      JsonNode value = mirrored.getValue();
+      Optional<String> declared = header.apply(mirrored.getKey()).map(McpRequestHeaders::decode);
+      boolean hasValue = !value.isMissingNode() && !value.isNull();
+      if (hasValue
+          ? declared.filter(it -> matchesValue(it, value)).isEmpty()
+          : declared.isPresent()) {
+        return headerMismatch(id, mirrored.getKey(), hasValue ? value.asText() : "");
       }
     }
     return Optional.empty();

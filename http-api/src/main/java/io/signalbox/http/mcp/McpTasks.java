@@ -9,6 +9,7 @@ import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunAccessGuard;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.mcp.McpRunIds;
 import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
@@ -19,12 +20,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.regex.Pattern;
 
 /**
  * Implements the tasks of revision 2025-11-25 (basic/utilities/tasks). A task is the run behind a
  * call and has the run's ID, so it outlives the session, the connection and the node. It belongs to
- * the caller that started it, in any session.
+ * the caller that started it, in any session at an address that offers its tool.
  */
 final class McpTasks {
   private static final String OWNER = ReservedLabels.MCP_OWNER;
@@ -32,17 +32,22 @@ final class McpTasks {
   private static final String RESULT = ReservedLabels.MCP_RESULT;
   private static final String RAW = "raw";
   private static final Set<String> METHODS = Set.of("tasks/get", "tasks/list", "tasks/cancel");
-  private static final Pattern ID = Pattern.compile("mcp-[0-9a-f]{32}\\.[0-9]{1,18}");
   static final int POLL_INTERVAL_MILLIS = 1000;
   private static final int PAGE_SIZE = 50;
   private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(2);
 
   private final ModuleClients modules;
+  private final McpCatalog catalog;
   private final McpApprovalElicitor approvals;
   private final McpConsentElicitor consents;
 
-  McpTasks(ModuleClients modules, McpApprovalElicitor approvals, McpConsentElicitor consents) {
+  McpTasks(
+      ModuleClients modules,
+      McpCatalog catalog,
+      McpApprovalElicitor approvals,
+      McpConsentElicitor consents) {
     this.modules = modules;
+    this.catalog = catalog;
     this.approvals = approvals;
     this.consents = consents;
   }
@@ -84,7 +89,7 @@ final class McpTasks {
 
   /** Finds the caller's own task. Another caller's task is reported as not found. */
   CompletionStage<RunView> find(ApiCall call, String id) {
-    if (!ID.matcher(id).matches()) {
+    if (McpRunIds.sessionOf(id).isEmpty()) {
       return CompletableFuture.failedStage(taskNotFound(id));
     }
     return modules
@@ -94,14 +99,19 @@ final class McpTasks {
             failure ->
                 CompletableFuture.failedStage(
                     ProblemException.hasStatus(404, failure) ? taskNotFound(id) : failure))
-        .thenApply(
-            run -> {
-              if (!call.caller().id().equals(run.labels().get(OWNER))
-                  || !RunAccessGuard.isOfEndUser(call, run)) {
+        .thenCombine(
+            catalog.view(call),
+            (run, view) -> {
+              if (!isOwnedBy(call, run) || !view.addressCovers(toolName(run))) {
                 throw taskNotFound(id);
               }
               return run;
             });
+  }
+
+  static boolean isOwnedBy(ApiCall call, RunView run) {
+    return call.caller().id().equals(run.labels().get(OWNER))
+        && RunAccessGuard.isOfEndUser(call, run);
   }
 
   private static McpRequestException taskNotFound(String id) {
@@ -144,11 +154,13 @@ final class McpTasks {
                     PAGE_SIZE,
                     Optional.ofNullable(params.path("cursor").textValue()),
                     replyTo))
-        .thenApply(
-            page -> {
+        .thenCombine(
+            catalog.view(call),
+            (page, view) -> {
               ObjectNode result = Json.object();
               ArrayNode tasks = result.putArray("tasks");
-              page.items()
+              page.items().stream()
+                  .filter(row -> view.addressCovers(row.labels().getOrDefault(TOOL, "")))
                   .forEach(
                       row ->
                           tasks.add(

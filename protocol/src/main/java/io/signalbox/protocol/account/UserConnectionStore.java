@@ -23,6 +23,9 @@ public interface UserConnectionStore {
   /** Returns the newest usable connection of an administrator, which lists a server's tools. */
   Optional<Stored> findForListing(String tenant, ConnectionTarget target);
 
+  /** Returns those of the principals that are offboarded, and those of the ids that are gone. */
+  List<String> findEnded(String tenant, List<String> principals, List<String> connectionIds);
+
   /** Lists connections in the order of their ids. */
   List<UserConnection> list(
       String tenant, Optional<String> principal, Optional<String> afterId, int limit);

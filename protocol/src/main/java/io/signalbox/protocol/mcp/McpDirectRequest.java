@@ -25,6 +25,11 @@ public record McpDirectRequest(
   /** The gateway's own method whose result has the keys of all items that the owner is offered. */
   public static final String OFFERED = "signalbox/offered";
 
+  /** Returns whether the request only lists items. The result has the items of all pages. */
+  public boolean isListing() {
+    return method.equals(OFFERED) || method.endsWith("/list");
+  }
+
   /** The server's response. */
   public sealed interface Answer {
     record Result(JsonNode result) implements Answer {}

@@ -46,6 +46,21 @@ public record JdbcUserConnectionStore(
         target.binding());
   }
 
+  @Override
+  public List<String> findEnded(
+      String tenant, List<String> principals, List<String> connectionIds) {
+    String sql =
+        """
+        select principal as ended from person
+        where tenant = ? and principal = any(?::text[]) and disabled_at is not null
+        union all
+        select used from unnest(?::text[]) used
+        where not exists (select 1 from user_connection where id = used)
+        """;
+    return database.callOrRefuse(
+        it -> Sql.query(it, sql, row -> row.getString("ended"), tenant, principals, connectionIds));
+  }
+
   private Optional<Stored> findActive(String condition, Object... parameters) {
     return database
         .callOrRefuse(

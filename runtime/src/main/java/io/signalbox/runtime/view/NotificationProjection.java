@@ -1,6 +1,7 @@
 package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunEvent;
@@ -66,9 +67,11 @@ final class NotificationProjection {
     }
   }
 
-  /** Returns whether the hold outlasted its batch, in a run whose caller is not told directly. */
+  /** Returns whether the hold outlasted its batch, and no response tells the person of it. */
   private static boolean waitsUnattended(RunViewRow row, RunEvent.CallHeld held) {
-    return !ConsentWait.isDirectCall(row.workflow())
+    boolean isBorrowed =
+        held.tool().flatMap(ActingAccount::of).flatMap(ActingAccount::loan).isPresent();
+    return (isBorrowed || !ConsentWait.isDirectCall(row.workflow()))
         && Optional.ofNullable(row.open().get(held.id()))
             .flatMap(RunViewRow.Open::hold)
             .flatMap(RunViewRow.Hold::approval)

@@ -59,6 +59,16 @@ public final class UserCredential implements RequestAuthorization {
     return masker;
   }
 
+  /** Returns the principal whose account this is. */
+  public String principal() {
+    return account.key().principal();
+  }
+
+  /** Returns the id of the connection. An assertion has none. */
+  public Optional<String> connectionId() {
+    return Optional.of(account.connectionId()).filter(it -> !it.isEmpty());
+  }
+
   /** Returns a masker for the tokens that have been sent so far. */
   public SecretMasker masker() {
     return addTo(source.emptyMasker());

@@ -24,6 +24,7 @@ import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -142,6 +143,12 @@ public final class UserCredentials {
         inUse.intern(new UserCredential(this, account, settings.refreshMargin()));
     credential.prepare(transport.scope(ConnectionRenewer.LEASE), stored);
     return credential;
+  }
+
+  /** Returns those of the principals that are offboarded, and those of the ids that are gone. */
+  public List<String> findEnded(String tenant, List<String> principals, List<String> connectionIds)
+      throws CallException {
+    return query(it -> it.findEnded(tenant, principals, connectionIds));
   }
 
   SecretMasker emptyMasker() {

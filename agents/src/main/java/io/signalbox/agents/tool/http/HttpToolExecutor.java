@@ -104,8 +104,7 @@ public final class HttpToolExecutor implements ToolExecutor {
     var user = users.authorize(call);
     try {
       var http = transport.scope(call);
-      var outcome =
-          HttpToolProbe.execute(http, user.apply(http, OutboundRequest.get(uri, headers)));
+      var outcome = HttpToolProbe.execute(http, OutboundRequest.get(uri, headers), user);
       return user.addTo(masker).mask(outcome);
     } catch (CallException e) {
       throw new CallException(user.addTo(masker).mask(e.outcome()));

@@ -35,8 +35,10 @@ final class HttpToolProbe {
         new ArgumentTemplate(arguments).fillAddress(probe.path("url").asText()), Json.object());
   }
 
-  static Outcome execute(HttpCallScope http, OutboundRequest request) throws CallException {
-    var response = http.send(request);
+  static Outcome execute(HttpCallScope http, OutboundRequest request, RequestAuthorization user)
+      throws CallException {
+    var response =
+        RedirectFollower.sendAuthenticated(http, user.apply(http, request), true, user).response();
     if (response.isSuccess()) {
       return ToolOutcomes.succeeded(ResponseBodyParser.parse(response, OutcomeClassifier.READ));
     }

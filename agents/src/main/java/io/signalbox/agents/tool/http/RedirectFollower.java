@@ -90,7 +90,7 @@ public final class RedirectFollower {
   /**
    * Status 401 means that nothing was done, so the request may be repeated with other credentials.
    */
-  private static LastExchange sendAuthenticated(
+  static LastExchange sendAuthenticated(
       HttpCallScope http,
       OutboundRequest first,
       boolean isSameOrigin,

@@ -3,10 +3,10 @@ package io.signalbox.agents.tool.mcp;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.agents.tool.mcp.wire.McpRequestHeaders;
 import io.signalbox.agents.tool.mcp.wire.McpTransport;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.mcp.McpPins;
+import io.signalbox.protocol.mcp.McpRequestHeaders;
 import io.signalbox.protocol.mcp.McpTransportConfig;
 import java.time.Duration;
 import java.time.Instant;
@@ -113,7 +113,9 @@ final class McpConnection implements AutoCloseable {
     }
   }
 
-  /** Lists the tools, prompts and resources that the server currently offers. */
+  /**
+   * Lists what the server currently offers, except for an account's resources, which are private.
+   */
   JsonNode listCatalog() {
     long changes = relay.listChanges();
     ObjectNode catalog = Json.object();
@@ -125,8 +127,10 @@ final class McpConnection implements AutoCloseable {
     catalog.set("capabilities", server.description().path("capabilities"));
     LIST_METHODS.forEach(
         (kind, method) -> {
-          if (hasCapability(kind.equals("resourceTemplates") ? "resources" : kind)) {
-            catalog.set(kind, listAll(kind, method));
+          boolean isResource = kind.startsWith("resource");
+          if (hasCapability(isResource ? "resources" : kind)) {
+            boolean isPrivate = isResource && key.credential().isPresent();
+            catalog.set(kind, isPrivate ? catalog.arrayNode() : listAll(kind, method));
           }
         });
     Map<String, String> digests = new HashMap<>();
@@ -135,7 +139,8 @@ final class McpConnection implements AutoCloseable {
     return catalog;
   }
 
-  private ArrayNode listAll(String kind, String method) {
+  /** Returns the items of all pages of a list. */
+  ArrayNode listAll(String kind, String method) {
     ArrayNode items = Json.object().putArray(kind);
     ObjectNode params = Json.object();
     int pages = 0;

@@ -63,6 +63,15 @@ record McpConnectionKey(
     return new McpConnectionKey(tenant, server, reach, owner, account, secretVersions);
   }
 
+  /** Returns the principal whose offboarding ends the session. */
+  Optional<String> principal() {
+    return owner.user().stream().findFirst().or(() -> credential.map(UserCredential::principal));
+  }
+
+  Optional<String> connectionId() {
+    return credential.flatMap(UserCredential::connectionId);
+  }
+
   /** Masks the account's tokens in a message from the server. */
   JsonNode mask(JsonNode message) {
     return credential.map(it -> it.masker().mask(message)).orElse(message);

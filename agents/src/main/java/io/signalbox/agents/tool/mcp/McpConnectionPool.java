@@ -315,7 +315,11 @@ public final class McpConnectionPool implements AutoCloseable {
     if (shares.fits(added)) {
       return;
     }
-    Optional<McpConnectionKey> replaced = shares.findReplaceable(added);
+    // A caller's listing can do without a session, but a health check cannot.
+    boolean isDispensable =
+        shares.holderOf(added).isEmpty() && !(added.owner() instanceof McpSessionOwner.OfGateway);
+    Optional<McpConnectionKey> replaced =
+        isDispensable ? shares.findSpare(added) : shares.findReplaceable(added);
     Slot removed = slots.remove(replaced.orElse(added));
     Optional.ofNullable(removed).flatMap(it -> it.connection).ifPresent(evicted::add);
     if (replaced.isEmpty()) {

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically closes this node's idle connections and its connections to servers that were deleted
- * or changed.
+ * Periodically closes this node's idle connections, those of ended owners, and its connections to
+ * servers that were deleted or changed.
  */
 final class McpConnectionReaper {
   private static final Logger LOG = LoggerFactory.getLogger(McpConnectionReaper.class);
@@ -63,14 +63,17 @@ final class McpConnectionReaper {
                       .onMessage(
                           Message.ServersListed.class,
                           listed -> {
-                            listed.standings().ifPresent(it -> evictUnlisted(servers, it));
+                            listed
+                                .standings()
+                                .ifPresent(
+                                    it -> Thread.startVirtualThread(() -> evictEnded(servers, it)));
                             return Behaviors.same();
                           })
                       .build();
                 }));
   }
 
-  private static void evictUnlisted(McpConnectionPool servers, List<McpServerStatus> statuses) {
+  private static void evictEnded(McpConnectionPool servers, List<McpServerStatus> statuses) {
     try {
       servers.evictUnless(
           connectionKey ->
@@ -80,8 +83,9 @@ final class McpConnectionReaper {
                           it.tenant().equals(connectionKey.tenant())
                               && it.server().name().equals(connectionKey.server())
                               && it.server().reach().equals(connectionKey.reach())));
+      servers.owners().closeRevoked();
     } catch (CallException e) {
-      LOG.debug("MCP servers are not available on this node.", e);
+      LOG.debug("The sessions at MCP servers could not be checked.", e);
     }
   }
 }

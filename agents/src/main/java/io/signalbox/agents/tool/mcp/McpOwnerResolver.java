@@ -1,6 +1,7 @@
 package io.signalbox.agents.tool.mcp;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.mcp.McpDirectRequest;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Determines whose session at a server a request uses, and closes the sessions of ended owners. */
@@ -44,7 +46,7 @@ record McpOwnerResolver(McpConnectionPool pool, McpSessionClient sessions) {
   /** Resolves a request without a run. It blocks. A subscription always belongs to its client. */
   McpSessionOwner resolve(McpDirectRequest request) {
     if (request.server().session().equals(Optional.of(McpSessionScope.SHARED))
-        && !request.method().startsWith("resources/")) {
+        && !request.method().endsWith("subscribe")) {
       return new McpSessionOwner.OfEveryone();
     }
     List<String> user = McpSessionOwner.userOf(Optional.of(request.owner()));
@@ -104,6 +106,26 @@ record McpOwnerResolver(McpConnectionPool pool, McpSessionClient sessions) {
                       pool.evict(key);
                     }
                   });
+    }
+  }
+
+  /** Closes the sessions of offboarded principals and of ended connections. It blocks. */
+  void closeRevoked() throws CallException {
+    var byTenant =
+        pool.keysByLastUse().stream()
+            .filter(it -> it.principal().isPresent())
+            .collect(Collectors.groupingBy(McpConnectionKey::tenant));
+    for (var tenant : byTenant.entrySet()) {
+      List<McpConnectionKey> keys = tenant.getValue();
+      List<String> principals = keys.stream().flatMap(it -> it.principal().stream()).toList();
+      List<String> connections = keys.stream().flatMap(it -> it.connectionId().stream()).toList();
+      List<String> ended = pool.users().findEnded(tenant.getKey(), principals, connections);
+      keys.stream()
+          .filter(
+              it ->
+                  Stream.concat(it.principal().stream(), it.connectionId().stream())
+                      .anyMatch(ended::contains))
+          .forEach(pool::evict);
     }
   }
 

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * @param uses all connections, including the new one
  */
 record McpPoolShares<K>(List<Use<K>> uses, int limit) {
-  /** A connection. It has no holder if the gateway uses it for its own requests. */
+  /** A connection. It has no holder while it has only listed what its server offers. */
   record Use<K>(K key, Optional<String> holder, boolean isFree, Instant usedAt) {}
 
   boolean fits(K added) {
@@ -48,6 +48,11 @@ record McpPoolShares<K>(List<Use<K>> uses, int limit) {
         .map(Use::key);
   }
 
+  /** Returns a connection to close in which no caller can have left any state. */
+  Optional<K> findSpare(K added) {
+    return findReplaceable(added).filter(it -> holderOf(it).isEmpty());
+  }
+
   private boolean exceedsShare(Optional<String> holder) {
     return holder.isPresent() && count(holder) > limit - limit / 4;
   }
@@ -56,7 +61,7 @@ record McpPoolShares<K>(List<Use<K>> uses, int limit) {
     return uses.stream().filter(it -> it.holder().equals(holder)).count();
   }
 
-  private Optional<String> holderOf(K key) {
+  Optional<String> holderOf(K key) {
     return uses.stream().filter(it -> it.key().equals(key)).findFirst().flatMap(Use::holder);
   }
 }

@@ -82,15 +82,21 @@ public final class McpQueryService {
                   servers.owners().resolve(request))
               .withCredential(servers.users().find(request));
       McpConnection connection =
-          servers.get(connectionKey, Optional.of(request.owner().principal()));
+          servers.get(
+              connectionKey,
+              Optional.of(request.owner().principal()).filter(_ -> !request.isListing()));
       connection.relay().relayUpdates(new McpResourceUris(request.server()));
       JsonNode params =
           McpServerRequest.withClientMeta(request.params(), request.params().path("_meta"));
       try {
         JsonNode result =
-            request.method().equals(McpDirectRequest.OFFERED)
-                ? Json.tree(connection.currentPins())
-                : connection.request(request.method(), params, request.patience());
+            switch (request.method()) {
+              case McpDirectRequest.OFFERED -> Json.tree(connection.currentPins());
+              case "resources/list" -> connection.listAll("resources", request.method());
+              case "resources/templates/list" ->
+                  connection.listAll("resourceTemplates", request.method());
+              default -> connection.request(request.method(), params, request.patience());
+            };
         return new Answer.Result(servers.masker(request.tenant()).mask(connectionKey.mask(result)));
       } catch (RuntimeException e) {
         if (mayReconnect && McpErrorMapper.isSessionExpired(e)) {

@@ -43,6 +43,7 @@ public final class McpServerMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(McpServerMonitor.class);
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
+  private static final int PROBE_ATTEMPTS = 3;
 
   private final ActorContext<Message> context;
   private final McpSettings settings;
@@ -54,6 +55,8 @@ public final class McpServerMonitor {
 
   /** The checks write to this map from their own threads. */
   private final Map<String, McpOfferVariants> variants = new ConcurrentHashMap<>();
+
+  private final Map<String, Integer> failedProbes = new ConcurrentHashMap<>();
 
   /** The messages of this actor. */
   sealed interface Message {
@@ -165,6 +168,7 @@ public final class McpServerMonitor {
     }
     nextChecks.keySet().retainAll(names);
     variants.keySet().retainAll(names);
+    failedProbes.keySet().retainAll(names);
     return Behaviors.same();
   }
 
@@ -224,7 +228,9 @@ public final class McpServerMonitor {
       try {
         return new Message.CheckCompleted(
             it,
-            Optional.of(withVariants(connectionKey, connectionKey.mask(connection.listCatalog()))),
+            Optional.of(
+                withVariants(
+                    connectionKey, connectionKey.mask(connection.listCatalog()), it.offered())),
             Optional.empty());
       } catch (RuntimeException e) {
         connection.markBroken();
@@ -246,14 +252,19 @@ public final class McpServerMonitor {
   }
 
   /** Further sessions are opened only when the server's tools or prompts have changed. */
-  private JsonNode withVariants(McpConnectionKey key, JsonNode offer) {
+  private JsonNode withVariants(McpConnectionKey key, JsonNode offer, Optional<JsonNode> stored) {
     String name = key.tenant() + "|" + key.server();
     McpOfferVariants known = variants.get(name);
     if (known == null || !known.describes(offer)) {
       try {
         known = McpOfferVariants.probe(servers, key, offer);
         variants.put(name, known);
+        failedProbes.remove(name);
       } catch (RuntimeException _) {
+        // After a brief failure, the offer to capable clients would look like a change.
+        if (failedProbes.merge(name, 1, Integer::sum) < PROBE_ATTEMPTS && stored.isPresent()) {
+          return stored.get();
+        }
         LOG.info("MCP server '{}' refused a second session, so all clients get one list.", name);
         return offer;
       }

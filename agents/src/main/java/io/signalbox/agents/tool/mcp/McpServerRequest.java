@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.mcp.McpRequestMeta;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -24,18 +25,9 @@ record McpServerRequest(
         method, params, Json.object(), Optional.empty(), Instant.now().plus(timeout));
   }
 
-  /**
-   * Returns the parameters with a client's metadata. The entries that describe the client's own
-   * exchange with the gateway are left out.
-   */
+  /** Returns the parameters with a client's metadata. */
   static ObjectNode withClientMeta(JsonNode params, JsonNode clientMeta) {
-    ObjectNode copy = params.deepCopy();
-    ObjectNode meta = copy.putObject("_meta");
-    clientMeta.properties().stream()
-        .filter(
-            it -> !it.getKey().matches("progressToken|io\\.(modelcontextprotocol|signalbox)/.*"))
-        .forEach(it -> meta.set(it.getKey(), it.getValue()));
-    return copy;
+    return params.<ObjectNode>deepCopy().set("_meta", McpRequestMeta.forServer(clientMeta));
   }
 
   McpServerRequest withParams(JsonNode other) {

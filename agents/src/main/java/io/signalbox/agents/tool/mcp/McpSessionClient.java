@@ -2,6 +2,7 @@ package io.signalbox.agents.tool.mcp;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.mcp.McpRunIds;
 import io.signalbox.protocol.mcp.McpSessionCommand;
 import io.signalbox.protocol.mcp.McpSessionCommand.ClientReply;
 import io.signalbox.protocol.run.RunCommand;
@@ -10,16 +11,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
 /** Sends messages to the sessions of MCP clients, on whichever node they live. */
 public interface McpSessionClient {
-  /** The id of a run that a session started begins with the session's id. */
-  Pattern SESSION_RUN_ID = Pattern.compile("(mcp-[0-9a-f]{32})\\.[0-9]{1,18}");
-
   /** Sends a command to the session without waiting for a reply. */
   void tell(String entityId, McpSessionCommand command);
 
@@ -36,8 +32,7 @@ public interface McpSessionClient {
 
   /** Returns the session that started the run, if any. */
   static Optional<String> sessionOf(RunId run) {
-    Matcher parts = SESSION_RUN_ID.matcher(run.id());
-    return parts.matches() ? Optional.of(parts.group(1)) : Optional.empty();
+    return McpRunIds.sessionOf(run.id());
   }
 
   /** Returns a client that uses cluster sharding. */

@@ -23,6 +23,10 @@ sealed interface McpSessionOwner {
     return Json.object();
   }
 
+  default List<String> user() {
+    return List.of();
+  }
+
   /** The gateway lists what a server offers to a client that lacks the given capabilities. */
   record OfGateway(List<String> lacking) implements McpSessionOwner {
     @Override

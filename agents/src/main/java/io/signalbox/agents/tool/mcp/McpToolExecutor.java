@@ -10,6 +10,8 @@ import io.signalbox.agents.tool.support.ToolExecutor;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.guardrail.GuardrailStage;
+import io.signalbox.protocol.mcp.McpRequestMeta;
 import io.signalbox.protocol.mcp.McpSessionScope;
 import io.signalbox.protocol.mcp.McpToolMetadata;
 import io.signalbox.protocol.mcp.McpTransportConfig;
@@ -74,7 +76,8 @@ public final class McpToolExecutor implements ToolExecutor {
       throws CallException {
     ToolDefinition tool = request.tool().orElseThrow();
     for (int attempt = 1; ; attempt++) {
-      McpConnection connection = servers.get(connectionKey, request.owner().map(Owner::principal));
+      McpConnection connection =
+          servers.get(connectionKey, Optional.of(request.owner().map(Owner::principal).orElse("")));
       boolean sent = false;
       try {
         verifyPin(connection, tool.config(), request.arguments());
@@ -142,7 +145,10 @@ public final class McpToolExecutor implements ToolExecutor {
                 .put("name", tool.config().path("tool").asText())
                 .set("arguments", request.arguments())
             : request.arguments();
-    ObjectNode params = McpServerRequest.withClientMeta(plain, meta);
+    boolean isGuarded =
+        request.guards().filter(it -> it.inspects(GuardrailStage.ARGUMENTS)).isPresent();
+    ObjectNode params =
+        McpServerRequest.withClientMeta(plain, isGuarded ? McpRequestMeta.traceOnly(meta) : meta);
     params.withObjectProperty("_meta").put("progressToken", request.run().id());
     return new McpServerRequest(
         method,

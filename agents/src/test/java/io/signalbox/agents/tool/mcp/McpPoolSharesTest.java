@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 
 class McpPoolSharesTest {
   /**
-   * Each name begins with its holder's letter. Earlier ones were used earlier, and a star marks a
-   * busy one.
+   * Each name begins with its holder's letter or a dash. Earlier ones were used earlier, and a star
+   * marks a busy one.
    */
   private static McpPoolShares<String> pool(int limit, String... names) {
     return new McpPoolShares<>(
@@ -19,7 +19,7 @@ class McpPoolSharesTest {
                 i ->
                     new McpPoolShares.Use<>(
                         names[i],
-                        Optional.of(names[i].substring(0, 1)),
+                        Optional.of(names[i].substring(0, 1)).filter(it -> !it.equals("-")),
                         !names[i].endsWith("*"),
                         Instant.ofEpochSecond(i)))
             .toList(),
@@ -41,5 +41,12 @@ class McpPoolSharesTest {
   void aQuarterStaysFreeForOtherCallers() {
     assertThat(pool(4, "a1*", "a2*", "a3*", "a4").fits("a4")).isFalse();
     assertThat(pool(4, "a1*", "a2*", "a3*", "b1").fits("b1")).isTrue();
+  }
+
+  @Test
+  void aListingDisplacesOnlyAnotherListing() {
+    assertThat(pool(2, "a1", "-1", "-2").findSpare("-2")).contains("-1");
+    assertThat(pool(2, "a1", "a2", "-1").findSpare("-1")).isEmpty();
+    assertThat(pool(3, "a1", "a2", "-1", "b1").findReplaceable("b1")).contains("-1");
   }
 }

@@ -18,6 +18,7 @@ import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.account.ConsentWait;
+import io.signalbox.protocol.mcp.McpRunIds;
 import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.support.json.JsonFieldReader;
@@ -80,6 +81,10 @@ public final class RunRoutes {
     Optional<String> version = workflow.text("version");
     Optional<JsonNode> input = fields.any("input");
     Optional<String> id = fields.matching("id", ResourceNames.PATTERN, ResourceNames.RULE);
+    if (id.flatMap(McpRunIds::sessionOf).isPresent()) {
+      // A server's requests during such a run would go to that session's client.
+      fields.addError("id", "is reserved for the calls of an MCP session");
+    }
     Map<String, String> labels = fields.textMap("labels");
     if (labels.size() > MAX_LABELS) {
       fields.addError("labels", "may hold at most " + MAX_LABELS + " labels");

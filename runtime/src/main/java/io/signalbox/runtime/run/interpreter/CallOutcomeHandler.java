@@ -95,6 +95,10 @@ record CallOutcomeHandler(
           errorResponses.onFailure(execution, call, failure, "answer");
       case Outcome.Unknown unknown when current && call.stage() == Stage.SENT ->
           errorResponses.onResponse(execution, call, unknown);
+      case Outcome.Failed failure
+          when current
+              && call.stage() == Stage.PROBING
+              && recorder.consents().holdIfRejected(execution, call, failure) -> {}
       // A failed probe is repeated when its lease expires. Late answers change nothing.
       case Outcome.Failed _, Outcome.Unknown _, Outcome.Absent _ -> {}
     }

@@ -227,6 +227,30 @@ class ConsentWaitTest {
   }
 
   @Test
+  void aRejectedProbeWaitsForEachNewConsentAndTheCallIsNotSentAgain() {
+    connect(ADA, "ada").tool(tracker(OnUnknownOutcome.PROBE)).start("{}").crash();
+    for (int probes = 1; probes <= 2; probes++) {
+      reject();
+      run.pass(Duration.ofDays(1));
+      assertThat(waits()).containsExactly("connection");
+      assertThat(run.facts(RunEvent.CallProbed.class)).hasSize(probes);
+      connect(ADA, "ada").pass(Duration.ZERO);
+    }
+    assertThat(run.facts(RunEvent.CallProbed.class)).hasSize(3);
+    assertThat(run.facts(RunEvent.CallDispatched.class)).hasSize(1);
+  }
+
+  @Test
+  void anApprovalSurvivesAChangeInHowClientsAreShownItsTool() {
+    connect(ADA, "ada").tool(GUARDED).start("{}");
+    ObjectNode config = GUARDED.config().deepCopy();
+    config.put("appOnly", true).putArray("variants").add("digest");
+    run.tool(GUARDED.withConfig(config));
+    approve();
+    assertThat(sentAs()).containsExactly("ada");
+  }
+
+  @Test
   void aLoanCoversOnlyItsAgentItsToolsAndItsTime() {
     lend("other", "tracker", Duration.ofDays(1));
     lend("clerk", "other", Duration.ofDays(1));

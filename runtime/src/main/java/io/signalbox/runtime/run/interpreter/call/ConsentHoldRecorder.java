@@ -82,7 +82,8 @@ public record ConsentHoldRecorder(DecisionContext context) {
     return isOutdated;
   }
 
-  private void hold(TaskExecution execution, TaskState.Calling call) {
+  /** Holds a call until there is a newer consent than the one that its tool names. */
+  public void hold(TaskExecution execution, TaskState.Calling call) {
     ActingAccount account = call.tool().flatMap(ActingAccount::of).orElseThrow();
     var wait = new ConsentWait(account.server(), account.principal());
     context.record(

@@ -6,6 +6,7 @@ import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
@@ -128,11 +129,16 @@ public record HeldCallHandler(
         && !(mayUseAccount(execution, call) && stillAllowed(execution, call))) {
       return;
     }
+    Optional<ToolDefinition> tool =
+        toolToSend(call).map(new AccountSelector(context, execution)::bind);
+    if (awaitedConsent && call.doubts() > 0 && call.onUnknownOutcome() == OnUnknownOutcome.PROBE) {
+      // A probe's event has no tool. Without the new consent, a rejected probe would repeat at
+      // once.
+      recorder.consents().hold(execution, CallEventApplier.asCalling(call).withTool(tool));
+    }
     if (unknownOutcomes.applyPolicyToHeld(execution, call)) {
       return;
     }
-    Optional<ToolDefinition> tool =
-        toolToSend(call).map(new AccountSelector(context, execution)::bind);
     recorder.resend(
         execution,
         CallEventApplier.asCalling(call).withTool(tool),

@@ -10,32 +10,56 @@ import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.mcp.McpToolMetadata;
 import io.signalbox.protocol.mcp.McpToolNames;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /**
- * Finds the accepted tools that a server does not offer to a caller's own account. Without a
- * connection or a prompt answer it finds none, so the caller's first call can ask for consent.
+ * Asks servers what they offer to a caller's own account. Without a connection or a prompt answer,
+ * the common offer applies, so the caller's first call can ask for consent.
  */
-record McpAccountTools(ActorSystem<?> system, ActorRef<McpDirectRequest> servers) {
-  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+record McpAccountOffers(ActorSystem<?> system, ActorRef<McpDirectRequest> servers) {
+  private static final Duration TOOLS_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration RESOURCES_TIMEOUT = Duration.ofSeconds(15);
 
-  /** Asks all servers with personal accounts at once, and returns canonical names. */
+  /** Returns the canonical names of the accepted tools that the caller's accounts lack. */
   CompletionStage<Set<String>> findWithheld(McpCatalogView view) {
     return view.visibleServers().stream()
-        .filter(it -> ConnectionTarget.of(it.server().name(), it.server().reach()).isPresent())
-        .map(it -> findWithheld(it, view.caller().owner()))
+        .map(
+            it ->
+                ask(it, view.caller().owner(), McpDirectRequest.OFFERED, TOOLS_TIMEOUT)
+                    .thenApply(own -> own.map(items -> missingFrom(items, it)).orElse(Set.of())))
         .reduce(
             CompletableFuture.completedStage(Set.of()), (a, b) -> a.thenCombine(b, Sets::union));
   }
 
-  private CompletionStage<Set<String>> findWithheld(McpServerStatus status, Owner owner) {
+  /** Returns the answers to a method that lists resources, by the name of the server. */
+  CompletionStage<Map<String, JsonNode>> listResources(McpCatalogView view, String method) {
+    Map<String, JsonNode> lists = new ConcurrentHashMap<>();
+    return CompletableFuture.allOf(
+            view.offers().serversWithResources().stream()
+                .map(
+                    it ->
+                        ask(it, view.caller().owner(), method, RESOURCES_TIMEOUT)
+                            .thenAccept(
+                                own -> own.ifPresent(items -> lists.put(it.server().name(), items)))
+                            .toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ -> lists);
+  }
+
+  private CompletionStage<Optional<JsonNode>> ask(
+      McpServerStatus status, Owner owner, String method, Duration timeout) {
+    if (ConnectionTarget.of(status.server().name(), status.server().reach()).isEmpty()) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
     return AskPattern.<McpDirectRequest, McpDirectRequest.Answer>ask(
             servers,
             to ->
@@ -44,17 +68,17 @@ record McpAccountTools(ActorSystem<?> system, ActorRef<McpDirectRequest> servers
                     status.server(),
                     owner,
                     Optional.empty(),
-                    McpDirectRequest.OFFERED,
+                    method,
                     Json.object(),
-                    TIMEOUT,
+                    timeout,
                     to),
-            TIMEOUT,
+            timeout,
             system.scheduler())
         .handle(
             (answer, _) ->
                 answer instanceof McpDirectRequest.Answer.Result(JsonNode own)
-                    ? missingFrom(own, status)
-                    : Set.of());
+                    ? Optional.of(own)
+                    : Optional.empty());
   }
 
   /** The account was asked without capabilities, so tools that need one cannot be judged. */

@@ -1,16 +1,17 @@
-package io.signalbox.agents.tool.mcp.wire;
+package io.signalbox.protocol.mcp;
 
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Computes the HTTP headers in which revision 2026-07-28 repeats parts of a request. */
+/** Writes and reads the HTTP headers in which revision 2026-07-28 repeats parts of a request. */
 public final class McpRequestHeaders {
   /** The header that names the revision. */
   public static final String VERSION = "MCP-Protocol-Version";
@@ -34,16 +35,24 @@ public final class McpRequestHeaders {
     if (name.isTextual()) {
       headers.put("Mcp-Name", encode(name.asText()));
     }
-    findAnnotated(schema, JsonPointer.empty())
-        .forEach(
-            (path, property) -> {
-              JsonNode value = params.path("arguments").at(path);
-              if (value.isValueNode() && !value.isNull()) {
-                headers.put(
-                    "Mcp-Param-" + property.path(ANNOTATION).asText(), encode(value.asText()));
-              }
-            });
+    for (var it : mirroredArguments(schema, params.path("arguments"))) {
+      if (it.getValue().isValueNode() && !it.getValue().isNull()) {
+        headers.put(it.getKey(), encode(it.getValue().asText()));
+      }
+    }
     return headers;
+  }
+
+  /** Returns each header that the schema declares, with its argument, which may be missing. */
+  public static List<Map.Entry<String, JsonNode>> mirroredArguments(
+      JsonNode schema, JsonNode arguments) {
+    return findAnnotated(schema, JsonPointer.empty()).entrySet().stream()
+        .map(
+            it ->
+                Map.entry(
+                    "Mcp-Param-" + it.getValue().path(ANNOTATION).asText(),
+                    arguments.at(it.getKey())))
+        .toList();
   }
 
   /** Returns whether each annotation gives a plain property a valid header name of its own. */
@@ -77,5 +86,22 @@ public final class McpRequestHeaders {
         : BASE64_PREFIX
             + Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8))
             + "?=";
+  }
+
+  /** Decodes a value that was sent in Base64 because it is not valid in a header. */
+  public static String decode(String value) {
+    if (!value.startsWith(BASE64_PREFIX)
+        || !value.substring(BASE64_PREFIX.length()).endsWith("?=")) {
+      return value;
+    }
+    try {
+      String inner = value.substring(BASE64_PREFIX.length(), value.length() - 2);
+      if (inner.length() % 4 != 0) {
+        return value; // The decoder would accept the value without its padding.
+      }
+      return new String(Base64.getDecoder().decode(inner), StandardCharsets.UTF_8);
+    } catch (IllegalArgumentException _) {
+      return value;
+    }
   }
 }

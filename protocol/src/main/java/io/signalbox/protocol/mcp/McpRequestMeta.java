@@ -1,0 +1,32 @@
+package io.signalbox.protocol.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import java.util.regex.Pattern;
+
+/** Selects the parts of a client's {@code _meta} that a server may get. It is pure. */
+public final class McpRequestMeta {
+  private static final String TRACE = "traceparent";
+  private static final Pattern TRACE_FORMAT =
+      Pattern.compile("[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}");
+  private static final Pattern OWN_KEYS =
+      Pattern.compile("progressToken|io\\.(modelcontextprotocol|signalbox)/.*");
+
+  private McpRequestMeta() {}
+
+  /** Leaves out the entries that describe the client's own exchange with the gateway. */
+  public static ObjectNode forServer(JsonNode meta) {
+    ObjectNode kept = Json.object();
+    meta.propertyStream()
+        .filter(it -> !OWN_KEYS.matcher(it.getKey()).matches())
+        .forEach(it -> kept.set(it.getKey(), it.getValue()));
+    return kept;
+  }
+
+  /** Keeps only the trace's ID, for a call whose content somebody has checked without the rest. */
+  public static JsonNode traceOnly(JsonNode meta) {
+    String trace = meta.path(TRACE).asText();
+    return TRACE_FORMAT.matcher(trace).matches() ? Json.object().put(TRACE, trace) : Json.object();
+  }
+}
