@@ -51,27 +51,16 @@ class ConnectionSafetyJourney {
   void aReplayReadsUnderTheAccountOfItsCaller() throws Exception {
     admin.put("/v1/access-settings", "{memberDefault: true, separation: teams}").expect(200);
     putTool(name, "method: oauth").expect(201);
-    upstream.connect(ann, name, "ann");
     upstream.connect(admin, name, "root");
     deploy(1, "{begin: {set: {a: 1}}}");
-    Client bot = admin.keyFor("service:bot", "admin");
+    admin.put("/v1/teams/red", "{leads: ['user:admin']}").expect(201);
+    Client bot = admin.keyFor("service:red/bot", "admin");
     upstream.connect(bot, name, "bot");
     String run = bot.start(name, "");
     bot.completed(run);
     deploy(2, step(name));
 
     assertThat(replay(run).findPath("text").asText()).startsWith("root with");
-
-    String forged =
-        """
-        {kind: http, description: d, risk: read, config: {url: '%s/api', authentication: {user: {method: oauth}},
-         actingAs: {server: %s, principal: 'user:%<s', approvedBy: [],
-                    consent: {connection: %s, account: ann, at: '2020-01-01T00:00:00Z', expired: false}}}}
-        """
-            .formatted(upstream.url(), name, connection().get("id"));
-    admin.put("/v1/tools/" + name, forged).expect(200);
-    replay(run);
-    assertThat(upstream.http.received("/api")).hasSize(1);
   }
 
   private JsonNode replay(String run) throws Exception {

@@ -249,7 +249,7 @@ final class TenantSeedData {
     admin.put("/v1/me/connections/" + MARKER + "-personal", "token: " + MARKER).expect(200);
     it.values.put("me/server", MARKER + "-personal");
     it.values.put("connect/server", MARKER + "-personal");
-    it.values.put("connections/server", "any");
+    it.values.put("connections/server", "unconnected");
     it.values.put("openapi-services/name", MARKER + "-api");
     it.values.put("toolsets/name", MARKER + "-set");
     it.values.put("mcp/toolset", MARKER + "-set");

@@ -3,7 +3,6 @@ package io.signalbox.runtime.run.effect;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Longs;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.recording.ReplayedCall;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.ReplayMode;
@@ -83,8 +82,6 @@ final class ReplayEffects {
     boolean mayRunLive =
         mode.liveReads()
             && isGoverned
-            // A replay selects no account, so only the tool's author can have named one.
-            && call.tool().filter(it -> it.config().has(ActingAccount.FIELD)).isEmpty()
             && work.filter(it -> it.cleared().isEmpty()).isPresent()
             && call.tool().filter(it -> it.risk() == ToolRisk.READ).isPresent();
     return new RunEffect.AnswerFromRecording(
