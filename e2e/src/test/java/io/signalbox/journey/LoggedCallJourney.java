@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.runtime.storage.Sql;
-import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -132,25 +131,6 @@ class LoggedCallJourney {
     assertThat(client.run(unsent).path("status").asText()).isEqualTo("cancelled");
     assertThat(freezes).as("the model was called once").hasSize(1);
     assertThat(isVerified()).isTrue();
-  }
-
-  @Test
-  void aRequestThatIsSentAgainInAnotherApiIsListedTwice() throws Exception {
-    MODEL
-        .outside()
-        .on(
-            "/responses",
-            _ -> {
-              throw new IOException("The connection closes without a response.");
-            });
-    String call =
-        client
-            .post("/v1/responses", "{model: openai/m, input: greet}")
-            .expect(200)
-            .header("Signalbox-Run");
-
-    assertThat(client.get("/v1/model-calls?run=" + call).json().findValuesAsText("status"))
-        .containsExactly("200", "503");
   }
 
   @Test

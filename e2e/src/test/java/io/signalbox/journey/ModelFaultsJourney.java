@@ -191,4 +191,18 @@ class ModelFaultsJourney {
     crews.put("agents/routed", "model: route/own");
     assertThat(crews.reply("routed", "s", "hi")).isEqualTo("whole");
   }
+
+  @Test
+  void aRequestThatIsSentAgainInAnotherApiIsListedTwice() throws Exception {
+    GOOD.outside().raw("/responses", ModelFaultsJourney::fail);
+    String call =
+        Eventually.get(
+                "the connection is dropped quickly enough for a second request",
+                () -> client.post("/v1/responses", "{model: openai/reset, input: Hello}"),
+                it -> it.status() == 200)
+            .header("Signalbox-Run");
+
+    assertThat(client.get("/v1/model-calls?run=" + call).json().findValuesAsText("status"))
+        .containsExactly("200", "503");
+  }
 }
