@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>The pages start their own server. The environment selects its port and data folder.
  */
+@Tag("long")
 final class GetStartedJourney {
   private static final Path TUTORIALS = Path.of("../docs/get-started");
   private static final List<String> PAGES =
@@ -69,7 +70,6 @@ final class GetStartedJourney {
    * Runs the commands of the page's GitHub workflow as a runner does, with a gateway of its own.
    */
   @Test
-  @Tag("long")
   void theCiConfigurationFailsTheBrokenAgentOnAnEmptyGateway() throws Exception {
     List<TutorialStep> steps = steps();
     String runner =

@@ -34,7 +34,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Checks that a full batch is distributed to several readers. Here, twenty rows fill a batch. */
 class ParallelReadersTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
-  private static final ViewSettings FOUR = ViewsHarness.settings("batch = 20, readers = 4");
+  private static final ViewSettings FOUR =
+      ViewsHarness.settings("batch = 20, readers = 4, max-backoff = 1 s");
   private static final int RUNS = 12;
   private static final List<String> VIEWS =
       List.of(
