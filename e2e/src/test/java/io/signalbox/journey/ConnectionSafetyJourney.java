@@ -48,10 +48,10 @@ class ConnectionSafetyJourney {
   }
 
   @Test
-  void aReplayReadsUnderTheAccountOfItsCaller() throws Exception {
+  void onlyItsOwnerReplaysARunWithLiveReads() throws Exception {
     admin.put("/v1/access-settings", "{memberDefault: true, separation: teams}").expect(200);
     putTool(name, "method: oauth").expect(201);
-    upstream.connect(admin, name, "root");
+
     deploy(1, "{begin: {set: {a: 1}}}");
     admin.put("/v1/teams/red", "{leads: ['user:admin']}").expect(201);
     Client bot = admin.keyFor("service:red/bot", "admin");
@@ -60,17 +60,11 @@ class ConnectionSafetyJourney {
     bot.completed(run);
     deploy(2, step(name));
 
-    assertThat(replay(run).findPath("text").asText()).startsWith("root with");
-  }
-
-  private JsonNode replay(String run) throws Exception {
-    return admin.ended(
-        admin
-            .post("/v1/runs/" + run + "/replay", "liveReads: true")
-            .expect(201)
-            .json()
-            .path("id")
-            .asText());
+    String replay = "/v1/runs/" + run + "/replay";
+    admin.post(replay, "{}").expect(201);
+    admin.post(replay, "liveReads: true").problem(403);
+    String live = bot.post(replay, "liveReads: true").expect(201).json().path("id").asText();
+    assertThat(bot.completed(live).findPath("text").asText()).startsWith("bot with");
   }
 
   @Test

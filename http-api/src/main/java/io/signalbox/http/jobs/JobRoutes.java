@@ -99,6 +99,12 @@ public record JobRoutes(JobService jobs, SuiteCaseSource suiteCases) {
     fields.validate();
     RunId source = new RunId(call.tenant(), call.path("id"));
     RunView run = recordings().requireReadable(call, source);
+    ApiCall forOwner = forOwnerOf(run, call);
+    if (options.liveReads()
+        && !RunStarter.callerOf(forOwner).owner().principal().equals(call.caller().id())) {
+      throw ProblemException.notOwner(
+          "Live reads would use the accounts and sessions of the run's owner. Remove liveReads, or ask the owner to replay the run.");
+    }
     WorkflowRef workflow = run.workflow();
     NamespaceScopeGuard.requireCanStart(call, workflow.namespace(), Optional.of(workflow.name()));
     if (workflow.namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
@@ -127,10 +133,7 @@ public record JobRoutes(JobService jobs, SuiteCaseSource suiteCases) {
             .limit(MAX_HISTORIES)
             .toList();
     JsonNode view =
-        describe(
-            call,
-            jobs.replays()
-                .startRun(forOwnerOf(run, call, options), id, request, recording, options, copied));
+        describe(call, jobs.replays().startRun(forOwner, id, request, recording, options, copied));
     if (copied.size() < histories.size()) {
       view.withObject("/replay").withArrayProperty("warnings").add(Json.tree(EMPTY_SESSIONS));
     }
@@ -209,13 +212,14 @@ public record JobRoutes(JobService jobs, SuiteCaseSource suiteCases) {
 
   /**
    * A replay inherits its source's owner. Without separation anybody may replay a run, and must not
-   * spend another's budget. Live reads must not use another's accounts, sessions or memories.
+   * spend another's budget.
    */
-  private static ApiCall forOwnerOf(RunView source, ApiCall call, ReplayOptions options) {
-    boolean mayInherit = call.caller().membership().separated() && !options.liveReads();
+  private static ApiCall forOwnerOf(RunView source, ApiCall call) {
     return source
         .owner()
-        .filter(it -> mayInherit || it.principal().equals(call.caller().id()))
+        .filter(
+            it ->
+                call.caller().membership().separated() || it.principal().equals(call.caller().id()))
         .map(it -> call.withAttribute(RunStarter.INHERITED_OWNER, it))
         .orElse(call);
   }
