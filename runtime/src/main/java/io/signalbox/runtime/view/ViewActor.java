@@ -239,7 +239,8 @@ public final class ViewActor {
   }
 
   private static Reply lag(Connection connection) throws SQLException {
-    Sql.forceCustomPlans(connection);
+    // The planner cannot know that few rows follow the offset, and would scan the whole journal.
+    Sql.forceIndexScans(connection);
     return Sql.first(
             connection,
             """
