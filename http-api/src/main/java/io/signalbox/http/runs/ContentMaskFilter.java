@@ -8,6 +8,7 @@ import io.signalbox.http.core.HttpEndpoint.Handler;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.text.credential.CredentialMasker;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
@@ -25,6 +26,9 @@ public final class ContentMaskFilter {
 
   /** These routes answer a caller's own message, hand out a trial's task, or serve a feed. */
   private static final Pattern EXCEPTIONS = Pattern.compile(".*/(messages|start|events|words)");
+
+  /** The gateway writes these fields itself, so they need no search. */
+  private static final Set<String> TIMES = Set.of("startedAt", "endedAt");
 
   private ContentMaskFilter() {}
 
@@ -65,7 +69,9 @@ public final class ContentMaskFilter {
     object.forEachEntry(
         (name, value) -> {
           boolean isKept =
-              (value.isTextual() && RunCredentialMask.IDENTIFYING_FIELDS.contains(name))
+              (value.isTextual()
+                      && (RunCredentialMask.IDENTIFYING_FIELDS.contains(name)
+                          || TIMES.contains(name)))
                   || (isOwnRun && name.equals("output"));
           masked.set(
               name,
