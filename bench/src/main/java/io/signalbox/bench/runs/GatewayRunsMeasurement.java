@@ -73,7 +73,7 @@ final class GatewayRunsMeasurement {
       ProgressLog.print("signalbox: warming up");
       // A cold server is too slow for the highest number of callers.
       load(server, 32, Duration.ZERO, Duration.ofSeconds(5));
-      load(server, plan.highest(), Duration.ZERO, plan.oneLevel());
+      load(server, plan.highest(), Duration.ZERO, plan.firstWarmUp());
       for (int callers : plan.levels()) {
         measurement.measureLevel(server, database, callers, plan);
       }

@@ -66,14 +66,17 @@ final class PeerEngineMeasurement {
           List.of(System.getProperty("signalbox.mvn", "mvn"), "-q", "package"));
     }
     String levels =
-        Stream.concat(Stream.of(plan.highest()), plan.levels().stream())
+        Stream.concat(Stream.generate(plan::highest).limit(plan.rounds()), plan.levels().stream())
             .map(String::valueOf)
             .collect(Collectors.joining(","));
     ProgressLog.print("dbos-java: measuring");
     String output =
         ExternalCommand.run(
             directory,
-            plan.oneLevel().multipliedBy(plan.levels().size() + 1L).plusSeconds(120),
+            plan.oneLevel()
+                .multipliedBy(plan.levels().size())
+                .plus(plan.firstWarmUp())
+                .plusSeconds(120),
             Map.of(),
             List.of(
                 Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
@@ -92,7 +95,7 @@ final class PeerEngineMeasurement {
                 Long.toString(plan.warmUp().toSeconds()),
                 "--seconds",
                 Long.toString(plan.measure().toSeconds())));
-    for (String line : output.lines().filter(l -> l.startsWith("{")).skip(1).toList()) {
+    for (String line : output.lines().filter(l -> l.startsWith("{")).skip(plan.rounds()).toList()) {
       JsonNode found = JSON.readTree(line);
       put(
           result,
@@ -119,7 +122,7 @@ final class PeerEngineMeasurement {
             .start();
     try {
       URI ingress = ready(process);
-      load(ingress, plan.highest(), Duration.ZERO, plan.oneLevel());
+      load(ingress, plan.highest(), Duration.ZERO, plan.firstWarmUp());
       for (int callers : plan.levels()) {
         put(
             result,

@@ -25,16 +25,20 @@ public final class RunsBench implements Benchmark {
   static final int STEPS = 5;
 
   /**
-   * The durations and concurrency levels. Each engine first runs one unmeasured level at the
-   * highest concurrency, so that all compilers get the same warm-up time.
+   * The durations and concurrency levels. Each engine first runs {@code rounds} unmeasured levels
+   * at the highest concurrency, so that all compilers get the same warm-up time.
    */
-  record MeasurementPlan(List<Integer> levels, Duration warmUp, Duration measure) {
+  record MeasurementPlan(List<Integer> levels, int rounds, Duration warmUp, Duration measure) {
     MeasurementPlan {
       levels = List.copyOf(levels);
     }
 
     int highest() {
       return Collections.max(levels);
+    }
+
+    Duration firstWarmUp() {
+      return oneLevel().multipliedBy(rounds);
     }
 
     Duration oneLevel() {
@@ -44,7 +48,7 @@ public final class RunsBench implements Benchmark {
 
   @Override
   public Set<String> options() {
-    return Set.of("seconds", "levels", "only", "record");
+    return Set.of("seconds", "levels", "rounds", "only", "record");
   }
 
   @Override
@@ -54,6 +58,7 @@ public final class RunsBench implements Benchmark {
             Arrays.stream(options.text("levels").orElse("1,32,256").split(","))
                 .map(Integer::valueOf)
                 .toList(),
+            options.number("rounds", options.quick() ? 3 : 2),
             Duration.ofSeconds(options.quick() ? 8 : 15),
             Duration.ofSeconds(options.number("seconds", options.quick() ? 12 : 30)));
     Set<String> parts =
