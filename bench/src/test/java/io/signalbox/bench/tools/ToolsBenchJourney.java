@@ -15,6 +15,7 @@ class ToolsBenchJourney {
     assertThat(results.get("listBytes")).isGreaterThan(600_000);
     assertThat(results.get("listBytesWithSearch")).isBetween(100L, 5_000L);
     assertThat(results.get("statementsPerCall")).isBetween(2L, 5L);
+    assertThat(results.get("bytesPerCallBesideContent")).isLessThan(7_300);
     assertThat(results.get("catalogReadsWhileIdle")).isZero();
   }
 }

@@ -13,7 +13,26 @@ final class EncryptedRowFormat {
   private static final byte[] FIELD = ",\"sealed\":\"".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] END = "\"}".getBytes(StandardCharsets.US_ASCII);
 
+  private static final int MIN_COMPRESSED_BYTES = 256;
+
+  /** Readers limit their memory by the stored size, so a row must not hide much content. */
+  private static final int MAX_COMPRESSED_BYTES = 8 << 10;
+
   private EncryptedRowFormat() {}
+
+  /** Compresses content before it is encrypted, because the database cannot do so afterwards. */
+  static byte[] compress(byte[] content) {
+    if (content.length < MIN_COMPRESSED_BYTES || content.length > MAX_COMPRESSED_BYTES) {
+      return content;
+    }
+    byte[] compressed = DictionaryCompressor.compress(content);
+    return compressed.length < content.length ? compressed : content;
+  }
+
+  /** Plain content is a JSON array, whereas compressed content begins with a zero byte. */
+  static byte[] decompress(byte[] content) {
+    return content[0] == 0 ? DictionaryCompressor.decompress(content) : content;
+  }
 
   static byte[] appendCiphertext(byte[] row, byte[] ciphertext) {
     byte[] text = Base64.getEncoder().encode(ciphertext);

@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,22 +24,25 @@ public final class JournalRow<T> {
   private final @Nullable Throwable failure;
   private final boolean recovered;
   private final byte[] bytes;
+  private final int size;
   private final boolean contentMissing;
 
   private JournalRow(T batch, byte[] bytes, boolean contentMissing) {
-    this(batch, null, bytes, contentMissing, false);
+    this(batch, null, bytes, bytes.length, contentMissing, false);
   }
 
   private JournalRow(
       @Nullable T batch,
       @Nullable Throwable failure,
       byte[] bytes,
+      int size,
       boolean contentMissing,
       boolean recovered) {
     this.failure = failure;
     this.recovered = recovered;
     this.batch = batch;
     this.bytes = bytes;
+    this.size = size;
     this.contentMissing = contentMissing;
   }
 
@@ -53,21 +57,26 @@ public final class JournalRow<T> {
 
   /** Creates a row whose content is encrypted if a cipher is given. */
   public static <T> JournalRow<T> of(T batch, Optional<ContentCipher> cipher) {
-    return cipher.isEmpty() ? of(batch) : encrypted(batch, cipher.get());
+    return cipher.isEmpty() ? of(batch) : encrypted(batch, cipher.get(), UnaryOperator.identity());
   }
 
-  private static <T> JournalRow<T> encrypted(T batch, ContentCipher cipher) {
+  /** Creates an encrypted row with compressed content, which needs journal format 6. */
+  public static <T> JournalRow<T> compressed(T batch, ContentCipher cipher) {
+    return encrypted(batch, cipher, EncryptedRowFormat::compress);
+  }
+
+  private static <T> JournalRow<T> encrypted(
+      T batch, ContentCipher cipher, UnaryOperator<byte[]> encoder) {
     try {
       ContentExtractor.Split split = ContentExtractor.extract(StorageJson.MAPPER, batch);
-      return new JournalRow<>(
-          batch,
-          split
-              .content()
-              .map(
-                  content ->
-                      EncryptedRowFormat.appendCiphertext(split.row(), cipher.encrypt(content)))
-              .orElse(split.row()),
-          false);
+      if (split.content().isEmpty()) {
+        return new JournalRow<>(batch, split.row(), false);
+      }
+      byte[] content = split.content().get();
+      byte[] bytes =
+          EncryptedRowFormat.appendCiphertext(split.row(), cipher.encrypt(encoder.apply(content)));
+      int size = Math.max(bytes.length, split.row().length + content.length);
+      return new JournalRow<>(batch, null, bytes, size, false, false);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -87,7 +96,12 @@ public final class JournalRow<T> {
           ciphertext.isEmpty()
               ? StorageJson.MAPPER.readValue(bytes, type)
               : ContentRestorer.restore(
-                  StorageJson.MAPPER, bytes, cipher.map(it -> it.decrypt(ciphertext.get())), type),
+                  StorageJson.MAPPER,
+                  bytes,
+                  cipher
+                      .map(it -> it.decrypt(ciphertext.get()))
+                      .map(EncryptedRowFormat::decompress),
+                  type),
           bytes.clone(),
           ciphertext.isPresent() && cipher.isEmpty());
     } catch (IOException e) {
@@ -102,9 +116,9 @@ public final class JournalRow<T> {
   static JournalRow<?> recover(byte[] bytes, Supplier<JournalRow<?>> reader) {
     try {
       JournalRow<?> row = reader.get();
-      return new JournalRow<Object>(row.batch, null, row.bytes, row.contentMissing, true);
+      return new JournalRow<Object>(row.batch, null, row.bytes, row.size, row.contentMissing, true);
     } catch (RuntimeException | StackOverflowError e) {
-      return new JournalRow<Object>(null, e, bytes.clone(), false, true);
+      return new JournalRow<Object>(null, e, bytes.clone(), bytes.length, false, true);
     }
   }
 
@@ -149,9 +163,9 @@ public final class JournalRow<T> {
     return Arrays.equals(bytes, stored);
   }
 
-  /** Returns the number of stored bytes. */
+  /** Returns the number of stored bytes. A new row counts at least its uncompressed size. */
   public int size() {
-    return bytes.length;
+    return size;
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.thread;
 
 import io.signalbox.protocol.encryption.ContentCipher;
+import io.signalbox.protocol.journal.DictionaryCompressor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -137,6 +137,11 @@ public final class LiveExchanges implements Extension {
     return members().allMatch(it -> it.hasRole(CONNECTIONS_ROLE) || isSelf(it));
   }
 
+  /** Returns whether every node reads compressed journal rows, which came with connections. */
+  public boolean allNodesReadCompressedRows() {
+    return allNodesUseConnections();
+  }
+
   /** Returns whether every node reports, decides and rewrites local tool calls. */
   public boolean allNodesGovernLocalCalls() {
     return members().allMatch(it -> it.hasRole(LOCAL_CALLS_ROLE) || isSelf(it));

@@ -1,4 +1,4 @@
-package io.signalbox.runtime.thread;
+package io.signalbox.protocol.journal;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -11,10 +11,10 @@ import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * Deflates short requests and responses, which repeat too little for LZ4. A dictionary supplies the
- * field names of the model APIs. The result begins with the original size.
+ * Deflates short content, which repeats too little for LZ4. A dictionary supplies the field names
+ * of the model APIs. The result begins with the original size.
  */
-final class DictionaryCompressor {
+public final class DictionaryCompressor {
   /** Stored content cannot be read with any other dictionary, so this text must never change. */
   private static final byte[] DICTIONARY =
       """
@@ -41,7 +41,8 @@ final class DictionaryCompressor {
 
   private DictionaryCompressor() {}
 
-  static byte[] compress(byte[] bytes) {
+  /** Returns the size of the bytes as four bytes, followed by their deflated form. */
+  public static byte[] compress(byte[] bytes) {
     Deflater deflater =
         Objects.requireNonNullElseGet(POOL.poll(), () -> new Deflater(Deflater.BEST_SPEED, true));
     deflater.setDictionary(DICTIONARY);
@@ -57,7 +58,8 @@ final class DictionaryCompressor {
     return Arrays.copyOf(out.array(), out.position());
   }
 
-  static byte[] decompress(byte[] compressed) {
+  /** Reverses {@link #compress}. */
+  public static byte[] decompress(byte[] compressed) {
     ByteBuffer in = ByteBuffer.wrap(compressed);
     byte[] bytes = new byte[in.getInt()];
     try (Inflater inflater = new Inflater(true)) {
