@@ -65,6 +65,10 @@ class McpConformanceJourney {
    */
   @Test
   void theRequiredChecksOfTheStatelessRevisionPass() throws Exception {
+    // The suite gives its first calls 600 ms, in which a new JVM cannot also open their sessions.
+    for (String capabilities : List.of("{}", "{\"elicitation\": {}}")) {
+      McpStatelessJourney.callTool(GATEWAY.client(), "test_simple_text", "{}", capabilities);
+    }
     Path results = Files.createTempDirectory("conformance");
     NodeJsRunner.Ended suite =
         run(
