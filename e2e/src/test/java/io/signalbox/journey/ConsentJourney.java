@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests that every kind of caller waits for a missing consent, and that its call is sent once. */
+/**
+ * Tests that every kind of caller waits for a missing consent, and that its call is sent once. It
+ * is longer than 300 lines because all callers share one issuer and service.
+ */
 @Tag("long")
 class ConsentJourney {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway(LiveGateway.masterKey());

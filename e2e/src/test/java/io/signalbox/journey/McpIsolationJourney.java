@@ -168,8 +168,26 @@ class McpIsolationJourney {
   void aRunCannotBeNamedAfterASession() throws Exception {
     admin.deploy("plain", "do: [{one: {set: {a: 1}}}]");
     String start =
-        "{workflow: {namespace: default, name: plain}, id: %s.999}"
+        "{workflow: {namespace: journey, name: plain}, id: %s.999}"
             .formatted(McpClient.open(admin).session());
     assertThat(admin.post("/v1/runs", start).expect(422).json().toString()).contains("is reserved");
+  }
+
+  @Test
+  void aSharedServerGetsOneSessionForItsChecksAndItsCalls() throws Exception {
+    try (RecordingService single =
+        RecordingService.open().on("/mcp", McpIsolationJourney::answer)) {
+      McpClient.federate(
+          admin,
+          "single",
+          "{transport: http, url: '%s/mcp', session: shared, authentication: {bearer: {use: common}}}"
+              .formatted(single.url()));
+      sessionAt("single", admin);
+      assertThat(single.received("/mcp"))
+          .filteredOn(it -> it.body().contains("clientInfo"))
+          .hasSize(1);
+    } finally {
+      admin.send("DELETE", "/v1/mcp-servers/single", "").expect(204);
+    }
   }
 }

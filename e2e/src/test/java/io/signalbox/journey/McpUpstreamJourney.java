@@ -212,7 +212,7 @@ class McpUpstreamJourney {
         .isEqualTo("always");
 
     JsonNode approve = Client.yaml("{action: accept, content: {decision: approve}}");
-    for (String tool : List.of("scanned.meta", "approved.meta", "workflow.default.relay")) {
+    for (String tool : List.of("scanned.meta", "approved.meta", "workflow.journey.relay")) {
       assertThat(
               text(
                   client.converse("tools/call", call.formatted(tool), _ -> approve).path("result")))

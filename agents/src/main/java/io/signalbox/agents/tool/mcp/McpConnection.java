@@ -199,7 +199,17 @@ final class McpConnection implements AutoCloseable {
     Listing last = listing;
     if (last.changes() != relay.listChanges()
         || last.at().plus(settings.recheckInterval()).isBefore(Instant.now())) {
-      listCatalog();
+      try {
+        listCatalog();
+      } catch (RuntimeException e) {
+        // A session that cannot even list is replaced, unless it is only busy or turned away.
+        if (isIdle()
+            && !(e instanceof UncheckedCallException)
+            && !(e instanceof McpHttpException it && it.status() < 500)) {
+          markBroken();
+        }
+        throw e;
+      }
     }
     return listing.pins();
   }

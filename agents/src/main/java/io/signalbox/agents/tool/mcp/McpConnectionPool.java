@@ -133,24 +133,24 @@ public final class McpConnectionPool implements AutoCloseable {
   /** Closes idle connections and connections to servers that no longer exist. */
   void evictUnless(Predicate<McpConnectionKey> current) throws CallException {
     Instant idleCutoff = Instant.now().minus(settings().idleTimeout());
-    List<McpConnection> evicted = new ArrayList<>();
     synchronized (slots) {
-      slots
-          .entrySet()
-          .removeIf(
-              it -> {
-                boolean wanted =
-                    current.test(it.getKey())
-                        && it.getKey().equals(withCurrentSecrets(it.getKey()))
-                        && usedAt(it.getValue()).isAfter(idleCutoff);
-                boolean free = it.getValue().isFree();
-                if (!wanted && free) {
-                  it.getValue().connection.ifPresent(evicted::add);
-                }
-                return !wanted && free;
-              });
+      for (var it : Map.copyOf(slots).entrySet()) {
+        McpConnectionKey key = it.getKey();
+        boolean isCurrent = current.test(key) && key.equals(withCurrentSecrets(key));
+        if (!isCurrent || usedAt(it.getValue()).isBefore(idleCutoff)) {
+          evict(key);
+        }
+      }
     }
-    evicted.forEach(McpConnection::markBroken);
+  }
+
+  /** Returns whether any connection to the key's server has a request in flight. */
+  boolean isServerBusy(McpConnectionKey key) {
+    synchronized (slots) {
+      return slots.entrySet().stream()
+          .filter(it -> it.getKey().reach().equals(key.reach()))
+          .anyMatch(it -> it.getValue().connection.filter(c -> !c.isIdle()).isPresent());
+    }
   }
 
   private McpConnectionKey withCurrentSecrets(McpConnectionKey key) {
@@ -316,8 +316,7 @@ public final class McpConnectionPool implements AutoCloseable {
       return;
     }
     // A caller's listing can do without a session, but a health check cannot.
-    boolean isDispensable =
-        shares.holderOf(added).isEmpty() && !(added.owner() instanceof McpSessionOwner.OfGateway);
+    boolean isDispensable = shares.holderOf(added).isEmpty() && !added.owner().user().isEmpty();
     Optional<McpConnectionKey> replaced =
         isDispensable ? shares.findSpare(added) : shares.findReplaceable(added);
     Slot removed = slots.remove(replaced.orElse(added));

@@ -8,6 +8,7 @@ import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.mcp.McpPins;
 import io.signalbox.protocol.mcp.McpServerStatus;
+import io.signalbox.protocol.mcp.McpSessionScope;
 import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -224,15 +226,29 @@ public final class McpServerMonitor {
       McpConnectionKey connectionKey =
           McpConnectionKey.ofGateway(it.tenant(), it.server().name(), it.server().reach())
               .withCredential(servers.users().findForListing(it.tenant(), it.server()));
-      McpConnection connection = servers.get(connectionKey);
+      // A shared server may allow only one process, so it is checked in its callers' session.
+      boolean isShared = it.server().session().equals(Optional.of(McpSessionScope.SHARED));
+      McpConnection connection =
+          servers.get(
+              isShared ? connectionKey.withOwner(new McpSessionOwner.OfEveryone()) : connectionKey);
+      // A server that answers one request at a time is not down while it serves a call.
+      boolean isUp = it.health().equals("up");
+      var unchanged = new Message.CheckCompleted(it, it.offered(), Optional.empty());
+      if (isUp && !connection.isIdle()) {
+        return unchanged;
+      }
       try {
+        JsonNode offer = connectionKey.mask(connection.listCatalog());
         return new Message.CheckCompleted(
             it,
-            Optional.of(
-                withVariants(
-                    connectionKey, connectionKey.mask(connection.listCatalog()), it.offered())),
+            Optional.of(isShared ? offer : withVariants(connectionKey, offer, it.offered())),
             Optional.empty());
       } catch (RuntimeException e) {
+        if (isUp
+            && McpErrorMapper.findCause(e, TimeoutException.class).isPresent()
+            && servers.isServerBusy(connectionKey)) {
+          return unchanged;
+        }
         connection.markBroken();
         if (mayReconnect && McpErrorMapper.isSessionExpired(e)) {
           return check(it, false);
@@ -262,9 +278,10 @@ public final class McpServerMonitor {
         failedProbes.remove(name);
       } catch (RuntimeException _) {
         // After a brief failure, the offer to capable clients would look like a change.
-        if (failedProbes.merge(name, 1, Integer::sum) < PROBE_ATTEMPTS && stored.isPresent()) {
-          return stored.get();
+        if (failedProbes.merge(name, 1, Integer::sum) < PROBE_ATTEMPTS) {
+          return stored.orElse(offer);
         }
+        variants.put(name, new McpOfferVariants(McpPins.items(offer), Map.of(), Map.of()));
         LOG.info("MCP server '{}' refused a second session, so all clients get one list.", name);
         return offer;
       }

@@ -15,6 +15,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -155,9 +156,11 @@ final class McpStreamableTransport implements McpTransport {
       return events.retryDelay();
     } catch (ProtocolException e) {
       throw e;
-    } catch (IOException | McpHttpException e) {
+    } catch (IOException | McpHttpException | UncheckedCallException e) {
       // Status 409 means that the server has not yet noticed the end of the previous stream.
-      if (e instanceof McpHttpException it && it.status() < 502 && it.status() != 409) {
+      if (e instanceof McpHttpException it
+          && it.status() < 502
+          && !Set.of(409, 429, 500).contains(it.status())) {
         throw it;
       }
       return settings.healthCheckInterval();
