@@ -2,6 +2,7 @@ package io.signalbox.http;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.signalbox.http.admission.AcceptBacklog;
 import io.signalbox.http.admission.AdmissionController;
 import io.signalbox.http.connector.ConnectorEndpoint;
 import io.signalbox.http.core.ClientConnections;
@@ -44,6 +45,7 @@ public final class HttpModule {
   private final long bodyLimit;
   private final RequestRouter site;
   private final ConsoleRoute console;
+  private final AcceptBacklog backlog = new AcceptBacklog();
   private final AtomicBoolean ready;
   private final AtomicReference<ServingMode> serving;
   private final CompletableFuture<List<HttpEndpoint>> routes = new CompletableFuture<>();
@@ -172,7 +174,7 @@ public final class HttpModule {
     PathPrefixFilter prefixFilter = PathPrefixFilter.forPublicUrl(settings.publicUrl());
     return Http.get(system)
         .newServerAt(settings.host(), settings.port())
-        .withSettings(serverSettings(system, settings))
+        .withSettings(serverSettings(settings))
         .bind((HttpRequest request) -> prefixFilter.handle(request, this::handle))
         .thenApply(binding -> binding.addToCoordinatedShutdown(SHUTDOWN_GRACE, system));
   }
@@ -252,7 +254,8 @@ public final class HttpModule {
         new NamespaceScopeGuard(modules),
         modules,
         new HttpAuditor(AuditTrail.of(system), InstantSource.system()),
-        AdmissionController.start(system, settings.admission(), dependencies.journalLatency()));
+        AdmissionController.start(
+            system, settings.admission(), dependencies.journalLatency(), backlog));
   }
 
   private CompletionStage<HttpResponse> handle(HttpRequest request) {
@@ -263,7 +266,7 @@ public final class HttpModule {
     };
   }
 
-  private static ServerSettings serverSettings(ActorSystem<?> system, HttpSettings settings) {
+  private ServerSettings serverSettings(HttpSettings settings) {
     // This exceeds every timeout of the HTTP module, so that the module's own error responses come
     // first.
     long request = settings.maxRequestDuration().toSeconds() + 15;
@@ -299,6 +302,7 @@ public final class HttpModule {
     List<Inet.SocketOption> options = new ArrayList<>();
     server.getSocketOptions().forEach(options::add);
     options.add(ClientConnections.of(system).registration());
+    options.add(backlog);
     return server.withSocketOptions(options);
   }
 }

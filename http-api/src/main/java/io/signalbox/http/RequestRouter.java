@@ -19,6 +19,10 @@ import org.apache.pekko.http.scaladsl.model.Uri;
  */
 final class RequestRouter {
   private final List<Route> routes;
+
+  /** The routes that match each path without parameters, so that most requests need no search. */
+  private final Map<List<String>, List<Route>> byFixedPath = new HashMap<>();
+
   private final Function<HttpRequest, Optional<HttpEndpoint>> fallback;
 
   private record Route(HttpEndpoint endpoint, List<String> segments) {}
@@ -37,6 +41,16 @@ final class RequestRouter {
     this.fallback = fallback;
     for (int i = 0; i < routes.size(); i++) {
       requireReachable(routes.get(i), routes.subList(0, i));
+    }
+    for (Route route : routes) {
+      if (!route.endpoint().pattern().contains("{")) {
+        byFixedPath.computeIfAbsent(
+            route.segments(),
+            segments ->
+                routes.stream()
+                    .filter(it -> matchPattern(it.segments(), segments).isPresent())
+                    .toList());
+      }
     }
   }
 
@@ -59,7 +73,7 @@ final class RequestRouter {
     List<String> segments = segments(request);
     String method = request.method().value();
     TreeSet<String> allowed = new TreeSet<>();
-    for (Route route : routes) {
+    for (Route route : byFixedPath.getOrDefault(segments, routes)) {
       Optional<Map<String, String>> path = matchPattern(route.segments(), segments);
       if (path.isPresent()) {
         if (route.endpoint().method().equals(method)) {

@@ -6,6 +6,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -27,7 +28,8 @@ import scala.concurrent.ExecutionContext;
  *
  * <p>Model calls without a run must not queue up inside the node at all, so they start in rounds. A
  * round admits a few calls, and ends when a marker has followed them through the node's threads.
- * That takes microseconds on an idle node, and as long as the calls need on a busy one.
+ * That takes microseconds on an idle node, and as long as the calls need on a busy one. The rounds
+ * pause during an {@link AcceptBacklog}, so that the node accepts those connections first.
  */
 public final class AdmissionController {
   private static final Duration TICK = Duration.ofMillis(10);
@@ -61,7 +63,8 @@ public final class AdmissionController {
   private final DoubleSupplier cpuLoad = new CpuLoadMonitor();
   private final FairShareQueues<Waiter> queues;
 
-  // All fields below are guarded by the lock of {@code shares}.
+  // All fields below are guarded by the lock of {@code queues}.
+  private final FloodDetector flood;
   private final long[] delays = new long[TICKS_PER_WINDOW];
   private AdmissionRate rate = AdmissionRate.UNLIMITED;
   private int tick;
@@ -71,10 +74,7 @@ public final class AdmissionController {
   private int heapFullWindows;
   private long lastDistributionNanos;
   private boolean isInRound;
-  private long roundsSinceNanos;
-
-  /** The recent model calls less the other recent requests. */
-  private double modelCallLead;
+  private boolean hasBacklog;
 
   /** Whether the processors, and not only the journal, have caused the current limit. */
   private boolean isShortOfCpu;
@@ -100,6 +100,7 @@ public final class AdmissionController {
     this.nanoTime = nanoTime;
     this.lastDistributionNanos = nanoTime.getAsLong();
     this.settings = settings;
+    this.flood = new FloodDetector(settings, lastDistributionNanos);
     this.dispatcher = dispatcher;
     this.callThreads = callThreads;
     this.journalLatency = journalLatency;
@@ -113,7 +114,10 @@ public final class AdmissionController {
    * @param journalLatency supplies the current latency of journal writes
    */
   public static AdmissionController start(
-      ActorSystem<?> system, AdmissionSettings settings, Supplier<Duration> journalLatency) {
+      ActorSystem<?> system,
+      AdmissionSettings settings,
+      Supplier<Duration> journalLatency,
+      AcceptBacklog backlog) {
     ExecutionContext dispatcher = system.executionContext();
     AdmissionController admission =
         new AdmissionController(
@@ -140,7 +144,7 @@ public final class AdmissionController {
             .scheduleAtFixedRate(
                 TICK,
                 TICK,
-                admission::onTick,
+                () -> admission.onTick(backlog.sample(System.nanoTime())),
                 scala.concurrent.ExecutionContext.fromExecutor(probe));
     return admission;
   }
@@ -152,7 +156,7 @@ public final class AdmissionController {
    */
   public CompletionStage<Done> admit(AdmissionParty party, Kind kind) {
     synchronized (queues) {
-      modelCallLead += kind == Kind.MODEL_CALL ? 1 : -1;
+      flood.recordRequest(kind == Kind.MODEL_CALL);
       boolean isLimited =
           kind == Kind.MODEL_CALL ? rate.isUnlimited() || isShortOfCpu : !rate.isUnlimited();
       if (kind == Kind.URGENT || (!isLimited && heapFullWindows == 0)) {
@@ -168,11 +172,11 @@ public final class AdmissionController {
         return Admitted.IMMEDIATELY;
       }
       Waiter waiter = new Waiter(new CompletableFuture<>(), nanoTime.getAsLong(), kind);
+      if (!isInRound) {
+        flood.recordEmptyQueues(waiter.enqueuedNanos());
+      }
       if (!isFlooding(party) && queues.enqueue(party, waiter)) {
-        if (!isInRound) {
-          roundsSinceNanos = waiter.enqueuedNanos();
-          startRound();
-        }
+        startRound();
         return waiter.admitted();
       }
       throw reject(
@@ -195,20 +199,14 @@ public final class AdmissionController {
     return ProblemException.notReady(reason, retryAfter).withCode(ErrorCode.OVERLOADED);
   }
 
-  /**
-   * Returns whether many model calls arrive and their queue does not clear, so that waiting is of
-   * no use. A waiting call holds its connection, and a busy node accepts new ones so slowly that
-   * they would wait for seconds in the socket's backlog, where nothing can refuse them.
-   */
   private boolean isFlooding(AdmissionParty party) {
-    return isInRound
-        && nanoTime.getAsLong() - roundsSinceNanos > settings.modelQueueTimeout().toNanos()
-        && modelCallLead > settings.minRate()
-        && queues.waiting(party) >= 2 * CALLS_PER_ROUND;
+    return rate.isUnlimited()
+        && queues.waiting(party) >= 2 * CALLS_PER_ROUND
+        && flood.refuses(nanoTime.getAsLong(), hasBacklog);
   }
 
   private void startRound() {
-    if (rate.isUnlimited()) {
+    if (!isInRound && !hasBacklog && rate.isUnlimited() && queues.waiting() > 0) {
       isInRound = true;
       dispatcher.execute(() -> callThreads.execute(this::endRound));
     }
@@ -218,9 +216,7 @@ public final class AdmissionController {
     synchronized (queues) {
       isInRound = false;
       release(CALLS_PER_ROUND);
-      if (queues.waiting() > 0) {
-        startRound();
-      }
+      startRound();
     }
   }
 
@@ -239,14 +235,18 @@ public final class AdmissionController {
     }
   }
 
-  void onTick() {
+  void onTick(OptionalInt acceptedFromBacklog) {
     List<Waiter> overdue;
     long now = nanoTime.getAsLong();
     synchronized (queues) {
       if (++tick % TICKS_PER_WINDOW == 0) {
         adjustRate();
       }
-      release(assuredRate() * Math.min(1, (now - lastDistributionNanos) / 1e9));
+      hasBacklog = acceptedFromBacklog.isPresent() && rate.isUnlimited();
+      // Many clients that connect at once are no flood, so their calls start as they are accepted.
+      int accepted = hasBacklog && !flood.isRefusing(now) ? acceptedFromBacklog.orElseThrow() : 0;
+      release(accepted + assuredRate() * Math.min(1, (now - lastDistributionNanos) / 1e9));
+      startRound();
       lastDistributionNanos = now;
       // A few waiting requests are no excess, however slow the machine is.
       boolean isCrowded = queues.waiting() > settings.minRate();
@@ -285,7 +285,7 @@ public final class AdmissionController {
     boolean threadsAreLate = medianDelay() > toleratedDelay().toNanos();
     boolean journalIsLate = journalLatency.get().compareTo(settings.journalDelay()) > 0;
     // A database outage must not lower the limit of a node that serves model calls.
-    boolean overdue = threadsAreLate || (journalIsLate && modelCallLead < 1);
+    boolean overdue = threadsAreLate || (journalIsLate && !flood.servesMostlyModelCalls());
     double busy = cpuLoad.getAsDouble() / settings.targetCpu();
     int waiting = queues.waiting();
     WAITING.withoutTags().update(waiting);
@@ -294,7 +294,7 @@ public final class AdmissionController {
         rate.adjust(
             new AdmissionRate.Window(overdue, load, perSecond, waiting > 0), settings.minRate());
     isShortOfCpu = !rate.isUnlimited() && (isShortOfCpu || threadsAreLate || load > 1);
-    modelCallLead *= 0.8;
+    flood.decay();
     queues.decay(IDLE_WINDOWS);
     checkMemory();
   }

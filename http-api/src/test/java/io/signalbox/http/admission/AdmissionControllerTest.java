@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.signalbox.http.admission.AdmissionController.Kind;
 import io.signalbox.http.core.ProblemException;
 import java.time.Duration;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,7 @@ class AdmissionControllerTest {
 
   private void look() {
     for (int i = 0; i < AdmissionController.TICKS_PER_WINDOW; i++) {
-      admission.onTick();
+      admission.onTick(OptionalInt.empty());
     }
   }
 

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -68,6 +69,29 @@ class ModelOverloadTest {
   }
 
   @Test
+  void aFloodYieldsToConnectionsThatWaitToBeAccepted() {
+    admission.onTick(OptionalInt.of(0));
+    int calls = 2 * AdmissionController.CALLS_PER_ROUND + 200;
+    assertThat(send("flood", calls).getLast()).isCompletedExceptionally();
+    assertThat(send("search", 1).getFirst()).isCompleted();
+    assertThat(markers).isEmpty();
+
+    admission.onTick(OptionalInt.empty());
+    assertThat(markers).hasSize(1);
+    assertThat(send("flood", 1).getFirst()).isCompletedExceptionally();
+  }
+
+  @Test
+  void manyClientsThatConnectAtOnceAreAllServed() {
+    for (int tick = 0; tick < 100; tick++) {
+      List<CompletableFuture<?>> calls = send("search", 15);
+      nanos.addAndGet(10_000_000);
+      admission.onTick(OptionalInt.of(15));
+      assertThat(calls).allMatch(it -> it.state() == Future.State.SUCCESS);
+    }
+  }
+
+  @Test
   void aSlowMachineWithFewRequestsRefusesNone() {
     passATenthOfASecond(Duration.ofSeconds(2));
     List<CompletableFuture<?>> calls = send("search", 100);
@@ -83,7 +107,7 @@ class ModelOverloadTest {
     passATenthOfASecond(Duration.ofSeconds(2));
     List<CompletableFuture<?>> calls = send("search", 50);
     nanos.addAndGet(Duration.ofSeconds(10).toNanos());
-    admission.onTick();
+    admission.onTick(OptionalInt.empty());
     assertThat(calls).allMatch(it -> it.state() == Future.State.SUCCESS);
   }
 
@@ -117,7 +141,7 @@ class ModelOverloadTest {
     for (int i = 0; i < AdmissionController.TICKS_PER_WINDOW; i++) {
       nanos.addAndGet(10_000_000);
       admission.recordDelay(threadDelay.toNanos());
-      admission.onTick();
+      admission.onTick(OptionalInt.empty());
     }
   }
 }
