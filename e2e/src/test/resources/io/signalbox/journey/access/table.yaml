@@ -150,6 +150,7 @@ subjects:
     rules:
       know: {allow: [ann, member, lead, shop, kim, jo, stranger, rival, approver, auditor, admin]}
       all: {allow: [ann, member, lead, shop, kim, jo, stranger, rival, approver, auditor, admin]}
+      principals: {allow: [ann, member, lead, shop, stranger, approver, auditor, admin]}
       people: {allow: [ann, member, lead, stranger, approver, auditor, admin]}
       team: {allow: [ann, member, lead, shop, kim, jo, admin]}
       ann: {allow: [ann]}
