@@ -71,6 +71,7 @@ record DatabaseGrowth(
     }
     if (plan.workloads().contains(ModelWorkload.STORAGE)) {
       ProgressLog.print("signalbox: unrelated calls");
+      traffic.fill(4, 500, 1_000); // A cold node would refuse some of the measured calls.
       Map<String, Long> before = readSettledSizes(gateway);
       CallTally.Totals calls = traffic.unrelated(150, 1_000, plan.duration().multipliedBy(2));
       growths.add(since(before, gateway, calls.answered() + calls.failed(), calls, 0));
