@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.runtime.storage.Sql;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -113,13 +114,87 @@ class ConnectionSafetyJourney {
     rejectOneCall();
   }
 
+  @Test
+  void aRegistrationIsReplacedOnlyIfTheIssuerHasLostIt() throws Exception {
+    putTool(name, "method: oauth").expect(201);
+    upstream.connect(ann, name, "ann");
+    upstream.connect(admin, name, "root");
+    upstream.accessTokens.clear();
+    upstream.grants.clear();
+    admin.post("/v1/tools/" + name + "/call", "arguments: {}").expect(202);
+    admin.get("/connect/" + name).expect(303);
+    assertThat(upstream.http.received("/register")).hasSize(1);
+
+    upstream.http.on("/token", _ -> Said.json(401, "{\"error\": \"invalid_client\"}"));
+    upstream.http.on("/register", _ -> Said.json(201, "{\"client_id\": \"second\"}"));
+    call().expect(202);
+    assertThat(ann.get("/connect/" + name).expect(303).header("Location"))
+        .contains("client_id=second");
+  }
+
+  @Test
+  void aLenderSeesThatABorrowersRunWaits() throws Exception {
+    putTool(name, "method: token").expect(201);
+    ann.put(own, "token: wrong").expect(200);
+    lend();
+    Client bot = admin.keyFor("service:bot", "admin");
+    bot.post("/v1/tools/" + name + "/call", "arguments: {}").expect(202);
+
+    Eventually.get("the run is counted", () -> waitingRuns(ann), it -> it == 1);
+    assertThat(waitingRuns(admin)).isZero();
+  }
+
+  private int waitingRuns(Client person) throws Exception {
+    JsonNode items = person.get("/v1/me/connections").expect(200).json().path("items");
+    return items
+        .valueStream()
+        .filter(it -> it.path("server").asText().equals(name))
+        .mapToInt(it -> it.path("waitingRuns").asInt())
+        .sum();
+  }
+
+  @Test
+  void aReplacedTokenHasNoLastUse() throws Exception {
+    putTool(name, "method: token").expect(201);
+    upstream.accessTokens.put("first", "ann");
+    ann.put(own, "token: first").expect(200);
+    call().expect(200);
+    assertThat(connection().has("lastUsedAt")).isTrue();
+    ann.put(own, "token: second").expect(200);
+    assertThat(connection().has("lastUsedAt")).isFalse();
+  }
+
+  @Test
+  void offboardingListsConnectionsAndLoans() throws Exception {
+    putTool(name, "method: token").expect(201);
+    ann.put(own, "token: first").expect(200);
+    lend();
+    String person = "/v1/people/user:" + name;
+    for (Client.Reply reply : List.of(admin.get(person), admin.send("DELETE", person, ""))) {
+      JsonNode owned = reply.expect(200).json().path("owned");
+      assertThat(owned.path("connections").findValuesAsText("name")).containsExactly(name);
+      assertThat(owned.path("loans").findValuesAsText("name"))
+          .containsExactly(name + " to service:bot");
+    }
+  }
+
+  @Test
+  void thePageForAStoppedServiceHasARemedyAndALink() throws Exception {
+    putTool(name, "method: oauth").expect(201);
+    upstream.close();
+    assertThat(ann.get("/connect/" + name, "Accept", "text/html").expect(409).response().body())
+        .contains("check that the service is running", "href=\"../connections\"");
+  }
+
   private void rejectOneCall() throws Exception {
     upstream.http.on("/api", _ -> Said.json(401, "{}"));
     String waiting = call().expect(202).header("Location");
     assertThat(connection().path("state").asText()).isEqualTo("expired");
+    assertThat(connection().path("rejected").asBoolean()).isTrue();
     upstream.http.on("/api", upstream::serve);
     call().expect(200);
     assertThat(connection().path("state").asText()).isEqualTo("connected");
+    assertThat(connection().path("rejected").asBoolean()).isFalse();
     assertThat(ann.post(waiting + "/cancel", "{}").status()).isLessThan(300);
   }
 

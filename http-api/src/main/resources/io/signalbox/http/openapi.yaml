@@ -6319,6 +6319,8 @@ components:
         server: {type: string}
         method: {type: string, enum: [token, oauth, exchange, id-jag], description: Absent if the server no longer takes connections.}
         state: {type: string, enum: [missing, connected, expired]}
+        rejected: {type: boolean, description: Whether the state is `expired` because the service rejected the token in the latest call.}
+        waitingRuns: {type: integer, description: "The number of runs that continue when the principal connects, including those that borrow the connection. Only `GET /v1/me/connections` reports it."}
         principal: {type: string}
         id: {type: string, description: Changes whenever the upstream account may have changed.}
         account: {type: string}
@@ -6377,6 +6379,8 @@ components:
           required: [keys, definitions, schedules, runs, truncated]
           properties:
             keys: {type: array, items: {type: object, required: [id], properties: {id: {type: string}, name: {type: string}}}}
+            connections: {type: array, description: Each is named after its server., items: {type: object, required: [id, name], properties: {id: {type: string}, name: {type: string}}}}
+            loans: {type: array, description: Each name has the form `SERVER to AGENT`., items: {type: object, required: [id, name], properties: {id: {type: string}, name: {type: string}}}}
             definitions: {type: array, items: {type: object, required: [kind, name], properties: {kind: {type: string}, name: {type: string}}}}
             schedules: {type: array, items: {type: object, required: [id], properties: {id: {type: string}}}}
             runs: {type: array, description: The runs that have not ended., items: {type: object, required: [id], properties: {id: {type: string}, status: {type: string}}}}

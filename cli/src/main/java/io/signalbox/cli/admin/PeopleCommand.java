@@ -79,6 +79,14 @@ public final class PeopleCommand extends AdminCommand {
                     "key",
                     (it.path("id").asText() + " " + it.path("name").asText()).strip(),
                     revoked));
+    for (String kind : List.of("connection", "loan")) {
+      owned
+          .path(kind + "s")
+          .forEach(
+              it ->
+                  table.row(
+                      kind, it.path("name").asText(), person.has("disabledAt") ? "ended" : ""));
+    }
     owned
         .path("definitions")
         .forEach(it -> table.row(it.path("kind").asText(), it.path("name").asText(), ""));

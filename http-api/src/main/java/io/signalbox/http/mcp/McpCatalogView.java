@@ -43,7 +43,9 @@ record McpCatalogView(
     McpCatalogView view = new McpCatalogView(listing, call.caller(), server, toolset, searches);
     boolean knowsAll = call.caller().rights().allowsInAnyNamespace("mcp-server:read");
     if (server.isPresent() && (knowsAll ? view.servers() : view.visibleServers()).isEmpty()) {
-      throw ProblemException.notFound("There is no MCP server '" + server.get() + "'.");
+      throw ProblemException.notFound(
+          "There is no MCP server '%s', or it offers you no tools. A server that uses personal accounts has no tools until an administrator connects to it."
+              .formatted(server.get()));
     }
     return view;
   }

@@ -130,7 +130,7 @@ record McpConsentElicitor(
   private JsonNode text(McpCall request, RunView run, ConsentWait wait) {
     String text = explain(request.call(), run, wait);
     if (!request.expectsToolResult()) {
-      return new McpRequestException(McpJsonRpc.INTERNAL_ERROR, text).toRpcError(request.id());
+      return McpRequestException.connectionRequired(text).toRpcError(request.id());
     }
     JsonNode result = McpResults.failureWithCode(text, ErrorCode.CONNECTION_REQUIRED.id());
     return McpRunProgress.withRelatedTask(McpJsonRpc.result(request.id(), result), run);

@@ -34,6 +34,11 @@ final class McpRequestException extends RuntimeException {
         ErrorCode.NOT_FOUND.id());
   }
 
+  static McpRequestException connectionRequired(String detail) {
+    return new McpRequestException(
+        McpJsonRpc.INTERNAL_ERROR, detail, "", ErrorCode.CONNECTION_REQUIRED.id());
+  }
+
   ObjectNode toRpcError(JsonNode id) {
     ObjectNode message = McpJsonRpc.error(id, code, String.valueOf(getMessage()));
     ObjectNode data = message.withObject("/error/data").put("code", errorCodeId);

@@ -27,4 +27,10 @@ class McpErrorCodesTest {
     assertThat(data.path("uri").asText()).isEqualTo("a:b");
     assertThat(data.path("code").asText()).isEqualTo("not_found");
   }
+
+  @Test
+  void aMissingConsentHasItsOwnCode() {
+    JsonNode message = McpRequestException.connectionRequired("x").toRpcError(IntNode.valueOf(1));
+    assertThat(message.at("/error/data/code").asText()).isEqualTo("connection_required");
+  }
 }

@@ -3,6 +3,7 @@ package io.signalbox.protocol.access;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Finds the people of a tenant, and ends or restores their access. Methods block, and refuse with a
@@ -30,8 +31,8 @@ public interface PersonDirectory {
   Person enable(String tenant, String id, String by);
 
   /**
-   * Lists a person's keys and active runs, and the schedules of these workflows, up to a limit
-   * each.
+   * Lists a person's keys, connections, loans and active runs, and the schedules of these
+   * workflows, up to a limit each.
    */
   List<Possession> possessions(String tenant, String id, List<String> workflows, int limit);
 
@@ -50,18 +51,24 @@ public interface PersonDirectory {
       Optional<String> after,
       int limit) {}
 
-  /** A disabled person, and the keys that this step revoked. */
-  record Offboarded(Person person, List<Possession> keys) {
+  /** A disabled person, and the keys and the connections with their loans that this step ended. */
+  record Offboarded(Person person, List<Possession> keys, List<Possession> connections) {
     public Offboarded {
       keys = List.copyOf(keys);
+      connections = List.copyOf(connections);
+    }
+
+    /** Returns everything that this step ended. */
+    public List<Possession> ended() {
+      return Stream.concat(keys.stream(), connections.stream()).toList();
     }
   }
 
   /**
    * Something that belongs to a person.
    *
-   * @param kind {@code key}, {@code run} or {@code schedule}
-   * @param detail a key's name or a run's status
+   * @param kind {@code key}, {@code connection}, {@code loan}, {@code run} or {@code schedule}
+   * @param detail a run's status, or else a name
    */
   record Possession(String kind, String id, Optional<String> detail) {}
 }

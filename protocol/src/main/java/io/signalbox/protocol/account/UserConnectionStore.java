@@ -5,6 +5,7 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.connection.SecretValue;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -29,6 +30,9 @@ public interface UserConnectionStore {
   /** Lists connections in the order of their ids. */
   List<UserConnection> list(
       String tenant, Optional<String> principal, Optional<String> afterId, int limit);
+
+  /** Counts, by server, the runs that wait for a principal's consent, including borrowers' runs. */
+  Map<String, Integer> countWaitingRuns(String tenant, String principal);
 
   /** Creates or replaces a connection. */
   void save(UserConnection connection, SecretValue tokens, boolean isOfAdministrator);

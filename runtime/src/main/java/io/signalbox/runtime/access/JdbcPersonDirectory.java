@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -30,6 +31,14 @@ import org.apache.pekko.actor.typed.pubsub.Topic;
  * themselves, so that enabling the person later revives none of them.
  */
 public final class JdbcPersonDirectory implements PersonDirectory {
+  private static final String CONNECTIONS =
+      """
+      (select 'connection' as kind, id, server as detail from user_connection
+        where tenant = ? and principal = ? order by server limit ?)
+      union all (select 'loan', id, server || ' to ' || agent from connection_loan
+        where tenant = ? and principal = ? and until > now() order by server, agent limit ?)
+      """;
+
   private final Database database;
   private final ContentKeyStore contentKeys;
   private final Consumer<UserConnectionStore.Stored> revokeUpstream;
@@ -94,9 +103,11 @@ public final class JdbcPersonDirectory implements PersonDirectory {
   private Offboarded disable(Connection connection, String tenant, Revocation revocation)
       throws SQLException {
     PersonTable.disable(connection, tenant, revocation.id(), revocation.by());
+    List<Possession> connections =
+        listConnections(connection, tenant, revocation.id(), Integer.MAX_VALUE);
     List<Possession> keys = endCredentials(connection, tenant, revocation);
     return new Offboarded(
-        PersonTable.find(connection, tenant, revocation.id()).orElseThrow(), keys);
+        PersonTable.find(connection, tenant, revocation.id()).orElseThrow(), keys, connections);
   }
 
   /** Console sessions and streams end with the key or the tokens with which they began. */
@@ -147,6 +158,29 @@ public final class JdbcPersonDirectory implements PersonDirectory {
 
   @Override
   public List<Possession> possessions(String tenant, String id, List<String> workflows, int limit) {
+    List<Possession> connections =
+        database.callOrRefuse(it -> listConnections(it, tenant, id, limit));
+    return Stream.concat(
+            listKeysAndWork(tenant, id, workflows, limit).stream(), connections.stream())
+        .toList();
+  }
+
+  private static List<Possession> listConnections(
+      Connection connection, String tenant, String id, int limit) throws SQLException {
+    return Sql.query(
+        connection,
+        CONNECTIONS,
+        JdbcPersonDirectory::readPossession,
+        tenant,
+        id,
+        limit,
+        tenant,
+        id,
+        limit);
+  }
+
+  private List<Possession> listKeysAndWork(
+      String tenant, String id, List<String> workflows, int limit) {
     return database.callOrRefuse(
         connection ->
             Sql.query(

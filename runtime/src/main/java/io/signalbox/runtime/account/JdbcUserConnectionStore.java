@@ -19,6 +19,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -89,6 +90,11 @@ public record JdbcUserConnectionStore(
   }
 
   @Override
+  public Map<String, Integer> countWaitingRuns(String tenant, String principal) {
+    return database.callOrRefuse(it -> UserConnectionTable.countWaitingRuns(it, tenant, principal));
+  }
+
+  @Override
   public void save(UserConnection it, SecretValue tokens, boolean isOfAdministrator) {
     ConnectionKey key = it.key();
     String sql =
@@ -99,6 +105,7 @@ public record JdbcUserConnectionStore(
         on conflict (tenant, principal, server) do update set id = excluded.id,
           account = excluded.account, binding = excluded.binding, scopes = excluded.scopes,
           of_administrator = excluded.of_administrator, connected_at = excluded.connected_at,
+          last_used_at = case when user_connection.id = excluded.id then user_connection.last_used_at end,
           state = default, missing_scopes = default, version = default, renewing_until = null
         """;
     database.callOrRefuse(

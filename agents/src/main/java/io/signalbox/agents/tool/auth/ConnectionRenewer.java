@@ -42,9 +42,10 @@ record ConnectionRenewer(
     try {
       if (refresh.isPresent()) {
         OAuthToken fresh =
-            request(
+            refresh(
+                    stored.connection().key().tenant(),
                     tokens.client().orElseThrow(),
-                    Map.of("grant_type", "refresh_token", "refresh_token", refresh.get()))
+                    refresh.get())
                 .succeeding(tokens.granted());
         tokens = tokens.with(fresh, Optional.of(fresh).filter(_ -> !exchanges), http.now());
         isRefreshed = true;
@@ -75,6 +76,15 @@ record ConnectionRenewer(
       // A rotated refresh token is kept even if the exchange after it has failed.
       finish(stored, tokens, leaseEnd);
     }
+  }
+
+  private OAuthToken refresh(String tenant, UpstreamOAuthClient client, String refreshToken)
+      throws CallException {
+    return client.requestToken(
+        http,
+        SecretMasker.empty(secrets),
+        Map.of("grant_type", "refresh_token", "refresh_token", refreshToken),
+        () -> new UpstreamClientRegistry(store, tenant, target).forget(client));
   }
 
   /** If the new tokens were lost, the next renewal would send a used refresh token again. */

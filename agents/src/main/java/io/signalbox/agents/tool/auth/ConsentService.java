@@ -301,10 +301,17 @@ public record ConsentService(
     } catch (CallException e) {
       String reason =
           e.outcome() instanceof Outcome.Failed it
-              ? it.detail()
+              ? explain(it)
               : "The issuer did not answer in time.";
       throw RefusalException.conflict("The account cannot be connected. " + reason);
     }
+  }
+
+  private static String explain(Outcome.Failed failure) {
+    return failure.errorCode() == ErrorCode.SERVICE_UNREACHABLE
+        ? "Try again later, or ask an administrator to check that the service is running. "
+            + failure.detail()
+        : failure.detail();
   }
 
   private SecretMasker masker(String tenant) throws CallException {

@@ -16,6 +16,7 @@ import io.signalbox.protocol.connection.SecretValue;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -42,7 +43,7 @@ record UpstreamClientRegistry(UserConnectionStore store, String tenant, Connecti
                 .formatted(current.text(), first.text()));
       }
     }
-    return new UpstreamOAuthClient(issuer, settings.client(), Map.of());
+    return new UpstreamOAuthClient(issuer, settings.client(), Map.of(), Optional.empty());
   }
 
   /**
@@ -65,7 +66,8 @@ record UpstreamClientRegistry(UserConnectionStore store, String tenant, Connecti
             .metadataDocument()
             .orElse(publicUrl + ConnectionService.CLIENT_PATH + target.name());
     if (document.startsWith("https:") && issuer.supports("client_id_metadata_document")) {
-      return new UpstreamOAuthClient(issuer, Optional.empty(), Map.of("id", document));
+      return new UpstreamOAuthClient(
+          issuer, Optional.empty(), Map.of("id", document), Optional.empty());
     }
     String name =
         "client|" + Sha256.hexOfLines(target.name(), target.url(), issuer.issuer(), publicUrl);
@@ -79,7 +81,15 @@ record UpstreamClientRegistry(UserConnectionStore store, String tenant, Connecti
     if (known.isEmpty()) {
       store.getAndUpdate(tenant, "", name, _ -> Optional.of(SecretValue.ofJson(used)));
     }
-    return new UpstreamOAuthClient(issuer, Optional.empty(), used.client());
+    return new UpstreamOAuthClient(issuer, Optional.empty(), used.client(), Optional.of(name));
+  }
+
+  /** Drops a dynamic registration that its issuer has lost, unless a newer one has replaced it. */
+  void forget(UpstreamOAuthClient lost) {
+    Predicate<SecretValue> isNewer =
+        it -> !it.parse(Registration.class).client().equals(lost.registered());
+    lost.registration()
+        .ifPresent(name -> store.getAndUpdate(tenant, "", name, it -> it.filter(isNewer)));
   }
 
   /** A registered client, whose secret expires at an epoch second, or never if that is zero. */

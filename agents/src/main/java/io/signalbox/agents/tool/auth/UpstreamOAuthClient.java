@@ -20,9 +20,13 @@ import java.util.TreeMap;
  *
  * @param secret the secret that holds a configured client; it is read at each use
  * @param registered otherwise the client's {@code id}, {@code secret} and {@code authentication}
+ * @param registration the name under which a dynamic registration is stored
  */
 record UpstreamOAuthClient(
-    IssuerMetadata issuer, Optional<String> secret, Map<String, String> registered) {
+    IssuerMetadata issuer,
+    Optional<String> secret,
+    Map<String, String> registered,
+    Optional<String> registration) {
   private static final Set<String> TEMPORARY =
       Set.of("", "temporarily_unavailable", "server_error", "slow_down");
   private static final Set<String> WRONG_CLIENT =
@@ -43,6 +47,13 @@ record UpstreamOAuthClient(
    */
   OAuthToken requestToken(HttpCallScope http, SecretMasker masker, Map<String, String> grant)
       throws CallException {
+    return requestToken(http, masker, grant, () -> {});
+  }
+
+  /** Requests a token, and also reports if the issuer rejects the client itself. */
+  OAuthToken requestToken(
+      HttpCallScope http, SecretMasker masker, Map<String, String> grant, Runnable onWrongClient)
+      throws CallException {
     Map<String, String> form = new TreeMap<>(grant);
     issuer.resource().ifPresent(it -> form.putIfAbsent("resource", it));
     OutboundResponse response = post(http, masker, "token", form);
@@ -51,11 +62,14 @@ record UpstreamOAuthClient(
           http, authenticate(masker), issuer.endpoint("token"), response);
     } catch (CallException e) {
       String error = OAuthIssuerClient.bodyOf(response).path("error").asText();
+      boolean isWrongClient =
+          WRONG_CLIENT.contains(error)
+              || (response.status() == 401 && error.equals("unauthorized_client"));
+      if (isWrongClient) {
+        onWrongClient.run();
+      }
       // A wrong secret of a configured client is corrected once, and must not end every connection.
-      boolean isMisconfigured =
-          secret.isPresent()
-              && (WRONG_CLIENT.contains(error)
-                  || (response.status() == 401 && error.equals("unauthorized_client")));
+      boolean isMisconfigured = secret.isPresent() && isWrongClient;
       // Issuers have many names for a dead grant, and some send it with status 200.
       boolean isDead = response.status() <= 403 && !TEMPORARY.contains(error) && !isMisconfigured;
       var masked = new CallException(masker.mask(e.outcome()));

@@ -119,6 +119,7 @@ record ApiKeyClient(ModuleClients modules) {
         .map(Teams::roleOf)
         .ifPresent(roles::add);
     MemberDefaultNotice.addTo(json, tenantRoles, key.principal(), roles);
+    MemberDefaultNotice.addGroupCaveat(json, tenantRoles.teams(), key.principal());
     List<String> unmatchable =
         key.scopes().map(PermissionActions::describeUnmatchable).orElse(List.of());
     return unmatchable.isEmpty()

@@ -3,8 +3,10 @@ package io.signalbox.http.rest.access;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.TeamNames;
+import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
@@ -52,6 +54,20 @@ final class MemberDefaultNotice {
     }
     json.put("memberDefault", applies);
     return sentences.isEmpty() ? json : json.put("notice", String.join(" ", sentences));
+  }
+
+  /** Qualifies the notice of a person's key, which is written without knowing their groups. */
+  static void addGroupCaveat(ObjectNode key, Teams teams, String principal) {
+    if (key.path("memberDefault").asBoolean()
+        && principal.startsWith(Owner.PERSON_PREFIX)
+        && teams.defined().values().stream()
+            .anyMatch(it -> teams.limitsGroups(Set.copyOf(it.groups())))) {
+      key.put(
+          "notice",
+          key.path("notice").asText()
+              + " The default does not apply if a group at the identity provider puts this person"
+              + " into a team that names its models or tools.");
+    }
   }
 
   private static String describeUndefined(String role) {

@@ -110,9 +110,9 @@ public final class PeopleRoutes {
     List<String> others = known.stream().filter(it -> !it.equals(id)).toList();
     PersonDirectory.Offboarded result =
         people.offboard(call.tenant(), id, call.caller().id(), reason);
-    List<Possession> keys = new ArrayList<>(result.keys());
+    List<Possession> ended = new ArrayList<>(result.ended());
     for (String other : others) {
-      keys.addAll(people.offboard(call.tenant(), other, call.caller().id(), reason).keys());
+      ended.addAll(people.offboard(call.tenant(), other, call.caller().id(), reason).ended());
     }
     ObjectNode json = toJson(call, result.person(), teams);
     if (!others.isEmpty()) {
@@ -121,7 +121,7 @@ public final class PeopleRoutes {
     } else if (known.isEmpty() && teams.of(id, Set.of()).isEmpty()) {
       json.put("notice", id + " was not known, and is now blocked. Check the spelling.");
     }
-    return ApiResponse.ok(withOwned(call, json, keys));
+    return ApiResponse.ok(withOwned(call, json, ended));
   }
 
   private ApiResponse enable(ApiCall call) {
@@ -180,7 +180,8 @@ public final class PeopleRoutes {
       return person;
     }
     ObjectNode owned = person.putObject("owned");
-    Stream.of("keys", "definitions", "schedules", "runs").forEach(owned::putArray);
+    Stream.of("keys", "connections", "loans", "definitions", "schedules", "runs")
+        .forEach(owned::putArray);
     List<Possession> all = new ArrayList<>(revoked);
     String id = person.path("id").asText();
     List<ResourceId> definitions = Blocking.await(modules.definitionsOf(call.tenant(), id));

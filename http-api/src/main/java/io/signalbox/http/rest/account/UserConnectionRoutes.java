@@ -81,12 +81,16 @@ public record UserConnectionRoutes(
         || request.getHeader("Accept").filter(it -> it.value().contains("text/html")).isEmpty()) {
       return response;
     }
+    // A relative link also works under a path prefix.
+    String root = path.startsWith("/connect/") ? "../" : "../../../";
     return problem.status() == 401
         ? toConsole("continue", request.getUri().toRelative().toString())
         : ApprovalLinkPage.errorPage(
             problem.status(),
             "The account was not connected",
-            problem.body().orElseGet(Json::object).path("detail").asText());
+            problem.body().orElseGet(Json::object).path("detail").asText(),
+            root + "connections",
+            "Open your connections");
   }
 
   private ApiResponse listOwn(ApiCall call) {
@@ -108,6 +112,9 @@ public record UserConnectionRoutes(
         .store()
         .list(call.tenant(), Optional.of(call.caller().id()), Optional.empty(), MAX_OWN)
         .forEach(it -> items.put(it.key().server(), toJson(it, targets)));
+    Map<String, Integer> waiting =
+        connections.store().countWaitingRuns(call.tenant(), call.caller().id());
+    items.forEach((server, item) -> item.put("waitingRuns", waiting.getOrDefault(server, 0)));
     return ApiResponse.ok(Json.object().set("items", Json.tree(items.values())));
   }
 
@@ -204,6 +211,7 @@ public record UserConnectionRoutes(
                 it.state() == UserConnection.State.ACTIVE && target.filter(it::serves).isPresent()
                     ? "connected"
                     : "expired")
+            .put("rejected", it.state() == UserConnection.State.REJECTED)
             .put("id", it.id())
             .put("account", it.account())
             .put("connectedAt", it.connectedAt().toString());

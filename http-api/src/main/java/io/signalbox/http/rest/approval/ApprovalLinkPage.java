@@ -95,6 +95,16 @@ public final class ApprovalLinkPage {
     return page(status, title, "<h1>" + escapeHtml(title) + "</h1><p>" + escapeHtml(text) + "</p>");
   }
 
+  /** Renders an error with a link to the page at which the reader can continue. */
+  public static ApiResponse errorPage(
+      int status, String title, String text, String link, String label) {
+    return page(
+        status,
+        title,
+        "<h1>%s</h1><p>%s</p><p><a href=\"%s\">%s</a></p>"
+            .formatted(escapeHtml(title), escapeHtml(text), escapeHtml(link), escapeHtml(label)));
+  }
+
   private static ApiResponse page(int status, String title, String body) {
     String html =
         "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">"
