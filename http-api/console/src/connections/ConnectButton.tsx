@@ -24,7 +24,7 @@ function TokenForm({ server }: { server: string }) {
   const body = { token: token.trim() }
   return (
     <DialogForm title={`Your token for ${server}`} act="Save token" send={() => unwrap(gateway.PUT('/v1/me/connections/{server}', { params: { path: { server } }, body }))}>
-      <TextInput label="Token" kind="secret" value={token} onChange={setToken} hint="The token is encrypted and is never shown again. Replacing a working token ends its loans." />
+      <TextInput label="Token" kind="secret" value={token} onChange={setToken} hint="The token is encrypted and is never shown again. It is not checked until a call uses it. Replacing a working token ends its loans." />
     </DialogForm>
   )
 }

@@ -14,7 +14,7 @@ import { Card } from '../ui/Table'
 import { timestamp } from '../ui/time'
 import { joinWords } from '../workflow/names'
 import { ConnectButton, needsConsent, type Connection } from './ConnectButton'
-import { parseContinuation } from './consent'
+import { describeWaitingRuns, parseContinuation } from './consent'
 import { LoanForm, LoanTable } from './Loans'
 import { WaitingRuns } from './WaitingRuns'
 
@@ -22,13 +22,14 @@ const BADGES = {
   missing: { state: 'ahead', word: 'Not connected' },
   connected: { state: 'done', word: 'Connected' },
   expired: { state: 'caution', word: 'Expired' },
+  rejected: { state: 'caution', word: 'Rejected' },
 } as const
 
 export default function ConnectionsPage() {
   const connections = useSuspenseQuery(read('/v1/me/connections')).data.items
   const search = new URLSearchParams(location.search)
   const continuation = parseContinuation(search.get('continue'))
-  if (continuation) return <Continuation {...continuation} />
+  if (continuation) return <Continuation {...continuation} connection={connections.find(({ server }) => server === continuation.server)} />
   const named = connections.find(({ server }) => server === (search.get('connect') ?? search.get('connected')))
   return (
     <Page title="Your connections" lead="Your clients, workflows and agents call these services under your own account.">
@@ -40,21 +41,32 @@ export default function ConnectionsPage() {
 }
 
 /** Repeats a request from this site, so that it has the session's cookie. Only the viewer's own click starts a consent. */
-function Continuation({ path, server }: { path: string; server?: string }) {
+function Continuation({ path, server, connection }: { path: string; server?: string; connection: Connection | undefined }) {
   const { principal } = useViewer()
   useEffect(() => {
     if (!server) location.replace(PREFIX + path)
   }, [path, server])
   return (
     <Page title={server ? `Connect ${server}` : 'Finishing the connection …'} lead={`You are signed in as ${name(principal)}. Your clients, workflows and agents will use the account that you connect.`}>
-      {server && <><WaitingRuns /><div><ExternalLink look="main" href={PREFIX + path}>Continue</ExternalLink></div></>}
+      {server && <><WaitingRuns />{connection && <WaitingCalls connection={connection} />}<div><ExternalLink look="main" href={PREFIX + path}>Continue</ExternalLink></div></>}
     </Page>
+  )
+}
+
+/** Also counts the runs of borrowers, which the lender may not be allowed to see. */
+function WaitingCalls({ connection }: { connection: Connection }) {
+  const { server, state, waitingRuns = 0 } = connection
+  return waitingRuns > 0 && needsConsent(connection) && (
+    <Notice>
+      {describeWaitingRuns(server, waitingRuns)}
+      {state !== 'missing' && ' This includes agents to which you have lent the connection. End a loan first if its calls must not use your account.'}
+    </Notice>
   )
 }
 
 function ConnectionCard({ connection }: { connection: Connection }) {
   const { isPerson } = useViewer()
-  const { server, state, account, scopes = [], missingScopes = [], lastUsedAt } = connection
+  const { server, state, rejected, account, scopes = [], missingScopes = [], lastUsedAt } = connection
   const exists = state !== 'missing'
   const actions = (
     <>
@@ -69,8 +81,10 @@ function ConnectionCard({ connection }: { connection: Connection }) {
     </>
   )
   return (
-    <Card title={server} lead={<StatusBadge {...BADGES[state]} small />} actions={actions}>
+    <Card title={server} lead={<StatusBadge {...BADGES[rejected ? 'rejected' : state]} small />} actions={actions}>
       {exists && <p>Calls use <b>{account}</b>{scopes.length > 0 && `, with access to ${joinWords(scopes)}`}. {lastUsedAt ? `Last use: ${timestamp(lastUsedAt)}.` : 'It has not been used yet.'}</p>}
+      {rejected && <Notice>The service rejected your token in the latest call. {connection.method === 'token' ? 'Check that it is correct and still valid, and replace it.' : 'Connect again.'}</Notice>}
+      <WaitingCalls connection={connection} />
       {missingScopes.length > 0 && <Notice>A tool also needs access to {joinWords(missingScopes)}. Connect again to grant it.</Notice>}
       {exists && <Suspense><LoanTable server={server} /></Suspense>}
     </Card>

@@ -7,6 +7,7 @@ import { expiryAfter, LIFETIMES } from '../keys/lifetimes'
 import { sourceOf } from '../tools/toolSources'
 import { DialogForm } from '../ui/DialogForm'
 import { FormDialog } from '../ui/Form'
+import { Notice } from '../ui/Notice'
 import { MultiPicker, Picker } from '../ui/Picker'
 import { Table } from '../ui/Table'
 import { timestamp } from '../ui/time'
@@ -23,6 +24,7 @@ export function LoanForm({ server }: { server: string }) {
   return (
     <DialogForm title={`Lend ${server} to an agent`} act="Lend" send={lend}>
       <p>The agent calls these tools under your account whenever it works for somebody who has no connection. Everybody who may use or edit the agent can make it do so.</p>
+      <Notice>If calls of this agent are already waiting for these tools, they are sent under your account as soon as you lend them. Have unwanted runs cancelled first.</Notice>
       <Picker label="Agent" options={agents} allowCustom value={agent} onChange={setAgent} hint="For an external agent, type the principal of its key, such as service:support/bot." />
       <MultiPicker label="Tools" options={offered.map(({ name }) => name)} allowCustom values={tools} onChange={setTools} />
       <Picker label="Ends" options={LIFETIMES.filter(({ value }) => value !== 'never')} value={days} onChange={(next) => setDays(next || days)} />

@@ -4,6 +4,7 @@ import { read } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
 import { useViewer } from '../api/viewer'
 import { Notice } from '../ui/Notice'
+import { joinWords } from '../workflow/names'
 
 /** Returns whether a run of the viewer waits for a connection. */
 export function useAwaitsConnection(): boolean {
@@ -15,9 +16,12 @@ export function useAwaitsConnection(): boolean {
 
 /** Tells the viewer that connecting an account sends the calls that wait for it. */
 export function WaitingRuns() {
-  return useAwaitsConnection() && (
+  const isWaiting = useAwaitsConnection()
+  const connections = useQuery({ ...read('/v1/me/connections'), enabled: isWaiting }).data?.items ?? []
+  const servers = connections.filter(({ waitingRuns }) => waitingRuns).map(({ server }) => server)
+  return isWaiting && (
     <Notice>
-      <Link to="/runs" search={{ waitingFor: 'connection', hidden: 'true' } as never}>Some of your runs</Link> are waiting.
+      <Link to="/runs" search={{ waitingFor: 'connection', hidden: 'true' } as never}>Some of your runs</Link> are waiting{servers.length > 0 && ` for ${joinWords(servers)}`}.
       They continue as soon as you <Link to="/connections">connect the account</Link>.
     </Notice>
   )

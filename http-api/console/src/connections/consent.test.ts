@@ -1,9 +1,14 @@
 import { expect, test } from 'vitest'
-import { parseConsentWait, parseContinuation } from './consent'
+import { describeWaitingRuns, parseConsentWait, parseContinuation } from './consent'
 
 test('a wait names its server and its principal', () => {
   expect(parseConsentWait('connection:tracker/service:ops/bot')).toEqual({ server: 'tracker', principal: 'service:ops/bot' })
   expect(parseConsentWait('budget:ops/daily')).toBeUndefined()
+})
+
+test('a warning counts the waiting runs and names their service', () => {
+  expect(describeWaitingRuns('tracker', 1)).toContain('1 run is waiting for your account at tracker.')
+  expect(describeWaitingRuns('wiki', 2)).toContain('2 runs are waiting for your account at wiki.')
 })
 
 test('only the steps of a consent are continued', () => {

@@ -13,7 +13,7 @@ export function OffboardForm({ id, done }: { id: string; done: (person: Person) 
   const { data, error } = useQuery({ ...read('/v1/people/{id}', params), staleTime: 0 })
   return (
     <DialogForm title={`Offboard ${name(id)}?`} act="End all access" stop done={done} send={() => unwrap(gateway.DELETE('/v1/people/{id}', { params }))}>
-      <p>All of this person’s keys, tokens, sessions and streams end at once. Their calls, definitions and schedules are kept. Rotate any service keys that they know.</p>
+      <p>All of this person’s keys, tokens, sessions, streams, connections and loans end at once. Their calls, definitions and schedules are kept. Rotate any service keys that they know.</p>
       {data ? <OwnedThings person={data} /> : <p className="quiet" role="status">{error?.message ?? 'Looking up what this person owns …'}</p>}
     </DialogForm>
   )
@@ -27,6 +27,8 @@ export function OwnedThings({ person: { owned, notice } }: { person: Person }) {
       {notice && <Notice>{notice}</Notice>}
       <Fields value={{
         keys: list(owned.keys.map((key) => key.name ?? key.id)),
+        connections: list((owned.connections ?? []).map((connection) => connection.name)),
+        loans: list((owned.loans ?? []).map((loan) => loan.name)),
         definitions: list(owned.definitions.map((definition) => `${definition.kind} ${definition.name}`)),
         schedules: list(owned.schedules.map(({ id }) => id)),
         unfinishedRuns: list(owned.runs.map(({ id, status }) => (status ? `${id} (${status})` : id))),
