@@ -10,6 +10,7 @@ import io.signalbox.protocol.calllog.LoggedCall;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.thread.CallLogBarrier;
@@ -20,6 +21,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -49,6 +51,33 @@ class CallJournalTest extends CallJournalHarness {
     assertCounted(1, COST);
     assertThat(threads.number("select count(*) from call_stage")).isZero();
     assertThat(threads.number("select count(*) from call_open")).isZero();
+  }
+
+  @Test
+  void aThreadHasTheTimeOfItsFirstCallHoweverLateThatIsApplied() {
+    node.mayApply = false;
+    Call first = node.open(false, "first").end();
+    Call second = node.open(false, "second").end();
+    node.setAway(true);
+    Call spooled = node.open(true, "spooled").start().end();
+    CallJournalFixture other = startNode(0, LONG, LONG);
+    other.open(false, "first", "answer", "continued at another node").end();
+    other.journal.awaitApplied();
+
+    node.setAway(false);
+    node.mayApply = true;
+    node.journal.awaitApplied();
+
+    var page = new CallLog.PageRequest(10, Optional.empty());
+    assertThat(
+            threads.log.listThreads(threads.all(), CallLog.CallFilter.of(Map.of()), page).items())
+        .zipSatisfy(
+            List.of(spooled, second, first),
+            (thread, call) -> {
+              assertThat(thread.path("id").asText()).isEqualTo(call.open().request().thread());
+              assertThat(Instant.parse(thread.path("createdAt").asText()))
+                  .isBefore(call.facts().at().plusNanos(1000));
+            });
   }
 
   @Test

@@ -129,7 +129,7 @@ record CallLogApplier(
               entry
                   .request()
                   .filter(_ -> !stored.contains(entry.run()))
-                  .map(it -> PendingRequest.restore(threads, entry.run(), it));
+                  .map(it -> PendingRequest.restore(threads, entry.call().start(), it));
           items.put(number, new UnappliedEntries.Item(entry, request, 0));
         });
     return items;

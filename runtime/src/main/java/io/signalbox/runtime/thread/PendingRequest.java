@@ -1,7 +1,8 @@
 package io.signalbox.runtime.thread;
 
-import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.calllog.CallStart;
 import io.signalbox.protocol.thread.StoredRequest;
+import io.signalbox.runtime.thread.ThreadWrite.Arrival;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -9,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 /** A request whose thread is known, and which is stored at most once. */
 public final class PendingRequest {
   private final PostgresThreadStore threads;
-  private final RunId run;
+  private final Arrival arrival;
   private final ThreadIdentity identity;
   private final ChainedRequest request;
   private final boolean isLogged;
@@ -17,12 +18,12 @@ public final class PendingRequest {
 
   PendingRequest(
       PostgresThreadStore threads,
-      RunId run,
+      Arrival arrival,
       ThreadIdentity identity,
       ChainedRequest request,
       boolean isLogged) {
     this.threads = threads;
-    this.run = run;
+    this.arrival = arrival;
     this.identity = identity;
     this.request = request;
     this.isLogged = isLogged;
@@ -30,8 +31,9 @@ public final class PendingRequest {
 
   /** Restores the request of an entry that was read from the database. */
   public static PendingRequest restore(
-      PostgresThreadStore threads, RunId run, StagedRequest staged) {
-    return new PendingRequest(threads, run, staged.identity(), staged.restore(), true);
+      PostgresThreadStore threads, CallStart start, StagedRequest staged) {
+    return new PendingRequest(
+        threads, new Arrival(start.run(), start.at()), staged.identity(), staged.restore(), true);
   }
 
   public StoredRequest reference() {
@@ -56,7 +58,7 @@ public final class PendingRequest {
       write =
           Optional.of(
               CompletableFuture.completedFuture(request)
-                  .thenCompose(it -> threads.write(identity, run, it, isLogged)));
+                  .thenCompose(it -> threads.write(identity, arrival, it, isLogged)));
     }
     return write.orElseThrow();
   }

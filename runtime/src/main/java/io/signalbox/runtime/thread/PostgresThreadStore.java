@@ -3,7 +3,6 @@ package io.signalbox.runtime.thread;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
-import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.outage.DatabaseOutage;
@@ -16,9 +15,11 @@ import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.DatabaseFailureMessage;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.thread.ThreadWrite.Arrival;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -86,11 +87,12 @@ public final class PostgresThreadStore implements ThreadStore {
     SplitRequest split = SplitRequest.of(submission.request());
     ThreadIdentity identity = identify(submission, split);
     ChainedRequest request = ChainedRequest.of(identity.id(), split, submission.keepContent());
-    return new PendingRequest(this, submission.run(), identity, request, isLogged);
+    return new PendingRequest(
+        this, new Arrival(submission.run(), Instant.now()), identity, request, isLogged);
   }
 
   CompletionStage<Boolean> write(
-      ThreadIdentity identity, RunId run, ChainedRequest request, boolean isLogged) {
+      ThreadIdentity identity, Arrival arrival, ChainedRequest request, boolean isLogged) {
     Optional<ThreadWrite> planned =
         cache
             .find(identity.id())
@@ -100,16 +102,16 @@ public final class PostgresThreadStore implements ThreadStore {
                         identity,
                         thread,
                         false,
-                        run,
+                        arrival,
                         request,
                         part -> cache.findPrefix(thread, request.chain(part))))
             .or(
                 () ->
                     identity.isOpening()
-                        ? Optional.of(planNewThread(identity, run, request, isLogged))
+                        ? Optional.of(planNewThread(identity, arrival, request, isLogged))
                         : Optional.empty());
     return commit(
-        planned, connection -> planFromDatabase(connection, identity, run, request, isLogged));
+        planned, connection -> planFromDatabase(connection, identity, arrival, request, isLogged));
   }
 
   private ThreadIdentity identify(Submission submission, SplitRequest split) {
@@ -128,26 +130,26 @@ public final class PostgresThreadStore implements ThreadStore {
   }
 
   private ThreadWrite planNewThread(
-      ThreadIdentity identity, RunId run, ChainedRequest request, boolean isLogged) {
+      ThreadIdentity identity, Arrival arrival, ChainedRequest request, boolean isLogged) {
     ThreadVersion thread = ThreadVersion.create(identity.id(), keys);
     return isLogged
-        ? ThreadWrite.RequestRows.planLogged(identity, thread, run, request)
+        ? ThreadWrite.RequestRows.planLogged(identity, thread, arrival, request)
         : ThreadWrite.RequestRows.plan(
-            identity, thread, true, run, request, _ -> ThreadCache.StoredPrefix.NONE);
+            identity, thread, true, arrival, request, _ -> ThreadCache.StoredPrefix.NONE);
   }
 
   /** Looks up what is stored. The content is encoded later, when no connection is held. */
   private Supplier<ThreadWrite> planFromDatabase(
       Connection connection,
       ThreadIdentity identity,
-      RunId run,
+      Arrival arrival,
       ChainedRequest request,
       boolean isLogged)
       throws SQLException {
     Sql.forceCustomPlans(connection);
     Optional<ThreadVersion> thread = ThreadVersion.load(connection, keys, identity.id());
     if (thread.isEmpty()) {
-      return () -> planNewThread(identity, run, request, isLogged);
+      return () -> planNewThread(identity, arrival, request, isLogged);
     }
     ThreadContentReader reader = new ThreadContentReader(connection, thread.get());
     List<ThreadCache.StoredPrefix> stored = new ArrayList<>();
@@ -156,7 +158,7 @@ public final class PostgresThreadStore implements ThreadStore {
     }
     return () ->
         ThreadWrite.RequestRows.plan(
-            identity, thread.get(), false, run, request, part -> stored.get(part.index()));
+            identity, thread.get(), false, arrival, request, part -> stored.get(part.index()));
   }
 
   @Override

@@ -19,13 +19,17 @@ final class RequestInsert {
           """
           n integer, thread uuid, generation bigint, is_new boolean, tenant text, caller text,
           team text, end_user text, name text, master text, wrapped bytea, digest uuid, kept boolean, run text,
-          lengths integer[], heads uuid[], content bytea, added uuid[]
+          arrived_at timestamptz, lengths integer[], heads uuid[], content bytea, added uuid[]
           """);
   private static final ColumnArrays.Layout SEGMENTS =
       ColumnArrays.Layout.of(
           "n integer, id uuid, parent uuid, position integer, digests bytea, content bytea");
 
-  /** The shared lock keeps a removal from starting before this transaction has ended. */
+  /**
+   * The shared lock keeps a removal from starting before this transaction has ended. A thread takes
+   * the time of an earlier request that is stored late, unless that would mean waiting for another
+   * writer.
+   */
   static final String SQL =
       """
       with accepted as materialized (
@@ -34,8 +38,13 @@ final class RequestInsert {
               else (select true from model_thread t
                 where t.id = r.thread and t.generation = r.generation for share skip locked) end
             and (select true from model_segment s where s.id = any (r.added) limit 1) is null),
-        threads as (insert into model_thread (id, generation, tenant, caller, team, end_user, name)
-          select thread, generation, tenant, caller, team, end_user, name from accepted where is_new),
+        threads as (insert into model_thread (id, generation, tenant, caller, team, end_user, name, created_at)
+          select thread, generation, tenant, caller, team, end_user, name, arrived_at from accepted where is_new),
+        backdated as (update model_thread t
+          set created_at = (select min(arrived_at) from accepted where thread = t.id)
+          where t.id = any (array(select (select id from model_thread
+              where id = r.thread and created_at > r.arrived_at for no key update skip locked)
+            from accepted r where not is_new))),
         keys as (insert into content_key (persistence_id, master, wrapped)
           select 'thread|' || thread, master, wrapped from accepted where wrapped is not null
           on conflict (persistence_id) do update
@@ -81,7 +90,8 @@ final class RequestInsert {
         newKey.map(keys::wrap),
         rows.request().digest(),
         rows.request().kept(),
-        rows.run().text(),
+        rows.arrival().run().text(),
+        rows.arrival().at(),
         rows.request().lengthsLiteral(),
         rows.request().headsLiteral(),
         rows.request().inline(),

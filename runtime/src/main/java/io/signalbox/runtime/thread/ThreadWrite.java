@@ -3,6 +3,7 @@ package io.signalbox.runtime.thread;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.protocol.thread.ThreadStore;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -18,6 +19,9 @@ sealed interface ThreadWrite {
   /** Returns the size of the content. */
   long bytes();
 
+  /** The run of a request and the time at which it arrived, which can be long before its write. */
+  record Arrival(RunId run, Instant at) {}
+
   /** A row of {@code model_segment}. */
   record NewSegment(UUID id, Optional<UUID> parent, int position, byte[] digests, byte[] content) {}
 
@@ -30,7 +34,7 @@ sealed interface ThreadWrite {
       ThreadIdentity identity,
       ThreadVersion thread,
       boolean isNew,
-      RunId run,
+      Arrival arrival,
       RequestHeads request,
       List<NewSegment> segments)
       implements ThreadWrite {
@@ -45,7 +49,7 @@ sealed interface ThreadWrite {
         ThreadIdentity identity,
         ThreadVersion thread,
         boolean isNew,
-        RunId run,
+        Arrival arrival,
         ChainedRequest request,
         Function<RequestPart, ThreadCache.StoredPrefix> stored) {
       List<NewSegment> segments = new ArrayList<>();
@@ -71,7 +75,7 @@ sealed interface ThreadWrite {
           identity,
           thread,
           isNew,
-          run,
+          arrival,
           new RequestHeads(request.digest(), request.kept(), heads, Optional.empty()),
           segments);
     }
@@ -81,15 +85,20 @@ sealed interface ThreadWrite {
      * request never get a second one, so that request is stored in a single row.
      */
     static RequestRows planLogged(
-        ThreadIdentity identity, ThreadVersion thread, RunId run, ChainedRequest request) {
+        ThreadIdentity identity, ThreadVersion thread, Arrival arrival, ChainedRequest request) {
       return Stream.of(RequestPart.values())
                   .flatMap(part -> request.storedBlocks(part, 0).stream())
                   .mapToLong(RequestBlock::length)
                   .sum()
               <= SegmentCodec.MAX_SMALL_BYTES
           ? new RequestRows(
-              identity, thread, true, run, RequestHeads.inline(request, thread.cipher()), List.of())
-          : plan(identity, thread, true, run, request, _ -> ThreadCache.StoredPrefix.NONE);
+              identity,
+              thread,
+              true,
+              arrival,
+              RequestHeads.inline(request, thread.cipher()),
+              List.of())
+          : plan(identity, thread, true, arrival, request, _ -> ThreadCache.StoredPrefix.NONE);
     }
   }
 
