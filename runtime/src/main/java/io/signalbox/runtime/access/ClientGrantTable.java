@@ -43,7 +43,7 @@ final class ClientGrantTable {
   /** A grant that was found by one of its tickets. */
   record Ticketed(Row grant, boolean isUnused, IssuerTokens issuer) {}
 
-  /** Returns false if the id is taken. The person's least recently used grants make room. */
+  /** Returns false if the id is taken. The person's least recently used grants are evicted. */
   static boolean insert(
       Connection connection, Row grant, Optional<String> loginHash, Duration lifetime)
       throws SQLException {
