@@ -6004,6 +6004,7 @@ components:
         planning: {type: boolean}
         stream: {type: boolean}
         stopLoops: {type: boolean}
+        browser: {$ref: "#/components/schemas/BrowserAccess"}
         modelOptions:
           type: object
           description: The options of the agent's model calls. An absent option leaves the provider's default in force.
@@ -6345,6 +6346,14 @@ components:
         until: {$ref: "#/components/schemas/CrewEnd"}
         maxTurns: {type: integer}
         stopLoops: {type: boolean}
+        browser: {$ref: "#/components/schemas/BrowserAccess"}
+    BrowserAccess:
+      type: object
+      description: The rules for requests with a browser token.
+      additionalProperties: false
+      properties:
+        origins: {type: array, maxItems: 100, items: {type: string}, description: "The exact origins of the pages that may use a token, such as https://shop.example."}
+        results: {type: array, maxItems: 100, items: {type: string}, description: Names or patterns of the tools whose results the token's holder sees.}
     Crew:
       allOf: [{$ref: "#/components/schemas/CrewDefinition"}, {$ref: "#/components/schemas/Stamp"}]
       properties: {warnings: {$ref: "#/components/schemas/WorkflowWarnings"}}

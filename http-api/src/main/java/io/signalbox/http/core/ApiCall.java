@@ -3,6 +3,7 @@ package io.signalbox.http.core;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.access.BrowserGrant;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
@@ -63,6 +64,11 @@ public record ApiCall(
         () ->
             new IllegalStateException(
                 endpoint.pattern() + " is a public endpoint and has no caller."));
+  }
+
+  /** Returns the limits of the caller's browser token, if the request presents one. */
+  public Optional<BrowserGrant> browser() {
+    return principal.flatMap(it -> it.membership().browser());
   }
 
   /** Returns whether the caller lacks the endpoint's permission and sees only its own data. */

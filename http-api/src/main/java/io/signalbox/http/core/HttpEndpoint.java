@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * document.
  *
  * @param isUrgent whether requests bypass admission control under overload
+ * @param acceptsBrowserTokens whether a browser token may be used here
  */
 public record HttpEndpoint(
     String method,
@@ -23,7 +24,8 @@ public record HttpEndpoint(
     Access access,
     Handler handler,
     Optional<String> named,
-    boolean isUrgent) {
+    boolean isUrgent,
+    boolean acceptsBrowserTokens) {
   private static final String ROOT = "/v1/";
 
   /** The callers that may use an endpoint. */
@@ -66,24 +68,24 @@ public record HttpEndpoint(
   }
 
   public static HttpEndpoint get(String pattern, Handler handler) {
-    return new HttpEndpoint("GET", pattern, Access.KEY, handler, Optional.empty(), false);
+    return new HttpEndpoint("GET", pattern, Access.KEY, handler, Optional.empty(), false, false);
   }
 
   public static HttpEndpoint post(String pattern, Handler handler) {
-    return new HttpEndpoint("POST", pattern, Access.KEY, handler, Optional.empty(), false);
+    return new HttpEndpoint("POST", pattern, Access.KEY, handler, Optional.empty(), false, false);
   }
 
   public static HttpEndpoint put(String pattern, Handler handler) {
-    return new HttpEndpoint("PUT", pattern, Access.KEY, handler, Optional.empty(), false);
+    return new HttpEndpoint("PUT", pattern, Access.KEY, handler, Optional.empty(), false, false);
   }
 
   public static HttpEndpoint delete(String pattern, Handler handler) {
-    return new HttpEndpoint("DELETE", pattern, Access.KEY, handler, Optional.empty(), false);
+    return new HttpEndpoint("DELETE", pattern, Access.KEY, handler, Optional.empty(), false, false);
   }
 
   /** Returns the same endpoint with another handler. */
   public HttpEndpoint withHandler(Handler other) {
-    return new HttpEndpoint(method, pattern, access, other, named, isUrgent);
+    return new HttpEndpoint(method, pattern, access, other, named, isUrgent, acceptsBrowserTokens);
   }
 
   /** Adds the handler with which resource files are checked. It must store nothing. */
@@ -105,7 +107,8 @@ public record HttpEndpoint(
   }
 
   public HttpEndpoint unauthenticated() {
-    return new HttpEndpoint(method, pattern, Access.OPEN, handler, named, isUrgent);
+    return new HttpEndpoint(
+        method, pattern, Access.OPEN, handler, named, isUrgent, acceptsBrowserTokens);
   }
 
   /**
@@ -113,7 +116,8 @@ public record HttpEndpoint(
    * allow.
    */
   public HttpEndpoint anyAuthenticated() {
-    return new HttpEndpoint(method, pattern, Access.EVERYBODY, handler, named, isUrgent);
+    return new HttpEndpoint(
+        method, pattern, Access.EVERYBODY, handler, named, isUrgent, acceptsBrowserTokens);
   }
 
   /**
@@ -121,7 +125,8 @@ public record HttpEndpoint(
    * its own data. An administrative permission must be named with its prefix.
    */
   public HttpEndpoint ownWithoutPermission() {
-    return new HttpEndpoint(method, pattern, Access.OWN, handler, named, isUrgent);
+    return new HttpEndpoint(
+        method, pattern, Access.OWN, handler, named, isUrgent, acceptsBrowserTokens);
   }
 
   /** Like {@link #ownWithoutPermission}, with the permission that {@link #admin} would require. */
@@ -147,7 +152,8 @@ public record HttpEndpoint(
   }
 
   public HttpEndpoint admin() {
-    return new HttpEndpoint(method, pattern, Access.ADMIN, handler, named, isUrgent);
+    return new HttpEndpoint(
+        method, pattern, Access.ADMIN, handler, named, isUrgent, acceptsBrowserTokens);
   }
 
   /**
@@ -155,7 +161,15 @@ public record HttpEndpoint(
    * to stop.
    */
   public HttpEndpoint urgent() {
-    return new HttpEndpoint(method, pattern, access, handler, named, true);
+    return new HttpEndpoint(method, pattern, access, handler, named, true, acceptsBrowserTokens);
+  }
+
+  /**
+   * Accepts a browser token for the agent or crew in the path parameter {@code name}. The handler
+   * must give the token's holder only the end user's view; see {@link ApiCall#browser}.
+   */
+  public HttpEndpoint forBrowsers() {
+    return new HttpEndpoint(method, pattern, access, handler, named, isUrgent, true);
   }
 
   /**
@@ -165,7 +179,8 @@ public record HttpEndpoint(
    *     name
    */
   public HttpEndpoint requiresPermission(String permission) {
-    return new HttpEndpoint(method, pattern, access, handler, Optional.of(permission), isUrgent);
+    return new HttpEndpoint(
+        method, pattern, access, handler, Optional.of(permission), isUrgent, acceptsBrowserTokens);
   }
 
   /**

@@ -77,6 +77,7 @@ public final class ScimRoutes {
         HttpEndpoint.Access.ADMIN,
         blocking(handler),
         Optional.of("scim:" + action),
+        false,
         false);
   }
 

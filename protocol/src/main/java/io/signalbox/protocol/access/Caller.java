@@ -1,5 +1,6 @@
 package io.signalbox.protocol.access;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import java.util.List;
@@ -21,6 +22,8 @@ import java.util.stream.Stream;
  *     further limit; absent if there is none
  * @param ownedBy the owner of the work, unless it follows from {@code id}; use {@link #owner}
  * @param client the {@link Membership#client} that made the request
+ * @param browser whether the request presented a browser token, so that an end user reads the
+ *     replies and no backend has checked the messages
  */
 public record Caller(
     String id,
@@ -29,7 +32,8 @@ public record Caller(
     Optional<Permissions> scopes,
     Optional<Permissions> delegated,
     Optional<Owner> ownedBy,
-    Optional<String> client) {
+    Optional<String> client,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean browser) {
   public Caller {
     roles = roles.map(Set::copyOf);
   }
@@ -50,7 +54,7 @@ public record Caller(
       Optional<Set<String>> roles,
       Optional<Behalf> behalf,
       Optional<Permissions> scopes) {
-    this(id, roles, behalf, scopes, Optional.empty(), Optional.empty(), Optional.empty());
+    this(id, roles, behalf, scopes, Optional.empty(), Optional.empty(), Optional.empty(), false);
   }
 
   /** Creates a caller without scopes. */
@@ -72,7 +76,8 @@ public record Caller(
   public Caller limitedTo(Optional<Permissions> limit) {
     return limit.isEmpty()
         ? this
-        : new Caller(id, roles, behalf, scopes, intersect(delegated, limit), ownedBy, client);
+        : new Caller(
+            id, roles, behalf, scopes, intersect(delegated, limit), ownedBy, client, browser);
   }
 
   /** Returns the owner of the caller's work, who also pays for it. */
@@ -106,7 +111,7 @@ public record Caller(
   /** Returns a caller whose work belongs to this owner. */
   public Caller withOwner(Owner owner) {
     Optional<Owner> stored = Optional.of(owner).filter(it -> !it.equals(Owner.of(id)));
-    return new Caller(id, roles, behalf, scopes, delegated, stored, client);
+    return new Caller(id, roles, behalf, scopes, delegated, stored, client, browser);
   }
 
   private static Optional<Permissions> intersect(

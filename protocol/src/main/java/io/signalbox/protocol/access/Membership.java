@@ -1,5 +1,6 @@
 package io.signalbox.protocol.access;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.google.common.collect.ImmutableSet;
 import java.util.LinkedHashSet;
@@ -17,6 +18,7 @@ import java.util.Set;
  * @param endUser the end user for whom the request is made
  * @param separated whether its tenant separates teams
  * @param client the name and the grant of the MCP client that signed in for it
+ * @param browser the limits of the browser token that the request presents
  */
 public record Membership(
     Set<String> groups,
@@ -25,7 +27,8 @@ public record Membership(
     Optional<String> namedTeam,
     Optional<String> endUser,
     boolean separated,
-    Optional<String> client) {
+    Optional<String> client,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<BrowserGrant> browser) {
   /** The membership of a principal whose teams have not been resolved. */
   public static final Membership NONE = claimed(Set.of(), Optional.empty());
 
@@ -38,7 +41,14 @@ public record Membership(
   /** Returns what a credential says, from which {@link Teams#resolve} derives the rest. */
   public static Membership claimed(Set<String> groups, Optional<String> namedTeam) {
     return new Membership(
-        groups, Set.of(), Set.of(), namedTeam, Optional.empty(), false, Optional.empty());
+        groups,
+        Set.of(),
+        Set.of(),
+        namedTeam,
+        Optional.empty(),
+        false,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** Returns the team that pays: the named one, or else the first. */
@@ -48,16 +58,25 @@ public record Membership(
 
   /** Returns a copy that names the paying team. */
   public Membership paidBy(String team) {
-    return new Membership(groups, teams, led, Optional.of(team), endUser, separated, client);
+    return new Membership(
+        groups, teams, led, Optional.of(team), endUser, separated, client, browser);
   }
 
   /** Returns a copy for a request that is made for this end user. */
   public Membership forEndUser(String name) {
-    return new Membership(groups, teams, led, namedTeam, Optional.of(name), separated, client);
+    return new Membership(
+        groups, teams, led, namedTeam, Optional.of(name), separated, client, browser);
   }
 
   /** Returns a copy for a request that this MCP client makes. */
   public Membership through(String name) {
-    return new Membership(groups, teams, led, namedTeam, endUser, separated, Optional.of(name));
+    return new Membership(
+        groups, teams, led, namedTeam, endUser, separated, Optional.of(name), browser);
+  }
+
+  /** Returns a copy for a request that presents this end user's browser token. */
+  public Membership inBrowserOf(String name, BrowserGrant grant) {
+    return new Membership(
+        groups, teams, led, namedTeam, Optional.of(name), separated, client, Optional.of(grant));
   }
 }

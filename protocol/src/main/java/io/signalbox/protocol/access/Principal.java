@@ -70,7 +70,8 @@ public record Principal(
             scopes,
             Optional.empty(),
             Optional.empty(),
-            membership.client())
+            membership.client(),
+            membership.browser().isPresent())
         .withOwner(owner());
   }
 

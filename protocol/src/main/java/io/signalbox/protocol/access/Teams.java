@@ -140,7 +140,14 @@ public final class Teams {
             .collect(Collectors.toSet());
     Optional<String> named = claimed.namedTeam().or(() -> TeamNames.of(principal));
     return new Membership(
-        claimed.groups(), teams, led, named, claimed.endUser(), separated, claimed.client());
+        claimed.groups(),
+        teams,
+        led,
+        named,
+        claimed.endUser(),
+        separated,
+        claimed.client(),
+        claimed.browser());
   }
 
   /**

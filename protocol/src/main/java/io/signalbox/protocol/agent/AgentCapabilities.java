@@ -3,6 +3,7 @@ package io.signalbox.protocol.agent;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.signalbox.protocol.access.BrowserAccess;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param planning whether it writes a plan before it starts work
  * @param stream whether its model streams responses
  * @param stopLoops whether repeated calls that yield nothing new are also refused outside crews
+ * @param browser the pages that may chat with it, and the results that they see
  * @param modelOptions the options of its model calls, such as the reasoning effort
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -42,6 +44,7 @@ public record AgentCapabilities(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean planning,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean stream,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean stopLoops,
+    Optional<BrowserAccess> browser,
     Optional<AgentModelOptions> modelOptions) {
   public static final List<String> WHEN_BUSY = List.of("queue", "interrupt", "reject");
   public static final int MAX_RECALL = 20;
@@ -62,6 +65,7 @@ public record AgentCapabilities(
           false,
           false,
           false,
+          Optional.empty(),
           Optional.empty());
 
   public AgentCapabilities {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.BrowserAccessParser;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
 import java.util.Optional;
@@ -68,6 +69,7 @@ public final class CrewCompiler {
     fields = JsonFieldReader.of(normalized);
     roster = new CrewRoster(fields);
     process = fields.choice("process", PROCESSES);
+    var _ = BrowserAccessParser.parse(fields);
     template
         .put("name", name)
         .put("crew", definition)

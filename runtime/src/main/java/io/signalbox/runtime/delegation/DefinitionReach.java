@@ -117,6 +117,7 @@ public record DefinitionReach(DefinitionOwners owners, TenantRoles tenantRoles) 
                 Optional.empty(),
                 Optional.empty(),
                 true,
+                Optional.empty(),
                 Optional.empty()));
     return owners.allowsUse(Visibility.of(principal), target);
   }

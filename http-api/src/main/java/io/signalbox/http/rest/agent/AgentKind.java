@@ -15,6 +15,7 @@ import io.signalbox.protocol.agent.AgentCapabilities.Window;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.AgentDefinition.Limits;
 import io.signalbox.protocol.agent.AgentModelOptions;
+import io.signalbox.protocol.agent.BrowserAccessParser;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.memory.MemoryScope;
@@ -156,6 +157,7 @@ public record AgentKind() implements ResourceKind<AgentDefinition> {
         fields.flag("planning", false),
         fields.flag("stream", false),
         fields.flag("stopLoops", false),
+        BrowserAccessParser.parse(fields),
         fields
             .object("modelOptions")
             .map(_ -> parseModelOptions(fields.nestedObject("modelOptions"))));
