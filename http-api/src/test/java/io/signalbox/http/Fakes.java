@@ -373,7 +373,8 @@ final class Fakes {
                         List.of(),
                         Usage.NONE,
                         Optional.empty(),
-                        Optional.empty()));
+                        Optional.empty(),
+                        List.of()));
           }
           return Behaviors.same();
         });

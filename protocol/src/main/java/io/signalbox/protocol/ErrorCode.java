@@ -225,6 +225,18 @@ public enum ErrorCode {
       Category.RUNS,
       "The agent session is processing other messages.",
       "Send the message again later, or use another session."),
+  INTERRUPTED(
+      Category.RUNS,
+      "The agent's turn was stopped by the caller or by a newer message.",
+      "Send another message if an answer is still needed."),
+  CALL_WITHDRAWN(
+      Category.RUNS,
+      "The tool call was withdrawn while it waited, and was not made.",
+      "Ask for it again if it is still needed."),
+  WAIT_ENDED(
+      Category.RUNS,
+      "The tool call no longer waits, or may already have taken effect.",
+      "Read the session to see how the call ended."),
   APPROVAL_PENDING(
       Category.RUNS,
       "The call is waiting for an approval or another hold.",

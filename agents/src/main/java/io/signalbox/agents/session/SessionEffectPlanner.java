@@ -50,6 +50,9 @@ final class SessionEffectPlanner {
           SessionEvent.ToolSettled _,
           SessionEvent.Concluded _,
           SessionEvent.Undelivered _,
+          SessionEvent.WaitStarted _,
+          SessionEvent.WaitEnded _,
+          SessionEvent.Interrupted _,
           SessionEvent.Steered _,
           SessionEvent.Continued _,
           SessionEvent.SessionErased _ ->

@@ -296,7 +296,8 @@ public final class SessionEntity
         SessionTranscript.limitForTransfer(state.transcript()),
         state.usage(),
         models.limitingRule(),
-        ReplaySessionGuard.ownerOf(state));
+        ReplaySessionGuard.ownerOf(state),
+        List.of());
   }
 
   @Override

@@ -40,7 +40,12 @@ final class SessionEventApplier {
       case SessionEvent.ModelReplied it ->
           withSummary(withStep(state, it).plusUsage(it.consumedUsage()), it);
       case SessionEvent.ToolSettled it -> withPinned(withStep(state, it), it);
-      case SessionEvent.Concluded _, SessionEvent.Undelivered _ -> withStep(state, event);
+      case SessionEvent.Concluded _,
+          SessionEvent.Undelivered _,
+          SessionEvent.WaitStarted _,
+          SessionEvent.WaitEnded _,
+          SessionEvent.Interrupted _ ->
+          withStep(state, event);
       case SessionEvent.Steered it -> steered(state, it);
       case SessionEvent.Continued it ->
           state.withCheckpoint(

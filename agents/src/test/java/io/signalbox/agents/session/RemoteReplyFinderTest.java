@@ -68,6 +68,7 @@ class RemoteReplyFinderTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     journals
         .of(id)

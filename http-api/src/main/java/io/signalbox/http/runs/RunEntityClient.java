@@ -256,6 +256,11 @@ public final class RunEntityClient {
     return LiveExchanges.of(system).allNodesUseConnections();
   }
 
+  /** Returns whether every node understands waits, confirmations, client tools and chats. */
+  public boolean allNodesHoldChats() {
+    return LiveExchanges.of(system).allNodesHoldChats();
+  }
+
   /** Returns whether every node enforces {@code rate.tokens} and {@code forbiddenOptions}. */
   public boolean allNodesLimitTokenRates() {
     return LiveExchanges.of(system).allNodesLimitTokenRates();

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param whenBusy overrides the agent's own setting
  * @param earlierCalls the agent's calls in earlier attempts of a task that is being retried
  * @param attachments the message's images and files, as a JSON list of {@link Attachment}
+ * @param chat what a chat client sent with the message, or with the one that led to it
  */
 public record MessageContext(
     @JsonProperty("floor") Optional<ConversationAccess> conversationAccess,
@@ -24,9 +25,11 @@ public record MessageContext(
     Optional<MessageRef> seed,
     Optional<String> whenBusy,
     Optional<List<EarlierCall>> earlierCalls,
-    Optional<JsonNode> attachments) {
+    Optional<JsonNode> attachments,
+    Optional<ChatContext> chat) {
   public static final MessageContext NONE =
       new MessageContext(
+          Optional.empty(),
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
@@ -38,7 +41,12 @@ public record MessageContext(
   /** Returns a copy with other attachments. */
   public MessageContext withAttachments(JsonNode others) {
     return new MessageContext(
-        conversationAccess, hop, keepIn, seed, whenBusy, earlierCalls, Optional.of(others));
+        conversationAccess, hop, keepIn, seed, whenBusy, earlierCalls, Optional.of(others), chat);
+  }
+
+  /** Returns whether an end user with a browser token reads the reply. */
+  public boolean readInBrowser() {
+    return chat.filter(ChatContext::browser).isPresent();
   }
 
   /**

@@ -23,6 +23,9 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
   @JsonSubTypes.Type(name = "modelReplied", value = SessionCommand.ModelReplied.class),
   @JsonSubTypes.Type(name = "toolSettled", value = SessionCommand.ToolSettled.class),
   @JsonSubTypes.Type(name = "abandon", value = SessionCommand.Abandon.class),
+  @JsonSubTypes.Type(name = "waiting", value = SessionCommand.Waiting.class),
+  @JsonSubTypes.Type(name = "withdraw", value = SessionCommand.Withdraw.class),
+  @JsonSubTypes.Type(name = "interrupt", value = SessionCommand.Interrupt.class),
   @JsonSubTypes.Type(name = "get", value = SessionCommand.Get.class),
   @JsonSubTypes.Type(name = "getMailbox", value = SessionCommand.GetMailbox.class),
   @JsonSubTypes.Type(name = "steer", value = SessionCommand.Steer.class),
@@ -102,6 +105,24 @@ public interface SessionCommand extends Sent {
     }
   }
 
+  /**
+   * A run's notice of all the calls that it holds for the message with this key. It replaces
+   * earlier notices, and is sent again when the session repeats a request.
+   *
+   * @param version grows with the run's journal, so that the session can ignore an older notice
+   */
+  record Waiting(String key, List<SessionWait> waits, long version) implements SessionCommand {
+    public Waiting {
+      waits = List.copyOf(waits);
+    }
+  }
+
+  /** Asks the run that holds a call to withdraw it. The reply comes once that run has decided. */
+  record Withdraw(String waitId, String by, ActorRef<Heeded> replyTo) implements SessionCommand {}
+
+  /** Stops the turn that is working, if there is one. Turns that only wait are not affected. */
+  record Interrupt(String by, ActorRef<Heeded> replyTo) implements SessionCommand {}
+
   /** Tells the session that the run no longer needs the reply. */
   record Abandon(String key) implements SessionCommand {}
 
@@ -144,8 +165,8 @@ public interface SessionCommand extends Sent {
       implements SessionCommand {}
 
   /**
-   * The reply to {@link Steer} and {@link Continue}. It confirms that the command was journalled,
-   * or holds the refusal.
+   * The reply to a command of a person. It confirms that the command was journalled, or holds the
+   * refusal.
    */
   record Heeded(Optional<Refusal> refused) implements Sent {}
 

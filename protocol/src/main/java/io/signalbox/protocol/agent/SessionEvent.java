@@ -26,6 +26,9 @@ import java.util.Optional;
   @JsonSubTypes.Type(name = "modelAsked", value = SessionEvent.ModelAsked.class),
   @JsonSubTypes.Type(name = "modelReplied", value = SessionEvent.ModelReplied.class),
   @JsonSubTypes.Type(name = "toolSettled", value = SessionEvent.ToolSettled.class),
+  @JsonSubTypes.Type(name = "waitStarted", value = SessionEvent.WaitStarted.class),
+  @JsonSubTypes.Type(name = "waitEnded", value = SessionEvent.WaitEnded.class),
+  @JsonSubTypes.Type(name = "interrupted", value = SessionEvent.Interrupted.class),
   @JsonSubTypes.Type(name = "replied", value = SessionEvent.Replied.class),
   @JsonSubTypes.Type(name = "concluded", value = SessionEvent.Concluded.class),
   @JsonSubTypes.Type(name = "undelivered", value = SessionEvent.Undelivered.class),
@@ -200,6 +203,38 @@ public sealed interface SessionEvent {
       this(key, callId, outcome, Optional.empty());
     }
   }
+
+  /**
+   * The run holds a tool call. Journal format 7.
+   *
+   * @param version the version of the run's notice
+   */
+  record WaitStarted(SessionWait held, long version) implements SessionEvent {
+    @Override
+    public String key() {
+      return held.key();
+    }
+  }
+
+  /**
+   * A call no longer waits. Every wait has this event, before its call or its turn ends. Journal
+   * format 7.
+   *
+   * @param withdrawn whether the run has withdrawn the call, which will never be made
+   */
+  record WaitEnded(
+      String key,
+      String callId,
+      String waitId,
+      long version,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean withdrawn)
+      implements SessionEvent {}
+
+  /**
+   * A caller stopped the turn, which ends as soon as none of its calls is executing. Journal format
+   * 7.
+   */
+  record Interrupted(String key, String by) implements SessionEvent {}
 
   /**
    * The outcome for the run. It is stored so that it can be sent again.

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param status {@code idle} or {@code busy}
  * @param heldBy the budget or freeze that currently blocks model calls
  * @param replay the replay to which the session belongs, which makes it read-only
+ * @param waiting the tool calls that are held
  */
 public record SessionView(
     String agent,
@@ -22,11 +23,14 @@ public record SessionView(
     List<Entry> transcript,
     Usage usage,
     Optional<String> heldBy,
-    Optional<String> replay)
+    Optional<String> replay,
+    List<SessionWait> waiting)
     implements Sent {
   @JsonCreator
   public SessionView {
     transcript = List.copyOf(transcript);
+    // A node of an earlier version sends no waits.
+    waiting = waiting == null ? List.of() : List.copyOf(waiting);
   }
 
   /**

@@ -178,7 +178,14 @@ class SentTest {
         new SessionView.Entry(NOW, "user", "hi", Optional.empty(), Json.object().put("key", "k"));
     arrives(
         new SessionView(
-            "a", "s", "idle", List.of(entry), Usage.NONE, Optional.empty(), Optional.empty()));
+            "a",
+            "s",
+            "idle",
+            List.of(entry),
+            Usage.NONE,
+            Optional.empty(),
+            Optional.empty(),
+            List.of()));
   }
 
   @Test

@@ -161,6 +161,7 @@ final class AgentSessionEventCursor {
         }
       }
       case SessionEvent.Concluded _, SessionEvent.Steered _, SessionEvent.SessionErased _ -> {}
+      case SessionEvent.WaitStarted _, SessionEvent.WaitEnded _, SessionEvent.Interrupted _ -> {}
     }
   }
 

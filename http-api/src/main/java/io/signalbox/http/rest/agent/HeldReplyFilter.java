@@ -83,7 +83,8 @@ final class HeldReplyFilter {
             .toList(),
         view.usage(),
         view.heldBy(),
-        view.replay());
+        view.replay(),
+        view.waiting());
   }
 
   SessionEvent apply(SessionEvent event) {

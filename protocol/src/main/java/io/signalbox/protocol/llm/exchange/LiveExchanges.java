@@ -56,6 +56,9 @@ public final class LiveExchanges implements Extension {
   /** The cluster role of every node that knows the APIs for images, audio and the like. */
   public static final String PASS_THROUGH_ROLE = "pass-through";
 
+  /** The cluster role of every node that reads journal format 7, in which sessions have waits. */
+  public static final String CHATS_ROLE = "chats";
+
   /** The roles that only tell the nodes of this version from earlier ones. */
   public static final List<String> VERSION_ROLES =
       List.of(
@@ -66,7 +69,8 @@ public final class LiveExchanges implements Extension {
           CALL_LOG_ROLE,
           TOKEN_RATES_ROLE,
           PASS_THROUGH_ROLE,
-          CONNECTIONS_ROLE);
+          CONNECTIONS_ROLE,
+          CHATS_ROLE);
 
   private static final Logger LOG = LoggerFactory.getLogger(LiveExchanges.class);
   private static final String RELAY_NAME = "signalbox-model-exchanges";
@@ -153,6 +157,11 @@ public final class LiveExchanges implements Extension {
   /** Returns whether every node understands {@code authentication.user}. */
   public boolean allNodesUseConnections() {
     return members().allMatch(it -> it.hasRole(CONNECTIONS_ROLE) || isSelf(it));
+  }
+
+  /** Returns whether every node understands waits, confirmations, client tools and chats. */
+  public boolean allNodesHoldChats() {
+    return members().allMatch(it -> it.hasRole(CHATS_ROLE) || isSelf(it));
   }
 
   /** Returns whether every node reads compressed journal rows, which came with connections. */

@@ -10,6 +10,7 @@ import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.ChatContext;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SessionCommand;
@@ -209,7 +210,17 @@ public final class AgentMessageBuilder {
         text(with, "whenBusy"),
         Optional.of(AgentRetryHandler.earlierCalls(run, state, execution, call.target()))
             .filter(it -> !it.isEmpty()),
-        Optional.ofNullable(with.get(Attachment.FIELD)).filter(it -> !it.isNull()));
+        Optional.ofNullable(with.get(Attachment.FIELD)).filter(it -> !it.isNull()),
+        Optional.of(chatContext(state.startInfo()))
+            .map(it -> execution.asked().isPresent() ? it.withoutMessageId() : it)
+            .filter(it -> !it.equals(ChatContext.NONE)));
+  }
+
+  /** Returns what a chat client sent with the direct message that this run delivers. */
+  public static ChatContext chatContext(RunStartInfo startInfo) {
+    return startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+        ? ChatContext.ofInput(startInfo.input())
+        : ChatContext.NONE;
   }
 
   private static List<ToolDefinition> tools(

@@ -1,0 +1,48 @@
+package io.signalbox.protocol.agent;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Optional;
+
+/**
+ * A tool call that a run holds, as a session sees it. If the call is that of an agent which the
+ * session's agent has asked or handed off to, it is a wait of both sessions.
+ *
+ * @param key the key of the session's message
+ * @param callId the session's own call, which has several waits if another agent's calls are held
+ * @param waitId identifies the wait and reveals nothing; a call that waits again gets another
+ * @param tool the tool of the held call
+ * @param run the id of the run that holds the call and decides about it
+ * @param arguments the arguments of the held call, if the end user needs them in order to answer
+ */
+public record SessionWait(
+    String key,
+    String callId,
+    String waitId,
+    String tool,
+    @JsonProperty("for") Kind kind,
+    Optional<String> approvalId,
+    String run,
+    Optional<JsonNode> arguments) {
+
+  /** What a call waits for. */
+  public enum Kind {
+    /** A decision by staff. */
+    @JsonProperty("approval")
+    APPROVAL,
+    /** The end user's confirmation. */
+    @JsonProperty("confirmation")
+    CONFIRMATION,
+    /** The result of a tool that the end user's client runs. */
+    @JsonProperty("client")
+    CLIENT,
+    /** A connected account, the end of a freeze, or capacity under a limit. */
+    @JsonProperty("other")
+    OTHER
+  }
+
+  /** Returns this wait as a wait of the call that led to it. */
+  public SessionWait under(String messageKey, String call) {
+    return new SessionWait(messageKey, call, waitId, tool, kind, approvalId, run, arguments);
+  }
+}
