@@ -15,6 +15,7 @@ import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.tool.InternalTools;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -168,6 +169,9 @@ public record SessionLocator(SessionJournalReader journals) {
 
   private static boolean readsOthers(ApiCall call) {
     Permissions rights = call.caller().rights();
+    if (ChatTarget.addressesCrew(call)) {
+      return rights.allowsIn(InternalTools.CREWS, "run:read");
+    }
     String permission = call.endpoint().permission(call.path());
     return rights.allowsInAllNamespaces("agent:read")
         || (permission.startsWith("admin:") && rights.allowsInAllNamespaces(permission));
