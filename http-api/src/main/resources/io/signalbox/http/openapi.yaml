@@ -1975,7 +1975,7 @@ paths:
                   reply:
                     type: object
                     description: The reply's `message`, its `data` if the agent has an output schema, and `metadata` with the provider and model.
-                    properties: {message: {type: string}, data: {}, attachments: {$ref: "#/components/schemas/Attachments"}, metadata: {type: object}, toolCalls: {type: integer}, recallError: {type: object, description: "Present if the agent answered without its memories, because the recall was refused or failed.", properties: {code: {type: string}, detail: {type: string}}}, answeredBy: {type: string, description: The agent that wrote the reply after a handoff.}}
+                    properties: {message: {type: string}, data: {}, earlierText: {type: array, items: {type: string}, description: "The texts that came with tool calls, unless `message` begins with them."}, attachments: {$ref: "#/components/schemas/Attachments"}, metadata: {type: object}, toolCalls: {type: integer}, recallError: {type: object, description: "Present if the agent answered without its memories, because the recall was refused or failed.", properties: {code: {type: string}, detail: {type: string}}}, answeredBy: {type: string, description: The agent that wrote the reply after a handoff.}}
                   session: {type: string}
                   run: {type: string}
         "202": {$ref: "#/components/responses/Pending"}

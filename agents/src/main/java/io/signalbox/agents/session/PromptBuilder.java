@@ -10,10 +10,12 @@ import io.signalbox.agents.model.provider.StreamedOutput;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.EarlierCall;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
 
@@ -260,7 +262,22 @@ record PromptBuilder(
                     .append("this JSON Schema: ")
                     .append(schema)
                     .append('\n'));
+    firstDate()
+        .ifPresent(
+            it ->
+                text.append(
+                    "- %s A later message may begin with a newer date.\n"
+                        .formatted(TurnRenderer.dateSentence(it))));
     return text.toString();
+  }
+
+  /** Returns the date of the prompt's first turn, so that midnight changes no cached text. */
+  private Optional<LocalDate> firstDate() {
+    return state.memory().stream()
+        .filter(it -> !isEarlierAttempt(it))
+        .flatMap(it -> it.date().stream())
+        .findFirst()
+        .or(() -> exchange.received().origin().flatMap(MessageOrigin::date));
   }
 
   private void appendSection(StringBuilder text, String title, String content) {

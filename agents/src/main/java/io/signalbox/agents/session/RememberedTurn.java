@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.run.Outcome;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
 
@@ -92,6 +93,10 @@ record RememberedTurn(
                 work.get().input().sender().map(sender -> "From " + sender + ": ").orElse("")
                     + (it.isTextual() ? it.textValue() : it.toString()))
         .orElse(message);
+  }
+
+  Optional<LocalDate> date() {
+    return work.flatMap(it -> it.input().date());
   }
 
   List<ModelRound> rounds() {

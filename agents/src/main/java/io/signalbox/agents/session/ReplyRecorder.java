@@ -9,6 +9,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.MessageOrigin;
@@ -94,7 +95,7 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
                       exchange.received().run(),
                       GuardrailStage.OUTPUT,
                       guards,
-                      result.deepCopy().retain("message", "data"));
+                      result.deepCopy().retain("message", "data", AgentReplyText.EARLIER));
               result.setAll((ObjectNode) inspection.content());
               return inspection.passed()
                   ? Optional.empty()

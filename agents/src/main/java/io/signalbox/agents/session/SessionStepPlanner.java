@@ -247,8 +247,9 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
       ModelAnswer.Call call, JsonNode outcome, ModelAnswer.ToolCalls requested) {
     JsonNode metadata = requested.metadata();
     if (call.tool().equals(InternalTools.FINISH)) {
-      return result(call.arguments().toString(), Optional.of(call.arguments()), metadata)
-          .put("finished", true);
+      ObjectNode finished =
+          result(call.arguments().toString(), Optional.of(call.arguments()), metadata);
+      return EarlierTextCollector.addTo(finished, exchange, outcome).put("finished", true);
     }
     if (outcome.has(HandoffResults.HANDED_TO)) {
       String text = ReasoningMarkup.withoutBlocks(requested.content());
@@ -266,7 +267,8 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
     if (outcome.path("metadata") instanceof ObjectNode it) {
       merged.setAll(it.deepCopy().retain("state", "contextId", "taskId", "closedTaskId"));
     }
-    return result("", Optional.ofNullable(outcome.get("data")), merged)
+    ObjectNode answered = result("", Optional.ofNullable(outcome.get("data")), merged);
+    return EarlierTextCollector.addTo(answered, exchange, outcome)
         .put(HandoffResults.ANSWERED_BY, HandoffResults.answeredBy(call.arguments(), outcome))
         .set("message", outcome.path("message"));
   }
@@ -280,7 +282,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
         metadata instanceof ObjectNode it
             ? it.deepCopy().without(List.of("thoughts", ThinkBlock.MARKER, ModelAnswer.REMOTE_DATA))
             : metadata);
-    result.put("toolCalls", exchange.calls().size());
+    EarlierTextCollector.addTo(result, exchange).put("toolCalls", exchange.calls().size());
     MemoryRecall.failure(exchange).ifPresent(it -> result.set("recallError", it));
     if (exchange.sender().isPresent() && exchange.readSensitiveData()) {
       result.put(AgentExchange.SENSITIVE, true);

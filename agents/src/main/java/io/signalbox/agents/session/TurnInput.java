@@ -2,6 +2,7 @@ package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.agent.Attachment;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
  * @param claimed the text, if it is stored as a blob
  * @param recalled the result of the search for memories that preceded the turn
  * @param maxTokens the size to which the data and each text file are shortened
+ * @param date the day of the message; absent if an earlier version stored the turn
  */
 record TurnInput(
     Optional<String> sender,
@@ -19,7 +21,8 @@ record TurnInput(
     JsonNode data,
     Optional<JsonNode> attachments,
     Optional<JsonNode> recalled,
-    int maxTokens) {
+    int maxTokens,
+    Optional<LocalDate> date) {
 
   /** Returns the size of everything but the message's text. */
   int tokens() {
@@ -36,7 +39,7 @@ record TurnInput(
   }
 
   TurnInput withMemories(Optional<JsonNode> others) {
-    return new TurnInput(sender, claimed, data, attachments, others, maxTokens);
+    return new TurnInput(sender, claimed, data, attachments, others, maxTokens, date);
   }
 
   boolean hasData() {
@@ -49,6 +52,7 @@ record TurnInput(
   }
 
   TurnInput limitedTo(int tokens) {
-    return new TurnInput(sender, claimed, data, attachments, recalled, Math.min(tokens, maxTokens));
+    return new TurnInput(
+        sender, claimed, data, attachments, recalled, Math.min(tokens, maxTokens), date);
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.model.provider.ThinkBlock;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ContextCompaction;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.run.Outcome;
@@ -52,7 +53,8 @@ record TurnRecord(
                 exchange.received().data(),
                 exchange.messageContext().attachments(),
                 exchange.recalled(),
-                maxTokens),
+                maxTokens,
+                exchange.received().origin().flatMap(MessageOrigin::date)),
             List.of(),
             List.of(),
             exchange.readSensitiveData(),
@@ -152,7 +154,8 @@ record TurnRecord(
             input.data(),
             Optional.of(Attachment.toJson(files)),
             input.recalled(),
-            input.maxTokens());
+            input.maxTokens(),
+            input.date());
     return new TurnRecord(key, extended, rounds, omitted, sensitive, handedTo, replyFiles);
   }
 
@@ -181,7 +184,8 @@ record TurnRecord(
             input.data(),
             input.attachments().filter(_ -> keepsFiles),
             input.recalled(),
-            keepsLongValues ? input.maxTokens() : RememberedTurn.OVERSIZED_EXCERPT_TOKENS);
+            keepsLongValues ? input.maxTokens() : RememberedTurn.OVERSIZED_EXCERPT_TOKENS,
+            input.date());
     return new TurnRecord(key, rest, List.of(), List.of(), sensitive, handedTo, Optional.empty());
   }
 

@@ -5,8 +5,11 @@ import io.signalbox.agents.model.provider.PromptMessage;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.run.Outcome;
+import java.time.LocalDate;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -17,6 +20,9 @@ import java.util.stream.Collectors;
  */
 final class TurnRenderer {
   private static final int MAX_CALL_NUMBER = 10_000;
+  private static final String OWN_CALLS = "My tool calls in this turn";
+  private static final DateTimeFormatter DATE_FORMAT =
+      DateTimeFormatter.ofPattern("EEEE, uuuu-MM-dd", Locale.ENGLISH);
 
   private final List<PromptMessage> messages = new ArrayList<>();
   private final String scope;
@@ -24,6 +30,9 @@ final class TurnRenderer {
 
   /** The model calls of the turns so far. Call ids must be unique within a prompt. */
   private int earlierCalls;
+
+  /** The newest date that the prompt has stated. */
+  private Optional<LocalDate> statedDate = Optional.empty();
 
   /**
    * Begins a prompt for the exchange.
@@ -43,18 +52,30 @@ final class TurnRenderer {
     return UntrustedText.enclose(scope, text);
   }
 
+  /** Returns the sentence that tells the model a date. */
+  static String dateSentence(LocalDate date) {
+    return "Today is " + DATE_FORMAT.format(date) + " (UTC).";
+  }
+
+  /** The system prompt states the first turn's date, so only a later day is announced here. */
+  private String dateNotice(Optional<LocalDate> date) {
+    boolean isNewDay = date.isPresent() && statedDate.filter(date.get()::isAfter).isPresent();
+    statedDate = isNewDay ? date : statedDate.or(() -> date);
+    return isNewDay && !exchange.isRemote() ? "[" + dateSentence(date.orElseThrow()) + "]\n\n" : "";
+  }
+
   void add(PlainTurn turn) {
-    add(turn, "My tool calls in this turn");
+    add("", turn, OWN_CALLS);
   }
 
   /** Adds a turn from the session of the agent that has handed off the conversation. */
   void addHanded(PlainTurn turn, String agent) {
-    add(turn, "The tool calls of the agent " + agent + " in this turn");
+    add("", turn, "The tool calls of the agent " + agent + " in this turn");
   }
 
-  private void add(PlainTurn turn, String callsTitle) {
+  private void add(String notice, PlainTurn turn, String callsTitle) {
     addUser(
-        turn.message() + (turn.input().isEmpty() ? "" : "\n\n" + delimit(turn.input())),
+        notice + turn.message() + (turn.input().isEmpty() ? "" : "\n\n" + delimit(turn.input())),
         turn.media());
     addReply(
         (turn.calls().isEmpty() ? "" : callsTitle + ":\n" + delimit(turn.calls()) + "\n")
@@ -64,7 +85,7 @@ final class TurnRenderer {
   /** Adds an earlier turn with its calls and results as the model first saw them. */
   void add(RememberedTurn turn, boolean withToolCalls) {
     if (turn.rounds().isEmpty() || !withToolCalls) {
-      add(PlainTurn.of(turn));
+      add(dateNotice(turn.date()), PlainTurn.of(turn), OWN_CALLS);
     } else {
       addWork(turn.fullMessage(), turn.work().orElseThrow(), false);
       addReply(turn.reply());
@@ -85,7 +106,10 @@ final class TurnRenderer {
     boolean isRemote = exchange.isRemote();
     String input = (PlainTurn.inputText(turn.input()) + (isRemote ? "" : files.fileText())).strip();
     addUser(
-        message + (input.isEmpty() ? "" : "\n\n" + delimit(input)) + omittedCalls(turn),
+        dateNotice(turn.input().date())
+            + message
+            + (input.isEmpty() ? "" : "\n\n" + delimit(input))
+            + omittedCalls(turn),
         isRemote ? turn.input().files() : files.media());
     turn.rounds().forEach(it -> addRound(it, isCurrent));
     earlierCalls += turn.rounds().isEmpty() ? 0 : turn.rounds().getLast().call();

@@ -10,9 +10,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.model.provider.PromptMessage;
+import io.signalbox.protocol.agent.AgentReplyText;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -56,6 +60,74 @@ class PromptBuilderTest {
 
     play.model("k1", 2, text("seven is risky")).converse(converse("k2", agent()));
     assertThat(prompt().system()).isEqualTo(first.system());
+  }
+
+  @Test
+  void aNewDayIsAnnouncedWithoutChangingTheCachedPrefix() {
+    play.converse(sentOn("k1", "2026-12-29"));
+    String system = prompt().system();
+    assertThat(system).contains("Today is Tuesday, 2026-12-29 (UTC).");
+    play.model("k1", 1, text("one")).converse(sentOn("k2", "2026-12-29"));
+    List<PromptMessage> sameDay = prompt().messages();
+    assertThat(sameDay.toString()).doesNotContain("Today");
+
+    play.model("k2", 1, text("two")).converse(sentOn("k3", "2026-12-31"));
+    List<PromptMessage> laterDay = prompt().messages();
+    assertThat(laterDay.subList(0, sameDay.size())).isEqualTo(sameDay);
+    assertThat(((PromptMessage.User) laterDay.getLast()).text())
+        .startsWith("[Today is Thursday, 2026-12-31 (UTC).]");
+
+    play.model("k3", 1, text("three")).converse(sentOn("k4", "2026-12-31"));
+    assertThat(prompt().system()).isEqualTo(system);
+    assertThat(prompt().messages().subList(0, laterDay.size())).isEqualTo(laterDay);
+    assertThat(prompt().messages().toString()).containsOnlyOnce("Today");
+  }
+
+  private static SessionCommand.Converse sentOn(String key, String date) {
+    var it = converse(key, agent());
+    var origin =
+        new MessageOrigin(
+            List.of("support"),
+            "user:alice",
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(LocalDate.parse(date)));
+    return new SessionCommand.Converse(
+        it.run(),
+        key,
+        1,
+        it.agent(),
+        it.tools(),
+        it.message(),
+        it.data(),
+        it.claimed(),
+        it.vouched(),
+        it.guards(),
+        Optional.of(origin),
+        it.brief());
+  }
+
+  @Test
+  void textThatCameWithACallIsInTheReplyButOnlyOnceInTheHistory() {
+    var calls = wants(call("jira.get", "{}"));
+    play.converse(converse("k1", agent()))
+        .model(
+            "k1",
+            1,
+            new ModelAnswer.ToolCalls(
+                "<think>Hm.</think>It is open.", calls.calls(), calls.metadata(), calls.usage()))
+        .tool("k1", "m0001t001", SessionFixtures.done("{}"))
+        .model("k1", 2, text("It is risky."));
+    var reply = ((Outcome.Succeeded) play.told()).result();
+    assertThat(reply.path("message").asText()).isEqualTo("It is risky.");
+    assertThat(AgentReplyText.earlier(reply)).containsExactly("It is open.");
+    assertThat(AgentReplyText.joined(reply).path("message").asText())
+        .isEqualTo("It is open.\n\nIt is risky.");
+
+    play.converse(converse("k2", agent()));
+    assertThat(prompt().messages().toString()).containsOnlyOnce("It is open.");
   }
 
   @Test

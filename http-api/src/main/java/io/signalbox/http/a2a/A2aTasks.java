@@ -12,6 +12,7 @@ import io.signalbox.http.runs.RunAccessGuard;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.a2a.A2a;
+import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ReservedLabels;
@@ -172,7 +173,7 @@ record A2aTasks(ModuleClients modules, ApiCall call) {
       return existing;
     }
     ArrayNode parts = Json.MAPPER.createArrayNode();
-    Stream.of(output, output.path("message"))
+    Stream.of(output, AgentReplyText.joined(output).path("message"))
         .filter(JsonNode::isTextual)
         .forEach(it -> parts.addObject().set("text", it));
     boolean hasOwnData = output.has("message") && (output.has("usage") || output.has("ended"));

@@ -188,7 +188,8 @@ public record ReplayService(JobService jobs) {
             ReplayToolDefinitions.of(recording, options),
             drafts.stream().map(Json::tree).toList(),
             Optional.of(histories),
-            Optional.empty());
+            Optional.empty(),
+            recording.findDate());
     mode.modelTarget()
         .otherModel()
         .filter(it -> !ModelPermissions.allows(call.caller().rights(), it, it))

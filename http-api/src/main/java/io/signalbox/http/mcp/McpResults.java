@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.formats.file.A2aFiles;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.tool.InternalTools;
@@ -53,7 +54,7 @@ final class McpResults {
     JsonNode output = view.output().orElseGet(Json::object);
     return McpTasks.toolName(view).startsWith(McpCatalog.AGENT_PREFIX)
             || view.workflow().namespace().equals(InternalTools.CREWS)
-        ? ofAgentReply(output)
+        ? ofAgentReply(AgentReplyText.joined(output))
         : ofToolOutput(output);
   }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.trace.SpanId;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,6 +18,7 @@ import java.util.Optional;
  *     journals
  * @param replay present if the run is part of a replay
  * @param ownedBy the run's owner, unless it follows from {@code startedBy}; use {@link #owner}
+ * @param date the day in UTC that an agent is told; absent in old journals and for model calls
  */
 public record MessageOrigin(
     List<String> namespaces,
@@ -24,7 +26,8 @@ public record MessageOrigin(
     Optional<String> root,
     Optional<SpanId> trace,
     Optional<ReplayMode.ModelTarget> replay,
-    Optional<Owner> ownedBy) {
+    Optional<Owner> ownedBy,
+    Optional<LocalDate> date) {
   /**
    * The namespace of the built-in workflows. They run the requests that arrive directly over HTTP,
    * such as model calls, tool calls and jobs.
@@ -38,6 +41,16 @@ public record MessageOrigin(
   public MessageOrigin {
     namespaces = List.copyOf(namespaces);
     ownedBy = ownedBy.filter(it -> !it.equals(Owner.of(startedBy)));
+  }
+
+  public MessageOrigin(
+      List<String> namespaces,
+      String startedBy,
+      Optional<String> root,
+      Optional<SpanId> trace,
+      Optional<ReplayMode.ModelTarget> replay,
+      Optional<Owner> ownedBy) {
+    this(namespaces, startedBy, root, trace, replay, ownedBy, Optional.empty());
   }
 
   /** Returns the owner of the model calls, who pays for them. */

@@ -7,6 +7,8 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolRisk;
+import java.time.LocalDate;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -36,6 +38,9 @@ public record Recording(
     long durationMs) {
   /** The version of the JSON form that this release writes and reads. */
   public static final int VERSION = 1;
+
+  /** The field of a session's or a run's input that has the day on which it began, in UTC. */
+  public static final String DATE = "date";
 
   /** The most steps that a recording can have. */
   public static final int MAX_STEPS = 10_000;
@@ -79,6 +84,17 @@ public record Recording(
       JsonNode parameters,
       ToolRisk risk,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean raw) {}
+
+  /**
+   * Returns the day on which the recorded agents began, unless an earlier version recorded them.
+   */
+  public Optional<LocalDate> findDate() {
+    try {
+      return Optional.of(LocalDate.parse(input.path(DATE).asText()));
+    } catch (DateTimeParseException _) {
+      return Optional.empty();
+    }
+  }
 
   /** Reads the JSON form, and refuses one that is incomplete or inconsistent. */
   public static Recording parse(JsonNode json) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.tool.ToolDefinition;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import java.util.Optional;
  * @param agents the definitions that replace the tenant's agents of the same names
  * @param histories the conversations that the recorded run continued; absent if there are none
  * @param crews the digests of the workflows that replace nested crews, by name; absent if none does
+ * @param date the day that agents are told; absent if the recording has none
  */
 public record ReplayMode(
     String id,
@@ -26,7 +28,8 @@ public record ReplayMode(
     List<ToolDefinition> tools,
     List<JsonNode> agents,
     Optional<List<History>> histories,
-    Optional<Map<String, String>> crews) {
+    Optional<Map<String, String>> crews,
+    Optional<LocalDate> date) {
   /** The model that each request names answers it. */
   public static final String LIVE = "live";
 
@@ -55,7 +58,8 @@ public record ReplayMode(
 
   /** Returns a copy in which the workflows with these digests replace the crews of their names. */
   public ReplayMode withCrews(Map<String, String> digests) {
-    return new ReplayMode(id, model, liveReads, tools, agents, histories, Optional.of(digests));
+    return new ReplayMode(
+        id, model, liveReads, tools, agents, histories, Optional.of(digests), date);
   }
 
   /**

@@ -24,6 +24,8 @@ import io.signalbox.replay.RequestFeatures;
 import io.signalbox.runtime.transcript.LocalToolRisk;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -222,6 +224,10 @@ final class RecordingBuilder {
                     .findFirst()
                     .map(it -> TextNode.valueOf(it.text())));
     long duration = first.map(it -> Duration.between(it, last).toMillis()).orElse(0L);
+    if (List.of("session", "run").contains(source.kind()) && input instanceof ObjectNode hosted) {
+      first.ifPresent(
+          it -> hosted.put(Recording.DATE, LocalDate.ofInstant(it, ZoneOffset.UTC).toString()));
+    }
     return new Recording(Recording.VERSION, source, input, tools, steps, result, duration);
   }
 }

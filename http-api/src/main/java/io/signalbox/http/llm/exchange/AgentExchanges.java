@@ -13,6 +13,7 @@ import io.signalbox.http.core.RequestBodyReader;
 import io.signalbox.http.llm.error.ModelProblems;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.llm.TokenUsage;
 import io.signalbox.protocol.llm.wire.ClientRequest;
@@ -112,7 +113,9 @@ final class AgentExchanges {
             "",
             identity.model(),
             Stream.<ContentBlock>concat(
-                    Stream.of(new ContentBlock.Text(output.path("message").asText())),
+                    Stream.of(
+                        new ContentBlock.Text(
+                            AgentReplyText.joined(output).path("message").asText())),
                     Attachment.listOf(output.path(Attachment.FIELD)).stream()
                         .map(AttachmentMedia::toMedia))
                 .toList(),

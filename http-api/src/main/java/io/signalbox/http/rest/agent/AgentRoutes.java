@@ -16,6 +16,7 @@ import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.run.RunView;
@@ -114,7 +115,7 @@ public record AgentRoutes(
 
   private static ApiResponse replyResponse(RunView run, String session) {
     ObjectNode body = Json.object();
-    body.set("reply", run.output().orElseGet(Json::object));
+    body.set("reply", AgentReplyText.joined(run.output().orElseGet(Json::object)));
     return ApiResponse.ok(body.put("session", session).put("run", run.id()));
   }
 }

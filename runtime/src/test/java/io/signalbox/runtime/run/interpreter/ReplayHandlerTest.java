@@ -41,6 +41,7 @@ class ReplayHandlerTest {
                     List.of(),
                     List.of(),
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty())),
             RunSimulator.TAG));
   }

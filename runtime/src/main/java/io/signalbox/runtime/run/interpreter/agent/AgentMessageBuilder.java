@@ -32,6 +32,8 @@ import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -89,9 +91,18 @@ public final class AgentMessageBuilder {
                                 startInfo.parent().flatMap(it -> it.root()),
                                 Optional.of(startInfo.span(run, call.key())),
                                 startInfo.replay().map(ReplayMode::modelTarget),
-                                Optional.of(startInfo.owner()))),
+                                Optional.of(startInfo.owner()),
+                                Optional.of(today(startInfo, execution)))),
                         Optional.of(messageContext(run, rules, state, execution, agent, call))
                             .filter(it -> !it.equals(MessageContext.NONE)))));
+  }
+
+  /** In a replay it is the recording's day, so that deadlines are judged as they were then. */
+  private static LocalDate today(RunStartInfo startInfo, TaskExecution execution) {
+    return startInfo
+        .replay()
+        .flatMap(ReplayMode::date)
+        .orElseGet(() -> LocalDate.ofInstant(execution.startedAt(), ZoneOffset.UTC));
   }
 
   /** Returns the call's session. A call that names none gets a new one. */
