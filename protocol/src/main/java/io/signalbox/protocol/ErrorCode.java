@@ -237,6 +237,10 @@ public enum ErrorCode {
       Category.RUNS,
       "The tool call no longer waits, or may already have taken effect.",
       "Read the session to see how the call ended."),
+  CREW_FAILED(
+      Category.RUNS,
+      "The crew of a chat failed, or ended without a result.",
+      "Read the crew's run to see the cause and what its members have done, and send the message again."),
   APPROVAL_PENDING(
       Category.RUNS,
       "The call is waiting for an approval or another hold.",

@@ -9,6 +9,7 @@ import io.signalbox.agents.model.provider.ScriptPlaceholders;
 import io.signalbox.agents.model.provider.StreamedOutput;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.EarlierCall;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -162,6 +163,9 @@ record PromptBuilder(
             .put(ModelRequest.SESSION, state.id().text())
             .put("turn", state.history().turns() + 1);
     inputs.set("data", exchange.received().data());
+    if (CrewAgent.isCrew(state.id().agent())) {
+      inputs.set(ModelRequest.CREW_INPUT, CrewChatInput.of(state, exchange));
+    }
     inputs.put(ModelRequest.SUMMARISES, isSummary(exchange.asked()));
     inputs.put(
         ModelRequest.REPLIES,

@@ -11,8 +11,19 @@ public final class ReservedLabels {
   public static final String MCP_TOOL = "mcp.tool";
   public static final String MCP_RESULT = "mcp.result";
 
+  /** Marks the run of a crew whose input a chat session wrote, and no model. */
+  public static final String CREW_CHAT = "crew.chat";
+
   private static final Set<String> ALL =
-      Set.of(A2A_OWNER, A2A_CONTEXT, A2A_SKILL, MCP_OWNER, MCP_TOOL, MCP_RESULT, ReplayMode.LABEL);
+      Set.of(
+          A2A_OWNER,
+          A2A_CONTEXT,
+          A2A_SKILL,
+          MCP_OWNER,
+          MCP_TOOL,
+          MCP_RESULT,
+          CREW_CHAT,
+          ReplayMode.LABEL);
 
   private ReservedLabels() {}
 

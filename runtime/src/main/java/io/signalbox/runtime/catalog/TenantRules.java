@@ -6,6 +6,7 @@ import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.account.ConnectedAccounts;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.guardrail.Guardrail;
@@ -139,6 +140,11 @@ public record TenantRules(
   /** Returns the check of the definitions that runs may use. */
   public DefinitionReach reach() {
     return new DefinitionReach(accessRules.owners(), accessRules.roles());
+  }
+
+  /** Returns the tenant's agent with this name, or else the one that stands for a crew. */
+  public Optional<AgentDefinition> agent(String name) {
+    return Optional.ofNullable(agents.get(name)).or(() -> CrewAgent.find(name));
   }
 
   /** Returns the tenant's tool with this name, or else the gateway's internal tool. */

@@ -4,6 +4,7 @@ import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.TenantRoles;
+import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.tool.InternalTools;
 
@@ -34,6 +35,12 @@ final class CallerPermissionCheck implements PolicyCheck {
       return PolicyCheckResult.NONE;
     }
     TenantRoles tenantRoles = request.rules().accessRules().roles();
+    if (request.requester() instanceof PolicyRequest.Requester.Agent(String agent)
+        && CrewAgent.isCrew(agent)) {
+      return caller.rights(tenantRoles).filter(it -> !CrewAgent.mayMessage(it, agent)).isEmpty()
+          ? PolicyCheckResult.NONE
+          : refuse(caller.id(), CrewAgent.messagePermission(agent));
+    }
     String permission = "tool:" + request.tool() + ":call";
     if (caller
         .rights(tenantRoles)

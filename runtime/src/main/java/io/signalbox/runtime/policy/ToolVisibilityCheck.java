@@ -1,6 +1,7 @@
 package io.signalbox.runtime.policy;
 
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -28,6 +29,14 @@ final class ToolVisibilityCheck implements PolicyCheck {
             ? unknownTool(request)
             : requireKnownTool(request, "workflow-definition");
       }
+      // A tenant's tool can hide a crew's, and the right to chat does not cover that tool.
+      case PolicyRequest.Requester.Agent(String name) when CrewAgent.isCrew(name) ->
+          request.definition().filter(InternalTools::isInternal).isPresent()
+                  && CrewAgent.find(name).orElseThrow().tools().contains(request.tool())
+              ? new PolicyCheckResult.Allow("agent-tools")
+              : new PolicyCheckResult.Refuse(
+                  "agent-tools",
+                  "the tool " + request.tool() + " does not start the crew of this chat");
       case PolicyRequest.Requester.Agent(String name) -> {
         AgentDefinition agent = request.rules().agents().get(name);
         if (agent == null) {

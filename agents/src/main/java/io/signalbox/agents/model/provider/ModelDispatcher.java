@@ -6,6 +6,7 @@ import io.signalbox.agents.model.provider.descriptor.CallerKeyAuthenticator;
 import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
@@ -153,6 +154,9 @@ public final class ModelDispatcher {
 
   /** Has the model continue an agent's message. */
   public ProviderResult<ModelAnswer> generate(ModelRequest request) {
+    if (CrewAgent.isCrew(request.agent().name())) {
+      return AgentResults.ofBuiltIn("crew", new CrewProxyModel().generate(request));
+    }
     return dispatch(
         request.tenant(),
         request.findDeployment().target(),

@@ -45,6 +45,9 @@ public record ModelRequest(
    */
   public static final String REPLIES = "earlierReplies";
 
+  /** The key of the script inputs that holds the input for the run of a crew in a chat. */
+  public static final String CREW_INPUT = "crewInput";
+
   /** Whether the model may call the request's tools. */
   public enum ToolUse {
     ALLOWED,

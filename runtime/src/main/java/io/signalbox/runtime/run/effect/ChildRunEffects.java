@@ -2,9 +2,11 @@ package io.signalbox.runtime.run.effect;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ParentRun;
+import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.run.WorkflowError;
@@ -75,7 +77,9 @@ final class ChildRunEffects {
                 child.workflow(),
                 child.digest(),
                 child.input(),
-                Map.of(PARENT_LABEL, run.id()),
+                execution.asked().filter(it -> CrewAgent.isCrew(it.session().agent())).isPresent()
+                    ? Map.of(PARENT_LABEL, run.id(), ReservedLabels.CREW_CHAT, "true")
+                    : Map.of(PARENT_LABEL, run.id()),
                 startInfo.startedBy(),
                 false,
                 Optional.of(parent),

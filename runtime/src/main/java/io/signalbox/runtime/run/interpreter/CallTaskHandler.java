@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.CrewAgent;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.conversation.ConversationId;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowTask;
@@ -29,6 +31,7 @@ import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
 import io.signalbox.runtime.run.interpreter.tool.JobHandler;
 import io.signalbox.runtime.run.interpreter.tool.ReplayHandler;
 import io.signalbox.runtime.run.interpreter.tool.ToolCallHandler;
+import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.List;
 import java.util.Map;
@@ -161,8 +164,7 @@ record CallTaskHandler(
       throw new IllegalArgumentException(
           "The name of a conversation must match " + ConversationId.NAME_PATTERN + ".");
     }
-    if (!context.rules().agents().containsKey(name)
-        || !RunCallers.reaches(context, execution, new ResourceId(ResourceId.AGENT, name))) {
+    if (!reachesAgent(execution, name)) {
       refuser.fail(
           execution,
           "validation",
@@ -189,6 +191,21 @@ record CallTaskHandler(
                             context, execution, new ResourceId(ResourceId.AGENT, it)))),
         Optional.empty(),
         OnUnknownOutcome.IDEMPOTENT);
+  }
+
+  /**
+   * Only a direct message reaches the agent of a crew. Workflows and agents call the crew itself.
+   */
+  private boolean reachesAgent(TaskExecution execution, String name) {
+    Optional<String> crew = CrewAgent.findCrew(name);
+    if (crew.isEmpty()) {
+      return context.rules().agents().containsKey(name)
+          && RunCallers.reaches(context, execution, new ResourceId(ResourceId.AGENT, name));
+    }
+    RunStartInfo startInfo = context.state().startInfo();
+    return startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+        && startInfo.parent().isEmpty()
+        && RunCallers.reaches(context, execution, new ResourceId(ResourceId.CREW, crew.get()));
   }
 
   private void beginToolCall(TaskExecution execution, String name, JsonNode arguments) {

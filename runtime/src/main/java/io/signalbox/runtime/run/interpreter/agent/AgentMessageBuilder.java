@@ -62,7 +62,7 @@ public final class AgentMessageBuilder {
     JsonNode message = with.path("message");
     Optional<JsonNode> blobRef = BlobReference.of(message).map(BlobReference::node);
     RunStartInfo startInfo = state.startInfo();
-    return Optional.ofNullable(rules.agents().get(call.target())).stream()
+    return rules.agent(call.target()).stream()
         .map(new PeerDescriptions(rules, with)::addRoster)
         .map(
             agent ->

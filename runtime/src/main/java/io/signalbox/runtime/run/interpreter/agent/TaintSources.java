@@ -10,10 +10,12 @@ import io.signalbox.analysis.taint.TaintContext;
 import io.signalbox.analysis.taint.TrustedTextSplit;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.ShownContent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
@@ -269,6 +271,11 @@ public final class TaintSources {
                 collectTexts(caller.input().path("reason"), trustedTexts);
               }
             });
+    context
+        .state()
+        .begun()
+        .filter(it -> it.labels().containsKey(ReservedLabels.CREW_CHAT))
+        .ifPresent(it -> collectTexts(it.input().path(CrewAgent.TRUSTED_TEXTS), trustedTexts));
     return TrustedTextSplit.split(message, trustedTexts);
   }
 

@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.interpreter.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
@@ -128,11 +129,11 @@ public record CallRefuser(DecisionContext context, TaskCompleter completer, Call
         || startInfo.parent().isPresent()) {
       return false;
     }
-    String permission = "agent:" + agent + ":message";
+    String permission = CrewAgent.messagePermission(agent);
     boolean refused =
         RunCallers.starter(context)
             .rights(context.rules().accessRules().roles())
-            .filter(it -> !it.allowsInAnyNamespace(permission))
+            .filter(it -> !CrewAgent.mayMessage(it, agent))
             .isPresent();
     if (refused) {
       refuse(

@@ -1,0 +1,61 @@
+package io.signalbox.agents.session;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.CrewAgent;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Builds the input of the run with which a crew answers one message of a chat. Every run starts a
+ * new conversation, so its topic has the newest earlier turns after the message. The blobs must
+ * have been loaded. All methods are pure.
+ */
+final class CrewChatInput {
+  private static final int MAX_HISTORY_LENGTH = 20_000;
+  private static final int MAX_TEXT_LENGTH = 4_000;
+  private static final String HEADING =
+      "The user's message above continues a chat with this crew. Answer only that message. The earlier turns were:";
+  private static final String OMITTED = "Older turns are left out.";
+  private static final String USER = "User:";
+  private static final String CREW = "Crew:";
+
+  private CrewChatInput() {}
+
+  static ObjectNode of(SessionState state, AgentExchange exchange) {
+    var received = exchange.received();
+    String message = received.message();
+    List<String> trusted = new ArrayList<>(List.of(received.vouched().orElse(message)));
+    List<String> earlier = new ArrayList<>();
+    int length = 0;
+    for (RememberedTurn turn : state.memory().reversed()) {
+      String asked = SessionText.truncate(turn.fullMessage(), MAX_TEXT_LENGTH);
+      String reply = SessionText.truncate(turn.reply(), MAX_TEXT_LENGTH);
+      String text =
+          String.join("\n", USER, asked, CREW, UntrustedText.enclose(state.id().text(), reply));
+      length += text.length();
+      if (length > MAX_HISTORY_LENGTH) {
+        earlier.addFirst(OMITTED);
+        break;
+      }
+      earlier.addFirst(text);
+      trusted.add(SessionText.truncate(turn.vouched().orElse(asked), MAX_TEXT_LENGTH));
+    }
+    if (!earlier.isEmpty()) {
+      earlier.addFirst(HEADING);
+      trusted.addAll(List.of(HEADING, OMITTED, USER, CREW));
+    }
+    earlier.addFirst(message.isBlank() ? "[a message without text]" : message);
+    ObjectNode input = Json.object().put("topic", String.join("\n\n", earlier));
+    input.set(CrewAgent.TRUSTED_TEXTS, Json.tree(trusted));
+    TurnInput given = TurnRecord.of(exchange).input();
+    if (given.hasData()) {
+      input.set(
+          "data",
+          given.data().isObject() ? given.data() : Json.object().set("value", given.data()));
+    }
+    given.attachments().ifPresent(it -> input.set(Attachment.FIELD, it));
+    return input;
+  }
+}
