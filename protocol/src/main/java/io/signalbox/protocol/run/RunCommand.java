@@ -9,6 +9,7 @@ import io.signalbox.protocol.Sent;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.conversation.Share;
 import io.signalbox.protocol.event.CloudEvent;
@@ -28,6 +29,7 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
   @JsonSubTypes.Type(name = "await", value = RunCommand.Await.class),
   @JsonSubTypes.Type(name = "control", value = RunCommand.Control.class),
   @JsonSubTypes.Type(name = "resolve", value = RunCommand.Resolve.class),
+  @JsonSubTypes.Type(name = "answer", value = RunCommand.Answer.class),
   @JsonSubTypes.Type(name = "getApproval", value = RunCommand.GetApproval.class),
   @JsonSubTypes.Type(name = "decide", value = RunCommand.Decide.class),
   @JsonSubTypes.Type(name = "handle", value = RunCommand.Handle.class),
@@ -111,6 +113,14 @@ public interface RunCommand extends Sent {
       String reason,
       String by,
       ActorRef<RunReply> replyTo)
+      implements RunCommand {}
+
+  /**
+   * Answers a call that waits for its sender's confirmation or for a client tool's result.
+   *
+   * @param answer a {@code WaitAnswer} as JSON
+   */
+  record Answer(String waitId, JsonNode answer, Owner by, ActorRef<RunReply> replyTo)
       implements RunCommand {}
 
   /** Requests one of the run's approvals. */

@@ -908,11 +908,25 @@ public sealed interface RunEvent {
     /** The prefix of the rules that hold a job's call which may repeat an earlier one. */
     public static final String JOB_RULE_PREFIX = "job-awaits-";
 
+    /** The rule and kind of a wait for the end user's confirmation. Journal format 7. */
+    public static final String CONFIRMATION_RULE = "confirmation";
+
+    /** The rule and kind of a wait for the result of a client tool. Journal format 7. */
+    public static final String CLIENT_RULE = "client";
+
     /** The kind of a wait for consent, which also begins its rule. */
     public static final String CONNECTION_KIND = "connection";
 
+    /** Returns whether a call held by this rule waits for the sender of the agent's message. */
+    public static boolean awaitsAnswer(String rule) {
+      return rule.equals(CONFIRMATION_RULE) || rule.equals(CLIENT_RULE);
+    }
+
     /** Returns what a call held by this rule waits for, as a kind of {@link RunView.WaitingFor}. */
     public static String kind(String rule, Optional<Instant> until) {
+      if (awaitsAnswer(rule)) {
+        return rule;
+      }
       if (rule.startsWith(CONNECTION_KIND + ":")) {
         return CONNECTION_KIND;
       }

@@ -1,0 +1,91 @@
+package io.signalbox.http.runs;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.agent.SessionJournalReader;
+import io.signalbox.protocol.agent.SessionWait;
+import io.signalbox.protocol.agent.WaitAnswer;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.view.ViewQuery;
+import java.util.List;
+
+/**
+ * Passes the answer of a session's sender to the run that holds the call. The run checks the sender
+ * and the kind of wait. Methods block.
+ */
+public record WaitAnswerService(ModuleClients modules, SessionJournalReader journals) {
+  private static final int HISTORY_PAGE = 500;
+
+  /** Returns once the answer is in the run's journal. Giving the same answer again does nothing. */
+  public void answer(ApiCall call, SessionId session, String waitId, WaitAnswer answer) {
+
+    RunId run = new RunId(session.tenant(), requireWait(session, waitId).run());
+    JsonNode json = answer.toJson();
+    try {
+      var _ =
+          Blocking.await(
+              modules
+                  .runs()
+                  .ask(
+                      run,
+                      json,
+                      (stored, to) ->
+                          new RunCommand.Answer(waitId, stored, call.caller().owner(), to)));
+    } catch (RuntimeException e) {
+      if (ProblemMapper.toProblem(e).status() != 409 || !wasGiven(run, waitId, json)) {
+        throw e;
+      }
+    }
+  }
+
+  private SessionWait requireWait(SessionId session, String waitId) {
+    long rows = 0;
+    for (List<SessionEventBatch> page = journals.readAfter(session, rows);
+        !page.isEmpty();
+        page = journals.readAfter(session, rows)) {
+      for (SessionEvent event : page.stream().flatMap(it -> it.facts().stream()).toList()) {
+        if (event instanceof SessionEvent.WaitStarted it && it.held().waitId().equals(waitId)) {
+          return it.held();
+        }
+      }
+      rows += page.size();
+    }
+    throw ProblemException.notFound("This session has no wait with this id.");
+  }
+
+  /** A run forgets a call that has ended, so only its history knows the earlier answer. */
+  private boolean wasGiven(RunId run, String waitId, JsonNode answer) {
+    String hash = JsonDigest.of(answer);
+    for (long after = 0; ; ) {
+      ViewQuery.Reply.Events page = readHistory(run, after);
+      boolean isFound =
+          page.items().stream()
+              .map(ViewQuery.HistoryEvent::data)
+              .anyMatch(
+                  it ->
+                      it.path("waitId").asText().equals(waitId)
+                          && it.path("answerHash").asText().equals(hash));
+      if (isFound || !page.more() || page.items().isEmpty()) {
+        return isFound;
+      }
+      after = page.items().getLast().seq();
+    }
+  }
+
+  private ViewQuery.Reply.Events readHistory(RunId run, long after) {
+    return Blocking.await(
+        modules
+            .views()
+            .ask(
+                ViewQuery.Reply.Events.class,
+                to -> new ViewQuery.History(run, after, HISTORY_PAGE, to)));
+  }
+}
