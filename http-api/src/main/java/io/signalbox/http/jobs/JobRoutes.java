@@ -41,7 +41,8 @@ public record JobRoutes(JobService jobs, SuiteCaseSource suiteCases) {
           "empty-sessions",
           "Some agents begin without their earlier conversations. A replay copies at most %d sessions, and only those that its caller may read."
               .formatted(MAX_HISTORIES));
-  private static final List<String> REPLAY_OPTIONS = List.of("model", "standIns", "liveReads");
+  private static final List<String> REPLAY_OPTIONS =
+      List.of("model", "standIns", "liveReads", "text", "exclude");
   private static final String SOURCE_FORMS =
       "must be a job's name, or an object with run, thread, recording, or suite and case";
 
@@ -89,7 +90,7 @@ public record JobRoutes(JobService jobs, SuiteCaseSource suiteCases) {
   }
 
   private JsonNode compare(ApiCall call, RunId run) {
-    return jobs.replays().describeComparison(call, run);
+    return jobs.replays().describeComparison(call, run, suiteCases);
   }
 
   /** Starts the newest version of a run's workflow, crew or agent with the run's input. */
@@ -179,7 +180,9 @@ public record JobRoutes(JobService jobs, SuiteCaseSource suiteCases) {
         new ReplayOptions(
             options.model(),
             Stream.concat(options.standIns().stream(), found.standIns().stream()).toList(),
-            options.liveReads());
+            options.liveReads(),
+            options.text(),
+            options.exclude());
     return describe(
         call, jobs.replays().openJob(call, call.path(JobRequest.JOB), found.recording(), all));
   }

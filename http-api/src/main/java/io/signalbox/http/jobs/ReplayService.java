@@ -23,6 +23,8 @@ import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.replay.ComparisonOptions;
 import io.signalbox.replay.RecordedMessages;
 import io.signalbox.replay.RecordingComparator;
 import io.signalbox.replay.ReplayComparison;
@@ -292,14 +294,22 @@ public record ReplayService(JobService jobs) {
   }
 
   /** Compares a replay with its recording. It checks no permissions. */
-  public ReplayComparison compare(String tenant, String id) {
+  public ReplayComparison compare(String tenant, String id, ComparisonOptions options) {
     ReplayStore.Replay replay = require(tenant, id);
+    return compare(replay, replayed(tenant, replay), options);
+  }
+
+  private ReplayComparison compare(
+      ReplayStore.Replay replay, Recording replayed, ComparisonOptions options) {
     return RecordingComparator.compare(
-        replay.recording(), replayed(tenant, replay), replay.options().standIns());
+        replay.recording(),
+        replayed,
+        replay.options().standIns(),
+        options.excluding(replay.options().exclusions()));
   }
 
   /** Returns a comparison with the origin of its recording, if the caller may read both sides. */
-  JsonNode describeComparison(ApiCall call, RunId run) {
+  public JsonNode describeComparison(ApiCall call, RunId run, SuiteCaseSource reviews) {
     var _ = recordings().requireReadable(call, run);
     ReplayStore.Replay replay = require(run.tenant(), run.id());
     if (!replay.owner().equals(call.caller().id())) {
@@ -308,11 +318,13 @@ public record ReplayService(JobService jobs) {
     Recording replayed = replayed(run.tenant(), replay);
     recordings().requireSourcesReadable(call, replayed);
     Recording.Source source = replay.recording().source();
-    ObjectNode json =
-        (ObjectNode)
-            Json.tree(
-                RecordingComparator.compare(
-                    replay.recording(), replayed, replay.options().standIns()));
+    JsonFieldReader query =
+        JsonFieldReader.of(
+            Json.tree(Map.of("exclude", call.request().getUri().query().getAll("exclude"))));
+    List<String> exclusions = ReplayOptions.readExclusions(query);
+    query.validate();
+    ComparisonOptions options = reviews.review(run.tenant(), run.id()).excluding(exclusions);
+    ObjectNode json = (ObjectNode) Json.tree(compare(replay, replayed, options));
     json.put("model", replay.options().model());
     ObjectNode origin = json.putObject("source").put("kind", source.kind()).put("id", source.id());
     source.runs().stream().findFirst().ifPresent(it -> origin.put("run", it));

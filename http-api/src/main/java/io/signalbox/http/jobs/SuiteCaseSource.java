@@ -4,6 +4,7 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.ReplayOptions;
+import io.signalbox.replay.ComparisonOptions;
 import java.util.List;
 
 /** Supplies the cases of suites to the jobs that replay them. */
@@ -23,4 +24,9 @@ public interface SuiteCaseSource {
    * Returns a case for the job of the request, or fails if the caller may not read it. It blocks.
    */
   SavedCase load(ApiCall call, String suite, String name);
+
+  /** Returns the exclusions and decisions that are kept for a replay or its case. It blocks. */
+  default ComparisonOptions review(String tenant, String replayId) {
+    return ComparisonOptions.NONE;
+  }
 }

@@ -168,7 +168,7 @@ public final class ArgumentComparator {
   }
 
   /** Two strings must be equal exactly, because "1.10" and "1.1" may be versions. */
-  private static boolean isEqual(JsonNode one, JsonNode other) {
+  static boolean isEqual(JsonNode one, JsonNode other) {
     if (present(one).isEmpty() || present(other).isEmpty()) {
       return present(one).isEmpty() && present(other).isEmpty();
     }
@@ -203,7 +203,7 @@ public final class ArgumentComparator {
   }
 
   /** A real call with "10" in place of 10 fails if the tool's schema demands a number. */
-  private static boolean isNowRefused(ArgumentSchema schema, JsonNode one, JsonNode other) {
+  static boolean isNowRefused(ArgumentSchema schema, JsonNode one, JsonNode other) {
     return present(other).isPresent() && schema.permitsTypeOf(one) && !schema.permitsTypeOf(other);
   }
 

@@ -50,6 +50,15 @@ record ArgumentSchema(JsonNode root, List<JsonNode> variants) {
         .findFirst();
   }
 
+  /** Returns the default if every variant of the schema that has one agrees on it. */
+  Optional<JsonNode> certainDefault() {
+    return defaultValue()
+        .filter(
+            value ->
+                variants.stream()
+                    .allMatch(it -> !it.has("default") || it.get("default").equals(value)));
+  }
+
   /** Returns whether the value is one of a fixed choice or form, and so no free text. */
   boolean isConstrained() {
     return variants.stream().anyMatch(it -> it.has("enum") || it.has("const") || it.has("pattern"));

@@ -35,13 +35,15 @@ final class CallComparator {
   private final Map<String, ArgumentSchema> schemas = new HashMap<>();
   private final Set<String> gatewayTools = new TreeSet<>();
   private final GeneratedValues generated;
+  private final ArgumentExclusions exclusions;
   private final boolean isThread;
 
   /** Each longer text of a recorded call, after the name of its tool. */
   private final Supplier<Set<List<String>>> sentences;
 
   /** Creates the comparator for a recording, and for the gateway tools that its replay called. */
-  CallComparator(Recording recorded, List<String> calledTools) {
+  CallComparator(Recording recorded, List<String> calledTools, ArgumentExclusions exclusions) {
+    this.exclusions = exclusions;
     recorded.tools().forEach(it -> schemas.put(it.name(), ArgumentSchema.of(it.parameters())));
     gatewayTools.addAll(schemas.keySet());
     gatewayTools.addAll(recorded.calledGatewayTools());
@@ -88,17 +90,18 @@ final class CallComparator {
   }
 
   JsonNode normalize(String tool, JsonNode arguments) {
-    return ArgumentComparator.withoutDefaults(arguments, schemas.getOrDefault(tool, NO_SCHEMA));
+    return ArgumentComparator.withoutDefaults(exclusions.apply(tool, arguments), schemaOf(tool));
+  }
+
+  ArgumentSchema schemaOf(String tool) {
+    return schemas.getOrDefault(tool, NO_SCHEMA);
   }
 
   /** Returns the differences between a recorded call and these normalized arguments. */
   List<ReplayComparison.Change> compare(IndexedCall recorded, JsonNode arguments) {
     List<ReplayComparison.Change> changes =
         ArgumentComparator.compare(
-            recorded.arguments(),
-            arguments,
-            schemas.getOrDefault(recorded.tool(), NO_SCHEMA),
-            generated);
+            recorded.arguments(), arguments, schemaOf(recorded.tool()), generated);
     changes.replaceAll(
         it ->
             recorded.isEffect() && isTextOfAnotherEffect(recorded, it)
@@ -120,6 +123,13 @@ final class CallComparator {
     return value.isContainerNode()
         ? value.valueStream().flatMap(CallComparator::sentencesIn)
         : Stream.of(value.asText()).filter(it -> CharMatcher.is(' ').countIn(it) >= MIN_SPACES);
+  }
+
+  /** Returns whether these normalized arguments have no difference that is certain. */
+  boolean mayBeSame(IndexedCall recorded, JsonNode arguments) {
+    return ExactComparator.compare(recorded.arguments(), arguments, schemaOf(recorded.tool()))
+        .stream()
+        .allMatch(it -> it.doubt().isPresent());
   }
 
   boolean isReworded(IndexedCall recorded, JsonNode arguments) {

@@ -115,6 +115,25 @@ final class CallDependencies {
     return moves.reversed();
   }
 
+  /**
+   * Returns those of these recorded calls that have changed places with one that they were not made
+   * together with. Both lists are in the order of the replay.
+   */
+  static List<IndexedCall> findReordered(List<IndexedCall> calls) {
+    Set<Integer> moved = new HashSet<>();
+    NavigableMap<Integer, IndexedCall> earlier = new TreeMap<>();
+    for (IndexedCall call : calls) {
+      for (IndexedCall it : earlier.tailMap(call.index()).values()) {
+        if (!wereTogether(call.step(), it.step())) {
+          moved.add(call.index());
+          moved.add(it.index());
+        }
+      }
+      earlier.put(call.index(), call);
+    }
+    return calls.stream().filter(it -> moved.contains(it.index())).toList();
+  }
+
   private static boolean areParallel(Pair earlier, Pair later) {
     return wereParallel(earlier.recorded().step(), later.recorded().step())
         || areParallel(earlier.replayed().step(), later.replayed().step());
@@ -122,13 +141,18 @@ final class CallDependencies {
 
   /** Returns whether two steps of one recording, in its order, were made together. */
   static boolean wereParallel(RecordedStep.ToolStep first, RecordedStep.ToolStep second) {
+    return wereTogether(first, second) || areParallel(first, second);
+  }
+
+  /** The calls overlapped, or one reply asked for both. */
+  private static boolean wereTogether(RecordedStep.ToolStep first, RecordedStep.ToolStep second) {
     boolean overlapped =
         first.startMs().isPresent()
             && second
                 .startMs()
                 .filter(it -> it < first.startMs().get() + first.latencyMs())
                 .isPresent();
-    return overlapped || areParallel(first, second);
+    return overlapped || (first.askedBy().isPresent() && first.askedBy().equals(second.askedBy()));
   }
 
   /** The gateway's agents may work at the same time, so the order among them is accidental. */

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * Pairs the tool calls of a recording with those of its replay: first the equal ones, then the
- * reworded ones, and then the most similar of the same tool. It is pure, and takes linear time.
+ * reworded ones, then those that differ in texts only, and then the most similar of the same tool.
+ * It is pure, and takes linear time.
  */
 final class CallPairing {
   /** Reading free text is slow, so only the calls with the most equal arguments are read. */
@@ -45,6 +46,14 @@ final class CallPairing {
         it -> ArgumentComparator.digestOfFacts(it.arguments()),
         (call, candidates) ->
             candidates.filter(it -> comparator.isReworded(it, call.arguments())).findFirst());
+    pairing.pairEach(
+        _ -> "",
+        (call, candidates) ->
+            candidates
+                .filter(it -> comparator.mayBeSame(it, call.arguments()))
+                .min(
+                    Comparator.comparingLong(
+                        it -> countUnequal(it.arguments(), call.arguments()))));
     pairing.pairEach(
         _ -> "",
         (call, candidates) ->

@@ -79,6 +79,19 @@ final class ComparisonWarnings {
     return warnings;
   }
 
+  /** Returns the warnings about what the comparison has left out. */
+  static List<ReplayWarning> ofUnchecked(VerdictBuilder verdict, List<String> unusedExclusions) {
+    List<ReplayWarning> warnings = new ArrayList<>();
+    add(warnings, "unused-exclusions", "These exclusions match nothing", unusedExclusions);
+    if (!verdict.hasCompared()) {
+      warnings.add(
+          new ReplayWarning(
+              ReplayWarning.NOTHING_COMPARED,
+              "The comparison checks nothing, because there is no effect and no final answer to compare."));
+    }
+    return warnings;
+  }
+
   private static List<String> unused(List<ReplayOptions.StandIn> standIns, Recording replayed) {
     Set<ReplayOptions.StandIn> unused = new LinkedHashSet<>(standIns);
     replayed

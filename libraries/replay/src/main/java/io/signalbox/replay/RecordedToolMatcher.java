@@ -38,6 +38,7 @@ public final class RecordedToolMatcher {
   private final CallComparator comparator;
   private final RecordedReadSelector reads;
   private final List<ReplayOptions.StandIn> standIns;
+  private final boolean reviewsTexts;
   private final Map<String, ToolCalls> tools = new LinkedHashMap<>();
 
   /** The recorded calls of one tool, which are looked up by digests of their arguments. */
@@ -59,8 +60,14 @@ public final class RecordedToolMatcher {
   }
 
   public RecordedToolMatcher(Recording recording, List<ReplayOptions.StandIn> standIns) {
-    this.comparator = new CallComparator(recording, List.of());
-    this.standIns = List.copyOf(standIns);
+    this(recording, new ReplayOptions(ReplayOptions.LIVE, standIns, false));
+  }
+
+  public RecordedToolMatcher(Recording recording, ReplayOptions options) {
+    this.comparator =
+        new CallComparator(recording, List.of(), new ArgumentExclusions(options.exclusions()));
+    this.standIns = options.standIns();
+    this.reviewsTexts = options.reviewsTexts();
     List<IndexedCall> recorded = comparator.calls(recording);
     this.reads = new RecordedReadSelector(recording, recorded);
     recorded.stream()
@@ -93,7 +100,8 @@ public final class RecordedToolMatcher {
                         ofTool,
                         arguments,
                         digest,
-                        all -> all.reversed().stream().filter(it -> !it.isEffect())));
+                        all -> all.reversed().stream().filter(it -> !it.isEffect())))
+            .or(() -> findForReview(ofTool, arguments, used));
     Optional<Integer> step = found.map(IndexedCall::index);
     Optional<RecordedApproval> undecided =
         call.approvalRule().map(it -> new RecordedApproval("open", List.of(it), Optional.empty()));
@@ -164,6 +172,16 @@ public final class RecordedToolMatcher {
                     .limit(CallComparator.MAX_CANDIDATES)
                     .filter(it -> comparator.isReworded(it, arguments))
                     .findFirst());
+  }
+
+  /** An error would change what the agent does next, although the text may yet be accepted. */
+  private Optional<IndexedCall> findForReview(
+      ToolCalls calls, JsonNode arguments, Set<Integer> used) {
+    return calls.all.stream()
+        .filter(it -> reviewsTexts && it.isEffect() && !used.contains(it.index()))
+        .limit(CallComparator.MAX_CANDIDATES)
+        .filter(it -> comparator.mayBeSame(it, arguments))
+        .findFirst();
   }
 
   /** A refusal is no answer to a call that today's policy lets through. */

@@ -3,6 +3,7 @@ package io.signalbox.replay;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.collect.Maps;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.ReplayOptions;
@@ -45,7 +46,18 @@ public final class RecordingComparator {
   private final List<ReplayComparison.Row> rows = new ArrayList<>();
   private final List<String> reordered = new ArrayList<>();
 
-  private RecordingComparator(Recording recorded, Recording replayed) {
+  private final ArgumentExclusions exclusions;
+  private final CallComparator calls;
+  private final List<CallPairing.Pair> pairs;
+  private final Map<Integer, IndexedCall> overtaken;
+  private final VerdictBuilder verdict;
+
+  private RecordingComparator(Recording recorded, Recording replayed, ComparisonOptions options) {
+    this.exclusions = new ArgumentExclusions(options.exclude());
+    this.calls = new CallComparator(recorded, replayed.calledGatewayTools(), exclusions);
+    this.pairs = CallPairing.of(calls, recorded, replayed);
+    this.overtaken = CallDependencies.findOvertaken(pairs);
+    this.verdict = new VerdictBuilder(recorded, replayed, exclusions, options.decisions());
     this.recorded = recorded;
     this.replayed = replayed;
     this.left = summaries(recorded);
@@ -59,7 +71,16 @@ public final class RecordingComparator {
   /** Compares, and also warns about those of the replay's stand-ins that answered no call. */
   public static ReplayComparison compare(
       Recording recorded, Recording replayed, List<ReplayOptions.StandIn> standIns) {
-    RecordingComparator comparator = new RecordingComparator(recorded, replayed);
+    return compare(recorded, replayed, standIns, ComparisonOptions.NONE);
+  }
+
+  /** Compares with a user's exclusions and decisions. */
+  public static ReplayComparison compare(
+      Recording recorded,
+      Recording replayed,
+      List<ReplayOptions.StandIn> standIns,
+      ComparisonOptions options) {
+    RecordingComparator comparator = new RecordingComparator(recorded, replayed, options);
     comparator.pairCalls();
     comparator.pairReplies(StepSummaries::replyDigest);
     comparator.pairReplies(it -> it.path("agent").asText());
@@ -74,9 +95,6 @@ public final class RecordingComparator {
   }
 
   private void pairCalls() {
-    CallComparator calls = new CallComparator(recorded, replayed.calledGatewayTools());
-    List<CallPairing.Pair> pairs = CallPairing.of(calls, recorded, replayed);
-    Map<Integer, IndexedCall> overtaken = CallDependencies.findOvertaken(pairs);
     reordered.addAll(CallDependencies.describeReordered(pairs, overtaken.keySet()));
     IdempotencyKeys keys = new IdempotencyKeys();
     for (CallPairing.Pair pair : pairs) {
@@ -213,7 +231,17 @@ public final class RecordingComparator {
     List<ReplayWarning> warnings = ComparisonWarnings.of(recorded, replayed, standIns, reordered);
     failure.ifPresent(
         it -> warnings.add(new ReplayWarning(ReplayWarning.MODEL_FAILED, it.summary())));
+    reviewEffects();
+    failure.ifPresent(it -> verdict.addDifference(it.summary()));
+    Optional<ReplayComparison.Answer> answer = verdict.compareEnding();
+    VerdictBuilder.Conclusion conclusion = verdict.conclude();
+    warnings.addAll(ComparisonWarnings.ofUnchecked(verdict, exclusions.list(false)));
     return new ReplayComparison(
+        conclusion.verdict(),
+        conclusion.reason(),
+        verdict.texts(),
+        answer,
+        exclusions.list(true),
         same,
         Stream.concat(firstCall.stream(), failure.stream())
             .min(Comparator.comparingInt(ReplayComparison.Divergence::step)),
@@ -225,6 +253,30 @@ public final class RecordingComparator {
             recorded.durationMs(), replayed.durationMs(), modelMs(recorded), modelMs(replayed)),
         warnings,
         rows);
+  }
+
+  /** The verdict compares the arguments anew, because it must not rely on the rules of wording. */
+  private void reviewEffects() {
+    Map<Integer, CallPairing.Pair> byReplayed =
+        Maps.uniqueIndex(pairs, it -> it.replayed().index());
+    List<CallPairing.Pair> effects = new ArrayList<>();
+    for (int i = 0; i < rows.size(); i++) {
+      ReplayComparison.Row row = rows.get(i);
+      Optional<CallPairing.Pair> pair =
+          row.replayed().map(it -> byReplayed.get(it.path("index").asInt()));
+      if (row.effect()) {
+        if (pair.isEmpty()
+            || row.changes().stream()
+                .anyMatch(it -> Set.of("policy", "approval").contains(it.kind()))) {
+          verdict.addDifference(divergence(i).summary());
+        }
+        if (pair.isPresent()) {
+          effects.add(pair.get());
+          verdict.compareCall(i, pair.get(), calls.schemaOf(pair.get().recorded().tool()));
+        }
+      }
+    }
+    verdict.compareOrder(effects, overtaken);
   }
 
   /** A further read that got its answer explains no later difference. */

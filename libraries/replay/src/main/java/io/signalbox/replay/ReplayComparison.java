@@ -9,7 +9,13 @@ import java.util.Optional;
 /**
  * The differences between a recording and its replay.
  *
- * @param same whether both had the same effects, and the replay did not end on a failed model call
+ * @param verdict what is known for certain, or was decided
+ * @param reason one sentence that explains the verdict
+ * @param texts the differences that need a decision, with those that have one
+ * @param answer present if the final answer has changed
+ * @param excluded the exclusions that have matched a value
+ * @param same whether both had the same effects apart from texts that look reworded, and the replay
+ *     did not end on a failed model call; it ignores the final answer and all decisions
  * @param firstDivergence present unless they are the same; it may be a read or the failed model
  *     call
  * @param reads the differences in calls that change nothing and need no approval
@@ -17,6 +23,11 @@ import java.util.Optional;
  * @param steps both conversations, aligned row by row
  */
 public record ReplayComparison(
+    ReplayVerdict verdict,
+    String reason,
+    List<TextDifference> texts,
+    Optional<Answer> answer,
+    List<String> excluded,
     boolean same,
     Optional<Divergence> firstDivergence,
     Differences effects,
@@ -27,6 +38,8 @@ public record ReplayComparison(
     List<ReplayWarning> warnings,
     List<Row> steps) {
   public ReplayComparison {
+    texts = List.copyOf(texts);
+    excluded = List.copyOf(excluded);
     reworded = List.copyOf(reworded);
     warnings = List.copyOf(warnings);
     steps = List.copyOf(steps);
@@ -45,6 +58,9 @@ public record ReplayComparison(
                                 .noneMatch(GeneratedValues::canHold)))
         .toList();
   }
+
+  /** The final answer of each side, without its excluded values. */
+  public record Answer(JsonNode recorded, JsonNode replayed) {}
 
   /** The calls that only the replay has, that only the recording has, and that differ. */
   public record Differences(

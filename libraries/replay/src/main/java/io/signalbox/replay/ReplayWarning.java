@@ -12,6 +12,9 @@ public record ReplayWarning(String code, String message) {
   /** The code of the warning that the replay's last model call failed. */
   public static final String MODEL_FAILED = "model-failed";
 
+  /** The code of the warning that there was no effect and no final answer to compare. */
+  public static final String NOTHING_COMPARED = "nothing-compared";
+
   /** Returns the warning about these tools of the agent's own process, unless there are none. */
   public static Optional<ReplayWarning> ofLocalTools(List<String> names) {
     return Optional.of(names)

@@ -113,6 +113,19 @@ final class StepSummaries {
     };
   }
 
+  /** Returns one sentence about a value of a call, or of the final answer, that is different. */
+  static String sentence(String tool, ExactComparator.Difference difference) {
+    Optional<JsonNode> before =
+        Optional.of(difference.recorded()).filter(it -> !it.isMissingNode());
+    Optional<JsonNode> now = Optional.of(difference.replayed()).filter(it -> !it.isMissingNode());
+    return "%s differs: %s was %s and is now %s."
+        .formatted(
+            tool.equals(TextDifference.ANSWER) ? "The final answer" : "The call of " + tool,
+            difference.path().isEmpty() ? "the value" : difference.path().substring(1),
+            excerpt(before, now),
+            excerpt(now, before));
+  }
+
   private static String clause(ReplayComparison.Change change) {
     return switch (change.kind()) {
       case "approval" ->

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.recording;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.support.json.JsonFieldReader;
@@ -12,8 +13,18 @@ import java.util.regex.Pattern;
  *
  * @param model {@value #LIVE}, {@value #RECORDED}, or the model that replaces every other one
  * @param liveReads whether a reading tool is executed if nothing else answers its call
+ * @param text {@value #REVIEW} if an effect whose free text differs gets the recorded result
+ * @param exclude the values that are neither matched nor compared
  */
-public record ReplayOptions(String model, List<StandIn> standIns, boolean liveReads) {
+public record ReplayOptions(
+    String model,
+    List<StandIn> standIns,
+    boolean liveReads,
+    Optional<String> text,
+    Optional<List<String>> exclude) {
+  /** A judge or a person decides the texts that differ. */
+  public static final String REVIEW = "review";
+
   /** Model calls go to the models that they name. */
   public static final String LIVE = ReplayMode.LIVE;
 
@@ -21,11 +32,42 @@ public record ReplayOptions(String model, List<StandIn> standIns, boolean liveRe
   public static final String RECORDED = ReplayMode.RECORDED;
 
   private static final int MAX_STAND_INS = 200;
+  private static final int MAX_EXCLUSIONS = 100;
+  private static final Pattern EXCLUSION =
+      Pattern.compile("(?=.{1,500}$)[\\w*][\\w*.:@-]*?(:/\\P{Cc}+)?");
   private static final Pattern MODEL =
       Pattern.compile("[\\x21-\\x7e]{1,128}/[\\x21-\\x7e]{1,128}|live|recorded");
 
+  @JsonCreator
   public ReplayOptions {
     standIns = List.copyOf(standIns);
+    exclude = exclude.filter(it -> !it.isEmpty()).map(List::copyOf);
+  }
+
+  /** Creates options that exclude nothing and ask for no review. */
+  public ReplayOptions(String model, List<StandIn> standIns, boolean liveReads) {
+    this(model, standIns, liveReads, Optional.empty(), Optional.empty());
+  }
+
+  public List<String> exclusions() {
+    return exclude.orElse(List.of());
+  }
+
+  public boolean reviewsTexts() {
+    return text.filter(REVIEW::equals).isPresent();
+  }
+
+  /** Reads the field {@code exclude}, whose entries are {@code TOOL:/PATH} or {@code TOOL}. */
+  public static List<String> readExclusions(JsonFieldReader fields) {
+    List<String> all = fields.texts("exclude");
+    if (all.size() > MAX_EXCLUSIONS || !all.stream().allMatch(EXCLUSION.asMatchPredicate())) {
+      fields.addError(
+          "exclude",
+          "must have at most %d entries such as send_mail:/body, *:/trace_id or final:answer"
+              .formatted(MAX_EXCLUSIONS));
+      return List.of();
+    }
+    return all;
   }
 
   /**
@@ -39,7 +81,7 @@ public record ReplayOptions(String model, List<StandIn> standIns, boolean liveRe
       Optional<JsonNode> result,
       Optional<String> error) {}
 
-  /** Reads the fields {@code model}, {@code standIns} and {@code liveReads}. */
+  /** Reads the fields of the same names. */
   public static ReplayOptions read(JsonFieldReader fields) {
     List<JsonFieldReader> standIns = fields.list("standIns");
     if (standIns.size() > MAX_STAND_INS) {
@@ -50,7 +92,9 @@ public record ReplayOptions(String model, List<StandIn> standIns, boolean liveRe
             .matching("model", MODEL, "must be live, recorded, PROVIDER/MODEL or route/NAME")
             .orElse(LIVE),
         standIns.stream().map(ReplayOptions::readStandIn).toList(),
-        fields.flag("liveReads", false));
+        fields.flag("liveReads", false),
+        fields.matching("text", Pattern.compile(REVIEW), "must be review"),
+        Optional.of(readExclusions(fields)));
   }
 
   private static StandIn readStandIn(JsonFieldReader fields) {

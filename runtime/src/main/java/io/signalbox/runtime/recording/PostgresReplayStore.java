@@ -99,7 +99,7 @@ public final class PostgresReplayStore implements ReplayStore {
       loaded =
           new Loaded(
               replay,
-              new RecordedToolMatcher(replay.recording(), replay.options().standIns()),
+              new RecordedToolMatcher(replay.recording(), replay.options()),
               new RecordedReplyMatcher(replay.recording()),
               new AtomicReference<>(),
               content.length);

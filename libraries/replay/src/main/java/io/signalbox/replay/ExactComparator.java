@@ -1,0 +1,90 @@
+package io.signalbox.replay;
+
+import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.ImmutableSet;
+import io.signalbox.protocol.JsonDigest;
+import io.signalbox.replay.TextDifference.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Finds every difference between two values, for the verdict. It knows no words and no names of
+ * arguments. Only member order, the spelling of numbers and a declared default make no difference.
+ * It is pure.
+ */
+final class ExactComparator {
+  /** An ID, an address, an amount or a code is one token that is not spelled like a word. */
+  private static final Pattern TOKEN = Pattern.compile("[\\w.:@/+#%=?&~$-]*+");
+
+  private static final Pattern WORD = Pattern.compile("[A-Za-z][a-z-]*+[.:?]*+");
+
+  private final List<Difference> found = new ArrayList<>();
+
+  /**
+   * One difference.
+   *
+   * @param doubt why it may not matter; absent if the values are known to be different
+   */
+  record Difference(String path, JsonNode recorded, JsonNode replayed, Optional<Kind> doubt) {}
+
+  private ExactComparator() {}
+
+  static List<Difference> compare(JsonNode recorded, JsonNode replayed, ArgumentSchema schema) {
+    ExactComparator comparator = new ExactComparator();
+    comparator.compare(JsonPointer.empty(), schema, recorded, replayed);
+    return comparator.found;
+  }
+
+  private void compare(JsonPointer path, ArgumentSchema schema, JsonNode one, JsonNode other) {
+    if (one.isObject() && other.isObject()) {
+      ImmutableSet.<String>builder()
+          .addAll(one.fieldNames())
+          .addAll(other.fieldNames())
+          .build()
+          .forEach(
+              it ->
+                  compare(
+                      path.appendProperty(it), schema.property(it), one.path(it), other.path(it)));
+    } else if (one.isArray() && other.isArray() && one.size() == other.size()) {
+      if (!isEqual(one, other) && digests(one).equals(digests(other))) {
+        found.add(new Difference(path.toString(), one, other, Optional.of(Kind.FORM)));
+      } else {
+        for (int i = 0; i < one.size(); i++) {
+          compare(path.appendIndex(i), schema.items(), one.get(i), other.get(i));
+        }
+      }
+    } else if (!isEqual(orDefault(one, schema), orDefault(other, schema))) {
+      found.add(new Difference(path.toString(), one, other, findDoubt(schema, one, other)));
+    }
+  }
+
+  private static boolean isEqual(JsonNode one, JsonNode other) {
+    return one.equals(other) || JsonDigest.of(one).equals(JsonDigest.of(other));
+  }
+
+  private static List<String> digests(JsonNode array) {
+    return array.valueStream().map(JsonDigest::of).sorted().toList();
+  }
+
+  private static JsonNode orDefault(JsonNode value, ArgumentSchema schema) {
+    return value.isMissingNode() ? schema.certainDefault().orElse(value) : value;
+  }
+
+  private static Optional<Kind> findDoubt(ArgumentSchema schema, JsonNode one, JsonNode other) {
+    if (one.isTextual() && other.isTextual()) {
+      boolean isValue = schema.isConstrained() || (isToken(one) && isToken(other));
+      return isValue ? Optional.empty() : Optional.of(Kind.TEXT);
+    }
+    return ArgumentComparator.isEqual(one, other)
+            && !ArgumentComparator.isNowRefused(schema, one, other)
+        ? Optional.of(Kind.FORM)
+        : Optional.empty();
+  }
+
+  private static boolean isToken(JsonNode text) {
+    return TOKEN.matcher(text.textValue()).matches() && !WORD.matcher(text.textValue()).matches();
+  }
+}

@@ -1,0 +1,255 @@
+package io.signalbox.replay;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.recording.RecordedFailure;
+import io.signalbox.protocol.recording.RecordedStep;
+import io.signalbox.protocol.recording.Recording;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.replay.CallPairing.Pair;
+import io.signalbox.replay.TextDifference.Kind;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.stream.Collectors;
+
+/**
+ * Reaches the verdict of a comparison. It is {@code same} only if the replay has finished, and each
+ * difference in its effects, their order and its final answer was excluded or accepted. It is pure.
+ */
+final class VerdictBuilder {
+  private final Recording recorded;
+  private final Recording replayed;
+  private final ArgumentExclusions exclusions;
+  private final Map<String, TextDecision> decisions;
+  private final List<TextDifference> texts = new ArrayList<>();
+
+  /** A sentence for each difference that is certain. */
+  private final List<String> differences = new ArrayList<>();
+
+  /** A sentence for each sign that the replay has not finished. */
+  private final List<String> gaps = new ArrayList<>();
+
+  private boolean hasCompared;
+
+  /** A verdict with one sentence that explains it. */
+  record Conclusion(ReplayVerdict verdict, String reason) {}
+
+  VerdictBuilder(
+      Recording recorded,
+      Recording replayed,
+      ArgumentExclusions exclusions,
+      Map<String, TextDecision> decisions) {
+    this.recorded = recorded;
+    this.replayed = replayed;
+    this.exclusions = exclusions;
+    this.decisions = decisions;
+  }
+
+  void addDifference(String sentence) {
+    hasCompared = true;
+    differences.add(sentence);
+  }
+
+  /** Compares an effect, which has this row, with its counterpart. */
+  void compareCall(int row, Pair pair, ArgumentSchema schema) {
+    String tool = pair.recorded().tool();
+    RecordedStep.ToolStep before = pair.recorded().step();
+    RecordedStep.ToolStep now = pair.replayed().step();
+    compare(Optional.of(row), tool, before.arguments(), now.arguments(), schema);
+    if (before.outcome().isPresent() && now.outcome().isEmpty()) {
+      gaps.add("The replay has not seen the end of its call of " + tool + ".");
+    } else if (before.local()
+        && now.local()
+        && before.outcome().orElse(null) instanceof Outcome.Succeeded one
+        && now.outcome().orElse(null) instanceof Outcome.Succeeded other) {
+      // The result is the only evidence of what a tool did in the agent's own process.
+      JsonNode was = exclusions.apply(tool, Json.object().set("(result)", one.result()));
+      JsonNode is = exclusions.apply(tool, Json.object().set("(result)", other.result()));
+      if (!was.equals(is)) {
+        add(Kind.RESULT, Optional.of(row), tool, "/(result)", one.result(), other.result());
+      }
+    }
+  }
+
+  /**
+   * Compares the order of the effects, which must be given in the order of the replay.
+   *
+   * @param overtaken the call that an effect depends on and now precedes, by the effect's index
+   */
+  void compareOrder(List<Pair> effects, Map<Integer, IndexedCall> overtaken) {
+    SequencedMap<Integer, IndexedCall> now = new LinkedHashMap<>();
+    for (Pair it : effects) {
+      now.put(it.recorded().index(), it.recorded());
+      Optional.ofNullable(overtaken.get(it.replayed().index()))
+          .filter(read -> !read.isEffect())
+          .ifPresent(read -> now.putLast(read.index(), read));
+    }
+    List<IndexedCall> moved = CallDependencies.findReordered(List.copyOf(now.values()));
+    if (!exclusions.apply(TextDifference.ORDER, Json.tree(moved.size())).isObject()
+        && !moved.isEmpty()) {
+      List<IndexedCall> before =
+          moved.stream().sorted(Comparator.comparingInt(IndexedCall::index)).toList();
+      add(Kind.ORDER, Optional.empty(), TextDifference.ORDER, "", lines(before), lines(moved));
+    }
+  }
+
+  private static JsonNode lines(List<IndexedCall> calls) {
+    return TextNode.valueOf(
+        calls.stream()
+            .map(it -> it.tool() + " " + it.step().arguments())
+            .collect(Collectors.joining("\n")));
+  }
+
+  /** Compares how both sides ended, and returns the final answers if they differ. */
+  Optional<ReplayComparison.Answer> compareEnding() {
+    Optional<String> error = RecordedFailure.codeOfRun(replayed);
+    if (!error.equals(RecordedFailure.codeOfRun(recorded))) {
+      if (error.isEmpty() || !RecordedFailure.codeOfRun(recorded).isPresent()) {
+        addDifference(
+            error
+                .map(it -> "The replay failed with " + it + ", unlike the recorded run.")
+                .orElse("The recorded run failed, and the replay has not."));
+      } else {
+        gaps.add("The replay failed with " + error.get() + ", and the recorded run otherwise.");
+      }
+    }
+    if (replayed.steps().isEmpty() && !recorded.steps().isEmpty()) {
+      gaps.add("The replay has received no call.");
+    } else if (awaitsModel(replayed) && !awaitsModel(recorded)) {
+      gaps.add("The agent has not given its final answer.");
+    }
+    JsonNode before = exclusions.apply(TextDifference.ANSWER, answer(recorded));
+    JsonNode now = exclusions.apply(TextDifference.ANSWER, answer(replayed));
+    if (before.equals(now)) {
+      hasCompared |= before.isContainerNode() ? !before.isEmpty() : !before.asText().isEmpty();
+      return Optional.empty();
+    }
+    int known = texts.size() + differences.size();
+    if (before.isTextual() || now.isTextual()) {
+      add(Kind.TEXT, Optional.empty(), TextDifference.ANSWER, "", before, now);
+    } else {
+      compare(
+          Optional.empty(), TextDifference.ANSWER, before, now, ArgumentSchema.of(Json.object()));
+    }
+    return Optional.of(new ReplayComparison.Answer(before, now))
+        .filter(_ -> texts.size() + differences.size() > known);
+  }
+
+  /** The last model call is in flight, or its reply asks for tools. */
+  private static boolean awaitsModel(Recording recording) {
+    return recording
+        .modelSteps()
+        .reduce((_, last) -> last)
+        .filter(
+            it ->
+                it.outcome().isEmpty()
+                    || RecordedMessages.reply(it)
+                        .filter(reply -> !reply.toolCalls().isEmpty())
+                        .isPresent())
+        .isPresent();
+  }
+
+  private static JsonNode answer(Recording recording) {
+    JsonNode result = recording.result().filter(it -> !it.isNull()).orElse(TextNode.valueOf(""));
+    return recording.steps().stream().anyMatch(it -> it.agent().isPresent())
+        ? withoutMetadata(result)
+        : result;
+  }
+
+  /** The gateway adds usage and counts to a hosted agent's reply, which the agent did not say. */
+  private static JsonNode withoutMetadata(JsonNode value) {
+    if (value.path("message").isTextual()
+        && value.path("metadata").isObject()
+        && value.path("toolCalls").isNumber()) {
+      return value.has("data")
+          ? ((ObjectNode) value).deepCopy().retain("message", "data")
+          : value.get("message");
+    }
+    if (value.isArray()) {
+      ArrayNode items = Json.MAPPER.createArrayNode();
+      value.forEach(it -> items.add(withoutMetadata(it)));
+      return items;
+    }
+    ObjectNode members = Json.object();
+    value.forEachEntry((name, member) -> members.set(name, withoutMetadata(member)));
+    return value.isObject() ? members : value;
+  }
+
+  private void compare(
+      Optional<Integer> row, String tool, JsonNode before, JsonNode now, ArgumentSchema schema) {
+    hasCompared = true;
+    for (ExactComparator.Difference it :
+        ExactComparator.compare(
+            exclusions.apply(tool, before), exclusions.apply(tool, now), schema)) {
+      if (it.doubt().isPresent()) {
+        add(it.doubt().get(), row, tool, it.path(), it.recorded(), it.replayed());
+      } else {
+        differences.add(StepSummaries.sentence(tool, it));
+      }
+    }
+  }
+
+  private void add(
+      Kind kind, Optional<Integer> row, String tool, String path, JsonNode before, JsonNode now) {
+    // Unless both are texts, both are shown as JSON, so that "10" and 10 are another pair.
+    boolean arePlain = before.isTextual() && now.isTextual();
+    String was = arePlain ? before.textValue() : json(before);
+    String is = arePlain ? now.textValue() : json(now);
+    String id = TextDifference.id(tool, path, was, is);
+    Optional<TextDecision> decision = Optional.ofNullable(decisions.get(id));
+    ReplayVerdict verdict = decision.map(TextDecision::verdict).orElse(ReplayVerdict.UNDECIDED);
+    hasCompared = true;
+    texts.add(new TextDifference(id, kind, row, tool, path, was, is, verdict, decision));
+  }
+
+  private static String json(JsonNode value) {
+    return value instanceof MissingNode ? "(absent)" : value.toString();
+  }
+
+  List<TextDifference> texts() {
+    return texts;
+  }
+
+  /** Returns whether there was an effect or a final answer to compare. */
+  boolean hasCompared() {
+    return hasCompared;
+  }
+
+  Conclusion conclude() {
+    if (!differences.isEmpty()) {
+      return new Conclusion(ReplayVerdict.DIFFERENT, differences.getFirst());
+    }
+    Optional<TextDifference> rejected =
+        texts.stream().filter(it -> it.verdict() == ReplayVerdict.DIFFERENT).findFirst();
+    if (rejected.isPresent()) {
+      return new Conclusion(
+          ReplayVerdict.DIFFERENT,
+          "The change of " + rejected.get().place() + " was decided to be different.");
+    }
+    long open = texts.stream().filter(it -> it.verdict() == ReplayVerdict.UNDECIDED).count();
+    if (!gaps.isEmpty() || open > 0) {
+      return new Conclusion(
+          ReplayVerdict.UNDECIDED,
+          gaps.isEmpty()
+              ? "A judge or a person must decide %d %s."
+                  .formatted(open, open == 1 ? "text that differs" : "texts that differ")
+              : gaps.getFirst());
+    }
+    return new Conclusion(
+        ReplayVerdict.SAME,
+        !hasCompared
+            ? "There was no effect and no final answer to compare."
+            : texts.isEmpty()
+                ? "Everything that was compared is equal."
+                : "Every text that differs was decided to be the same.");
+  }
+}
