@@ -294,6 +294,11 @@ public record ReplayService(JobService jobs) {
   }
 
   /** Compares a replay with its recording. It checks no permissions. */
+  public ReplayComparison compare(String tenant, String id) {
+    return compare(tenant, id, ComparisonOptions.NONE);
+  }
+
+  /** Compares with further exclusions and with decisions. It checks no permissions. */
   public ReplayComparison compare(String tenant, String id, ComparisonOptions options) {
     ReplayStore.Replay replay = require(tenant, id);
     return compare(replay, replayed(tenant, replay), options);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
@@ -170,9 +171,9 @@ final class VerdictBuilder {
     if (value.path("message").isTextual()
         && value.path("metadata").isObject()
         && value.path("toolCalls").isNumber()) {
-      return value.has("data")
-          ? ((ObjectNode) value).deepCopy().retain("message", "data")
-          : value.get("message");
+      ObjectNode said = ((ObjectNode) AgentReplyText.joined(value)).deepCopy();
+      said.retain("message", "data", AgentReplyText.EARLIER);
+      return said.size() == 1 ? said.path("message") : said;
     }
     if (value.isArray()) {
       ArrayNode items = Json.MAPPER.createArrayNode();
