@@ -2,6 +2,7 @@ package io.signalbox.http;
 
 import io.signalbox.http.a2a.A2aEndpoint;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
+import io.signalbox.http.browser.BrowserTokenRoutes;
 import io.signalbox.http.core.ClientConnections;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.hooks.SlackInbox;
@@ -139,6 +140,9 @@ final class ApiEndpoints {
                     LiveExchanges.of(system))
                 .endpoints(),
             personalKeys.endpoints(),
+            new BrowserTokenRoutes(
+                    modules, AuditTrail.of(system), RequestAuthenticator::credentialOf)
+                .endpoints(),
             new ConnectionLoanRoutes(modules, dependencies.sharedServices().connections(), clock)
                 .endpoints(),
             new UserConnectionRoutes(

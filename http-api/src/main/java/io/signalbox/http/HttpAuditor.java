@@ -183,6 +183,8 @@ final class HttpAuditor {
     return !endpoint.method().equals("GET")
         && JOURNALED_PATHS.stream().noneMatch(endpoint.pattern()::startsWith)
         && !endpoint.pattern().endsWith("/.search")
+        && !endpoint.acceptsBrowserTokens()
+        && !endpoint.pattern().endsWith("{name}/tokens")
         && !endpoint.pattern().endsWith("/call")
         && !endpoint.pattern().endsWith("/messages")
         && !endpoint.pattern().endsWith("/runs");

@@ -5,6 +5,8 @@ import static io.signalbox.http.RequestClassifier.isModelCall;
 import io.signalbox.http.admission.AdmissionController;
 import io.signalbox.http.admission.AdmissionParty;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
+import io.signalbox.http.browser.BrowserTokenGuard;
+import io.signalbox.http.browser.CorsPolicy;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ClientConnections;
@@ -69,6 +71,8 @@ final class RequestPipeline {
   private final McpResourceMetadata resourceMetadata;
   private final AdmissionController admission;
   private final InFlightWork modelRequests;
+  private final BrowserTokenGuard browserGuard;
+  private final CorsPolicy cors;
 
   RequestPipeline(
       ActorSystem<?> system,
@@ -106,6 +110,8 @@ final class RequestPipeline {
     this.resourceMetadata = ApiEndpoints.resourceMetadata(settings, modules.access());
     this.admission = admission;
     this.modelRequests = LiveExchanges.of(system).requests();
+    this.browserGuard = new BrowserTokenGuard(system.settings().config());
+    this.cors = new CorsPolicy(modules.access().browserTokens());
   }
 
   CompletionStage<HttpResponse> handle(HttpRequest request) {
@@ -114,11 +120,15 @@ final class RequestPipeline {
     try {
       match = router.find(request);
     } catch (RuntimeException e) {
-      return errorResponse(request, e).thenApply(metrics::end);
+      return preflight(request)
+          .orElseGet(() -> CompletableFuture.failedStage(e))
+          .exceptionallyCompose(failure -> errorResponse(request, failure))
+          .thenApply(metrics::end);
     }
     CompletionStage<HttpResponse> result =
         authenticateAndServe(metrics.withSpan(request), match)
             .exceptionallyCompose(failure -> metrics.inSpan(() -> errorResponse(request, failure)))
+            .thenCompose(response -> addCorsHeaders(request, match, response))
             .thenApply(response -> metrics.end(match.endpoint().pattern(), response));
     if (isModelCall(request)) {
       // A stopping node also waits for a request that has no exchange yet, such as during its
@@ -128,8 +138,28 @@ final class RequestPipeline {
     return result;
   }
 
+  /** Answers a browser that asks whether it may use a route that accepts browser tokens. */
+  private Optional<CompletionStage<HttpResponse>> preflight(HttpRequest request) {
+    try {
+      return CorsPolicy.announcedBy(request)
+          .map(router::find)
+          .filter(it -> it.endpoint().acceptsBrowserTokens())
+          .map(it -> cors.preflight(request, it.endpoint(), it.path()));
+    } catch (ProblemException noSuchRoute) {
+      return Optional.empty();
+    }
+  }
+
+  private CompletionStage<HttpResponse> addCorsHeaders(
+      HttpRequest request, RequestRouter.Match match, HttpResponse response) {
+    return match.endpoint().acceptsBrowserTokens()
+        ? cors.addHeaders(request, match.endpoint(), match.path(), response)
+        : CompletableFuture.completedStage(response);
+  }
+
   /** Renders the response in the format of the protocol that the request uses. */
-  private static HttpResponse render(HttpRequest request, ApiResponse response) {
+  private static HttpResponse render(HttpRequest request, ApiResponse complete) {
+    ApiResponse response = BrowserTokenGuard.conceal(request, complete);
     return ResponseRenderer.render(
         ScimResponses.adapt(
             request,
@@ -240,12 +270,16 @@ final class RequestPipeline {
 
   private CompletionStage<HttpResponse> serve(
       HttpRequest request, RequestRouter.Match match, Optional<Principal> caller) {
-    return admit(request, match, caller)
-        .thenCompose(
-            _ ->
-                budget.withReservation(
-                    reservedBodySize(request),
-                    reservation -> execute(request, match, caller, reservation)))
+    return browserGuard
+        .limit(
+            caller,
+            () ->
+                admit(request, match, caller)
+                    .thenCompose(
+                        _ ->
+                            budget.withReservation(
+                                reservedBodySize(request),
+                                reservation -> execute(request, match, caller, reservation))))
         .thenApply(response -> render(request, response));
   }
 
@@ -270,7 +304,11 @@ final class RequestPipeline {
       Optional<Principal> principal,
       RequestBodyBudget.Reservation reservation) {
     return CompletableFuture.completedStage(principal)
-        .thenAccept(caller -> RequestAuthenticator.authorize(caller, match))
+        .thenAccept(
+            caller ->
+                caller.ifPresent(
+                    it -> BrowserTokenGuard.authorize(request, match.endpoint(), match.path(), it)))
+        .thenAccept(_ -> RequestAuthenticator.authorize(principal, match))
         .thenApply(_ -> principal.map(it -> RequestOwner.applyHeaders(request, it)))
         .thenCompose(caller -> readCall(request, match, caller))
         .thenCompose(

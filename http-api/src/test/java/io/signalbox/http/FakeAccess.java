@@ -12,6 +12,7 @@ import io.signalbox.protocol.access.AuthenticationResult;
 import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
 import io.signalbox.protocol.access.AuthenticationResult.Rejected;
 import io.signalbox.protocol.access.AuthenticationResult.Unknown;
+import io.signalbox.protocol.access.BrowserTokens;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.CallerAuthenticator;
 import io.signalbox.protocol.access.ClientGrants;
@@ -47,7 +48,14 @@ final class FakeAccess
   static AccessServices services() {
     FakeAccess it = new FakeAccess();
     return new AccessServices(
-        it, it, UnavailableAgentServices.away(ClientGrants.class), it, it, it, it);
+        it,
+        it,
+        UnavailableAgentServices.away(ClientGrants.class),
+        it,
+        UnavailableAgentServices.away(BrowserTokens.class),
+        it,
+        it,
+        it);
   }
 
   @Override

@@ -74,6 +74,14 @@ public enum ErrorCode {
       Category.ACCESS,
       "A request with a session cookie came from another site.",
       "Use the console itself, or send an API key."),
+  ORIGIN_NOT_ALLOWED(
+      Category.ACCESS,
+      "The origin of the page may not use this agent or crew.",
+      "Add the origin to `browser.origins` of the agent or crew."),
+  BROWSER_TOKEN_REFUSED(
+      Category.ACCESS,
+      "A browser token does not permit this request.",
+      "Use the token only for the chat of its end user, and send other requests from your backend."),
   NOT_ALLOWED(
       Category.ACCESS,
       "The caller may not perform this action.",

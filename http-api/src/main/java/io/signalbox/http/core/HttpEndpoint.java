@@ -142,11 +142,14 @@ public record HttpEndpoint(
       case OPEN, EVERYBODY -> true;
       // A caller's own data is not administration, so the ordinary scope covers it too.
       case OWN ->
-          principal
-              .scopes()
-              .map(
-                  it -> it.allowsAnyOf(List.of(permission, permission.replaceFirst("^admin:", ""))))
-              .orElse(true);
+          principal.membership().browser().isPresent()
+              || principal
+                  .scopes()
+                  .map(
+                      it ->
+                          it.allowsAnyOf(
+                              List.of(permission, permission.replaceFirst("^admin:", ""))))
+                  .orElse(true);
       case KEY, ADMIN -> principal.rights().allowsInAnyNamespace(permission);
     };
   }

@@ -70,6 +70,7 @@ public final class NamespaceScopeGuard {
           "POST /v1/agents/{name}/sessions/{session}/fork",
           "POST /v1/agents/{name}/sessions/{session}/rewind",
           "POST /v1/agents/{name}/sessions/{session}/messages",
+          "POST /v1/agents/{name}/tokens",
           "GET /v1/grants",
           "GET /v1/grants/{name}",
           "GET /v1/blobs/{digest}");

@@ -11,6 +11,7 @@ public record AccessServices(
     ConsoleSignIn signIn,
     ClientGrants clients,
     CredentialStore credentials,
+    BrowserTokens browserTokens,
     IdempotencyStore idempotency,
     PendingResultStore pendingResults,
     PolicyAdvisor policies) {}

@@ -75,6 +75,7 @@ public record AccessAssembly(
             audit,
             random),
         new JdbcCredentialStore(database, verifier.tokens(), cache, newLimiter(), random, clock),
+        new BrowserTokenService(verifier, newLimiter(), newLimiter(), clock),
         new JdbcIdempotencyStore(newLimiter(), keys, node),
         new JdbcPendingResultStore(newLimiter()),
         new PolicySimulator(database, tenantRules, keys, newLimiter(), replays, clock));
@@ -139,6 +140,7 @@ public record AccessAssembly(
                         + TokenRevocationTable.deleteExpired(connection)
                         + JdbcPendingResultStore.deleteExpired(connection)
                         + ClientGrantTable.deleteExpired(connection)
+                        + BrowserTokenTable.deleteExpired(connection)
                         + ConsoleSessionTable.deleteExpired(connection))
             .exceptionally(
                 failure -> {

@@ -6,7 +6,11 @@ import io.signalbox.protocol.access.AuthenticationResult.Authenticated;
 import io.signalbox.protocol.access.AuthenticationResult.OtherCluster;
 import io.signalbox.protocol.access.AuthenticationResult.Rejected;
 import io.signalbox.protocol.access.AuthenticationResult.Unknown;
+import io.signalbox.protocol.access.BrowserAccess;
+import io.signalbox.protocol.access.BrowserGrant;
+import io.signalbox.protocol.access.BrowserTokens;
 import io.signalbox.protocol.access.ClientAccessToken;
+import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.runtime.access.ConsoleSessionTable.Origin;
 import io.signalbox.runtime.oidc.OidcAuthenticator;
@@ -26,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Identifies the holder of a bearer credential: an API key, an issuer's token, a session that
- * started with either, or an MCP client's token. It caches nothing.
+ * started with either, an MCP client's token or a browser token. It caches nothing.
  *
  * @param isHomedElsewhere tests whether a tenant's home is another cluster
  */
@@ -62,6 +66,9 @@ public record CredentialVerifier(
     if (ClientAccessToken.isToken(bearer)) {
       return database.call(
           it -> new Verified(authenticateClient(it, hash, Duration.ZERO), Instant.MIN, false));
+    }
+    if (BrowserTokens.isToken(bearer)) {
+      return database.call(it -> new Verified(authenticateBrowser(it, bearer), Instant.MIN, false));
     }
     if (tokens.looksLikeToken(bearer)) {
       return tokens
@@ -103,6 +110,34 @@ public record CredentialVerifier(
     return grant.isEmpty()
         ? new Unknown()
         : authenticateGrant(connection, grant.get(), grant.get().claims());
+  }
+
+  /** A browser token is valid only as long as its key and its agent or crew are. */
+  private AuthenticationResult authenticateBrowser(Connection connection, String token)
+      throws SQLException {
+    Optional<BrowserTokenTable.Row> found = BrowserTokenTable.find(connection, token);
+    if (found.isEmpty()) {
+      return new Unknown();
+    }
+    BrowserTokenTable.Row row = found.get();
+    Optional<Principal> admin = administrator(row.keyHash());
+    AuthenticationResult holder =
+        admin.isPresent()
+            ? new Authenticated(admin.get())
+            : authenticateKey(connection, row.keyHash()).result();
+    if (!(holder instanceof Authenticated(Principal backend))) {
+      return holder;
+    }
+    TokenIdentity identity = new TokenIdentity("", Optional.of(row.issuedAt()), Optional.empty());
+    Optional<BrowserAccess> access =
+        BrowserTokenTable.findAccess(connection, backend.tenant(), row.target());
+    if (access.isEmpty() || TokenRevocationTable.isRevoked(connection, backend, identity)) {
+      return new Unknown();
+    }
+    Membership paying = row.team().map(backend.membership()::paidBy).orElse(backend.membership());
+    BrowserGrant grant = new BrowserGrant(row.target(), access.get(), row.data());
+    return new Authenticated(
+        PrincipalResolver.limitToChat(backend.with(paying.inBrowserOf(row.endUser(), grant))));
   }
 
   /** Accepts the claims only if they belong to the person who gave the grant. */

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.access;
 
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
@@ -9,13 +10,48 @@ import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.TenantRoles;
 import io.signalbox.runtime.catalog.TenantRules;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Resolves a principal's roles to its current permissions in its tenant. All methods are pure. */
 final class PrincipalResolver {
+  /** The most that the turn of an agent or a crew can need from its caller. */
+  private static final Permissions CHAT =
+      new Permissions(
+          List.of(
+              Stream.of(
+                      "agent:*:message",
+                      "run:start",
+                      "tool:*:call",
+                      "model:*:call",
+                      "memory:*",
+                      Grant.PROVIDER_TOOLS.permission())
+                  .map(it -> new Grant("*", it))
+                  .collect(Collectors.toSet())));
+
   private PrincipalResolver() {}
+
+  /**
+   * Returns a key's holder as its browser token acts, before its roles are resolved. An
+   * administrator counts as a member, so that no policy or grant for administrators applies.
+   */
+  static Principal limitToChat(Principal backend) {
+    return new Principal(
+        backend.tenant(),
+        backend.id(),
+        backend.roles().stream()
+            .filter(it -> !it.equals(Role.OPERATOR))
+            .map(it -> it.equals(Role.ADMIN) ? Role.MEMBER : it)
+            .collect(Collectors.toSet()),
+        false,
+        Optional.of(backend.granted().map(CHAT::intersect).orElse(CHAT)),
+        Optional.empty(),
+        Optional.empty(),
+        backend.membership());
+  }
 
   /**
    * Returns the principal with all its roles and permissions, still limited by the scopes of its

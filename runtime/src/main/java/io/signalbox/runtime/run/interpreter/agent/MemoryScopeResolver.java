@@ -34,11 +34,16 @@ public final class MemoryScopeResolver {
 
   /**
    * Resolves a scope. A bare kind stands for the run's own scope of that kind. While teams are
-   * separated, a run reaches only its owner's copy of a shared scope and its owner's sessions.
+   * separated, a run reaches only its owner's copy of a shared scope and its owner's sessions. In a
+   * run that a browser token began, a shared scope means the end user's own, so that no end user's
+   * words reach another.
    */
   private static String resolve(
       TenantRules rules, RunStartInfo startInfo, Optional<SessionId> session, String scope) {
     String name = expand(startInfo, session, scope);
+    if (startInfo.starter().browser() && MemoryScope.isShared(name)) {
+      return MemoryScope.personalScopeOf(person(startInfo));
+    }
     if (rules.separatesTeams() && MemoryScope.isShared(name)) {
       return MemoryScope.copyOf(name, MemoryScope.keeperOf(startInfo.owner()));
     }
