@@ -161,6 +161,8 @@ unrelated:
     /v1/providers/{name}/test: POST
   They manage the controls themselves:
     /v1/keys: GET POST
+    /v1/agents/{name}/tokens: POST
+    /v1/crews/{name}/tokens: POST
     /v1/keys/{id}: DELETE
     /v1/keys/{id}/rotate: POST
     /v1/me/keys: GET POST

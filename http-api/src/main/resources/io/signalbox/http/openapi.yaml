@@ -1900,6 +1900,17 @@ paths:
       responses:
         "200": {description: The differences., content: {application/json: {schema: {$ref: "#/components/schemas/AgentDiff"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/agents/{name}/tokens:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    post:
+      operationId: createAgentToken
+      summary: Create a browser token for an agent
+      description: Exchanges an API key for a token with which one end user's page chats with this agent.
+      tags: [agents]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/BrowserTokenRequest"}}}}
+      responses:
+        "201": {description: The token., content: {application/json: {schema: {$ref: "#/components/schemas/BrowserToken"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/rollback:
     parameters: [{$ref: "#/components/parameters/Name"}]
     post:
@@ -2599,6 +2610,17 @@ paths:
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
         "200": {description: A page of crews., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Crew"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/crews/{name}/tokens:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    post:
+      operationId: createCrewToken
+      summary: Create a browser token for a crew
+      description: Exchanges an API key for a token with which one end user's page chats with this crew.
+      tags: [crews]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/BrowserTokenRequest"}}}}
+      responses:
+        "201": {description: The token., content: {application/json: {schema: {$ref: "#/components/schemas/BrowserToken"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/crews/{name}:
     parameters: [{$ref: "#/components/parameters/Name"}]
@@ -6347,6 +6369,17 @@ components:
         maxTurns: {type: integer}
         stopLoops: {type: boolean}
         browser: {$ref: "#/components/schemas/BrowserAccess"}
+    BrowserTokenRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        onBehalfOf: {$ref: "#/components/schemas/EndUser"}
+        expiresIn: {type: integer, minimum: 1, maximum: 86400, description: The lifetime in seconds. It is 900 if absent.}
+        data: {type: object, description: "The `data` of every message that is sent with the token. The page can neither read nor change it."}
+    BrowserToken:
+      type: object
+      required: [token, expiresAt]
+      properties: {token: {type: string}, expiresAt: {type: string, format: date-time}}
     BrowserAccess:
       type: object
       description: The rules for requests with a browser token.

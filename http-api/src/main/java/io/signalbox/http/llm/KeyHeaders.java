@@ -30,7 +30,7 @@ public final class KeyHeaders {
   private static final Pattern BEARER = Pattern.compile("(?i)^bearer\\s+");
 
   /** The start of the keys, sessions and tokens that a gateway issues. */
-  private static final Pattern ISSUED_HERE = Pattern.compile("(?:^|\\s)sb[aks]_");
+  private static final Pattern ISSUED_HERE = Pattern.compile("(?:^|\\s)sb[abks]_");
 
   private static final Pattern VALUE = Pattern.compile("[\\x20-\\x7e]{1,8192}");
 

@@ -85,7 +85,7 @@ public final class SecretDetector {
           format("age-key", "AGE-SECRET-KEY-1[0-9QPZRY9X8GF2TVDW0S3JN54KHCE6MUA7L]{58}"),
           format(
               "signalbox-key",
-              "sb[ks]_[A-Za-z0-9_-]{43}|sb[acr]_[0-9a-f]{66,1000}|sbx?_[A-Za-z0-9]{6,}_[A-Za-z0-9]{20,}"));
+              "sb[ks]_[A-Za-z0-9_-]{43}|sb[acr]_[0-9a-f]{66,1000}|sbb_[0-9a-f]{64}|sbx?_[A-Za-z0-9]{6,}_[A-Za-z0-9]{20,}"));
 
   /** Every format is at least eight characters without a space, and is not an ordinary word. */
   private static final Pattern TOKEN =
