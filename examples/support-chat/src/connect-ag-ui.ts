@@ -1,0 +1,17 @@
+import { HttpAgent } from "@ag-ui/client";
+
+export function connect(url: string, id: string, headers: () => Promise<Record<string, string>>) {
+  const send = async (path: string, init?: RequestInit) =>
+    fetch(url + path, { ...init, headers: { ...init?.headers, ...(await headers()) } });
+  const agent = new HttpAgent({ url: "/ag-ui", threadId: id, fetch: send });
+  void (async function follow(after: string) {
+    // The gateway holds this request until the conversation has changed.
+    const next = !agent.isRunning && (await send(`/ag-ui/${id}?after=${after}`).then((it) => it.json()).catch(() => {}));
+    if (!next?.messages || agent.isRunning) return void setTimeout(follow, 1000, after);
+    agent.pendingInterrupts = next.interrupts;
+    agent.setMessages(next.messages);
+    if (next.resume) await agent.runAgent().catch(console.warn);
+    setTimeout(follow, 100, next.cursor);
+  })("");
+  return { agent, post: (path: string) => send(`/sessions/${id}${path}`, { method: "POST" }) };
+}

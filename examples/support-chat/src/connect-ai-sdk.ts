@@ -1,0 +1,17 @@
+import { Chat } from "@ai-sdk/react";
+import { DefaultChatTransport } from "ai";
+
+export function connect(url: string, id: string, headers: () => Promise<Record<string, string>>, options = {}) {
+  const send = async (path: string, method = "GET") => fetch(url + path, { method, headers: await headers() });
+  const chat = new Chat({ id, transport: new DefaultChatTransport({ api: `${url}/chat`, headers }), ...options });
+  const idle = () => chat.status === "ready" || chat.status === "error";
+  void (async function follow(after: string) {
+    // The gateway holds this request until the conversation has changed.
+    const history = idle() && (await send(`/chat/${id}?after=${after}`).then((it) => it.json()).catch(() => null));
+    if (!history?.messages || !idle()) return void setTimeout(follow, 1000, after);
+    chat.messages = history.messages;
+    await (history.resume ? chat.resumeStream() : chat.clearError());
+    setTimeout(follow, 100, history.cursor);
+  })("");
+  return { chat, post: (path: string) => send(`/sessions/${id}${path}`, "POST") };
+}
