@@ -106,14 +106,18 @@ public interface SessionCommand extends Sent {
   }
 
   /**
-   * A run's notice of all the calls that it holds for the message with this key. It replaces
-   * earlier notices, and is sent again when the session repeats a request.
+   * A run's notice of all the calls that it holds for the message with this key. It replaces the
+   * earlier notices of that run, and is sent again when the session repeats a request.
    *
+   * @param withdrawn the {@link SessionWait#subject subjects} of the calls that were withdrawn
    * @param version grows with the run's journal, so that the session can ignore an older notice
    */
-  record Waiting(String key, List<SessionWait> waits, long version) implements SessionCommand {
+  record Waiting(
+      String key, String run, List<SessionWait> waits, List<String> withdrawn, long version)
+      implements SessionCommand {
     public Waiting {
       waits = List.copyOf(waits);
+      withdrawn = List.copyOf(withdrawn);
     }
   }
 

@@ -221,14 +221,23 @@ public sealed interface SessionEvent {
    * format 7.
    *
    * @param withdrawn whether the run has withdrawn the call, which will never be made
+   * @param byAgent whether the model of a later turn asked for that, and so tells the user
    */
   record WaitEnded(
       String key,
       String callId,
       String waitId,
       long version,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean withdrawn)
-      implements SessionEvent {}
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean withdrawn,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean byAgent)
+      implements SessionEvent {
+    @JsonCreator
+    public WaitEnded {}
+
+    public WaitEnded(String key, String callId, String waitId, long version, boolean withdrawn) {
+      this(key, callId, waitId, version, withdrawn, false);
+    }
+  }
 
   /**
    * A caller stopped the turn, which ends as soon as none of its calls is executing. Journal format

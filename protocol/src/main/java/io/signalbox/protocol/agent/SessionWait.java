@@ -1,5 +1,7 @@
 package io.signalbox.protocol.agent;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
@@ -14,6 +16,7 @@ import java.util.Optional;
  * @param tool the tool of the held call
  * @param run the id of the run that holds the call and decides about it
  * @param arguments the arguments of the held call, if the end user needs them in order to answer
+ * @param sent whether the call may already have taken effect, so that it cannot be withdrawn
  */
 public record SessionWait(
     String key,
@@ -23,7 +26,35 @@ public record SessionWait(
     @JsonProperty("for") Kind kind,
     Optional<String> approvalId,
     String run,
-    Optional<JsonNode> arguments) {
+    Optional<JsonNode> arguments,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean sent) {
+  private static final int SUBJECT_LENGTH = 17;
+
+  @JsonCreator
+  public SessionWait {}
+
+  /** Creates the wait of a call that was not sent. */
+  public SessionWait(
+      String key,
+      String callId,
+      String waitId,
+      String tool,
+      Kind kind,
+      Optional<String> approvalId,
+      String run,
+      Optional<JsonNode> arguments) {
+    this(key, callId, waitId, tool, kind, approvalId, run, arguments, false);
+  }
+
+  /** Returns the beginning of a wait's id, which all waits of one held call share. */
+  public static String subjectOf(String waitId) {
+    return waitId.substring(0, Math.min(SUBJECT_LENGTH, waitId.length()));
+  }
+
+  /** Identifies the held call, which may wait for one thing after another. */
+  public String subject() {
+    return subjectOf(waitId);
+  }
 
   /** What a call waits for. */
   public enum Kind {
@@ -43,6 +74,6 @@ public record SessionWait(
 
   /** Returns this wait as a wait of the call that led to it. */
   public SessionWait under(String messageKey, String call) {
-    return new SessionWait(messageKey, call, waitId, tool, kind, approvalId, run, arguments);
+    return new SessionWait(messageKey, call, waitId, tool, kind, approvalId, run, arguments, sent);
   }
 }

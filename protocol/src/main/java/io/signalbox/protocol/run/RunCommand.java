@@ -37,6 +37,7 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
   @JsonSubTypes.Type(name = "performed", value = RunCommand.Performed.class),
   @JsonSubTypes.Type(name = "noticed", value = RunCommand.Noticed.class),
   @JsonSubTypes.Type(name = "requestTool", value = RunCommand.RequestTool.class),
+  @JsonSubTypes.Type(name = "withdraw", value = RunCommand.Withdraw.class),
   @JsonSubTypes.Type(name = "wake", value = RunCommand.Wake.class),
   @JsonSubTypes.Type(name = "shares", value = RunCommand.Shares.class),
   @JsonSubTypes.Type(name = "goOn", value = RunCommand.GoOn.class),
@@ -226,6 +227,12 @@ public interface RunCommand extends Sent {
       shown = shown.map(List::copyOf);
     }
   }
+
+  /**
+   * A session asks its run to withdraw a held call. The run answers with a notice of the waits, and
+   * repeating the command is harmless.
+   */
+  record Withdraw(String waitId, String by) implements RunCommand {}
 
   /**
    * Switches the run to another version of its workflow. If the history is incompatible, the reply

@@ -622,10 +622,23 @@ public sealed interface RunEvent {
    * The call's outcome is now known.
    *
    * @param settledBy {@code answer}, {@code model} for a model response, {@code probe} or {@code
-   *     person}; {@code local-calls} if only the decisions on a reply's local calls have changed
+   *     person}; {@code local-calls} if only the decisions on a reply's local calls have changed;
+   *     or {@link #WITHDRAWAL}
+   * @param by the principal that withdrew the call
    */
-  record CallSettled(long id, String task, String key, Outcome outcome, String settledBy)
-      implements RunEvent {}
+  record CallSettled(
+      long id, String task, String key, Outcome outcome, String settledBy, Optional<String> by)
+      implements RunEvent {
+    /** Settles a held call that its session has withdrawn. Journal format 7. */
+    public static final String WITHDRAWAL = "withdrawal";
+
+    @JsonCreator
+    public CallSettled {}
+
+    public CallSettled(long id, String task, String key, Outcome outcome, String settledBy) {
+      this(id, task, key, outcome, settledBy, Optional.empty());
+    }
+  }
 
   /** The findings and actions of the guardrails for a call or message. */
   record CallGuarded(long id, String task, String key, GuardrailReport guarded)

@@ -2,6 +2,7 @@ package io.signalbox.runtime.activity;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.view.ViewQuery.HistoryEvent;
 import io.signalbox.runtime.thread.ReportedResult;
 import java.util.Set;
@@ -28,7 +29,12 @@ final class ActionOutcomes {
           action.put(OUTCOME, "inProgress");
       case "run.started" -> action.put("kind", "childRun").set("child", data.path("run"));
       case "tool.returned", "run.returned" -> succeed(action, data.path(OUTCOME));
-      case "tool.failed", "run.failed" -> fail(action, data.path(OUTCOME));
+      case "tool.failed", "run.failed" -> {
+        if (data.path("settledBy").asText().equals(RunEvent.CallSettled.WITHDRAWAL)) {
+          abandon(action);
+        }
+        fail(action, data.path(OUTCOME));
+      }
       case "tool.unknown", "run.unknown" -> action.put(OUTCOME, "unknown");
       case "task.cancelled", "task.faulted" -> abandon(action);
       default -> {}

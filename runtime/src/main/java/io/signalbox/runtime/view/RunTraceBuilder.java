@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Builds the span tree of a run: the run, its tasks, their calls, and the tools that an agent's
@@ -165,6 +166,11 @@ final class RunTraceBuilder {
       case RunEvent.CallDispatched it -> onCallDispatched(it, at);
       case RunEvent.CallUnknown it -> callSpan(it.key()).status("unknown");
       case RunEvent.CallProbed it -> increment(callSpan(it.key()), "probes");
+      case RunEvent.CallSettled it when it.settledBy().equals(RunEvent.CallSettled.WITHDRAWAL) -> {
+        Optional.ofNullable(approvals.get(it.key())).ifPresent(span -> span.end(at, "withdrawn"));
+
+        executionSpan(it.id()).end(at, "cancelled");
+      }
       case RunEvent.CallSettled it ->
           onCallSettled(calls.getOrDefault(it.key(), executionSpan(it.id())), it, at);
       case RunEvent.CallGuarded it ->

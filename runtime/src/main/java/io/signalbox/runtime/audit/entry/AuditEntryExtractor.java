@@ -152,7 +152,16 @@ public final class AuditEntryExtractor {
     String tool = event.path("tool").asText();
     return switch (name) {
       case "callSettled" ->
-          Optional.of(at.entry(actor, "call.fail", event.path("key").asText(), "failed", rule));
+          event.has("by")
+              ? Optional.of(
+                  at.entry(
+                      event.path("by").asText(),
+                      "call.withdraw",
+                      event.path("key").asText(),
+                      "done",
+                      rule))
+              : Optional.of(
+                  at.entry(actor, "call.fail", event.path("key").asText(), "failed", rule));
       case "toolRequested" -> Optional.of(at.entry(actor, "tool.allow", tool, "done", rule));
       case "toolRefused" -> Optional.of(at.entry(actor, "tool.call", tool, "refused", rule));
       case "approvalDecided" -> {

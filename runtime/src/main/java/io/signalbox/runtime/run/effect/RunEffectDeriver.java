@@ -42,7 +42,8 @@ public final class RunEffectDeriver {
   public static List<RunEffect> of(
       RunId run, TenantRules rules, List<RunEvent> events, RunState before, RunState after) {
     TenantRules own = ReplayRules.of(rules, after.replay());
-    List<RunEffect> effects = new ArrayList<>();
+    List<RunEffect> effects =
+        new ArrayList<>(WaitNotices.changed(run, events, before, after).toList());
     for (RunEvent event : events) {
       of(run, own, event, before, after)
           .flatMap(it -> ReplayEffects.confine(after, it))
@@ -70,7 +71,11 @@ public final class RunEffectDeriver {
       case TaskState.Emitting work ->
           Stream.of(new RunEffect.Publish(key(run, execution), work.event()));
       case TaskState.Calling work when work.kind() == CallKind.AGENT ->
-          AgentMessageBuilder.messageEffect(run, rules, state, execution.id());
+          Stream.concat(
+              AgentMessageBuilder.messageEffect(run, rules, state, execution.id()),
+              WaitNotices.of(run, state, execution.id())
+                  .filter(_ -> !execution.children().isEmpty())
+                  .stream());
       case TaskState.Calling work when work.kind() == CallKind.WORKFLOW ->
           Stream.of(ChildRunEffects.pending(run, state, execution, work));
       case TaskState.Leaving work -> Stream.of(ChildRunEffects.cancel(run, work.key(), work.run()));

@@ -136,6 +136,9 @@ final class EffectDispatcher {
                     unjournalled.markSent(send.perform().key());
                     dependencies.callDispatcher().tell(send.perform());
                   });
+      // The session repeats its request, and gets the notice once every node can read it.
+      case RunEffect.SendToSession(SessionId _, SessionCommand.Waiting _)
+          when !LiveExchanges.of(context.getSystem()).allNodesHoldChats() -> {}
       case RunEffect.SendToSession send ->
           sharding.entityRefFor(SessionCommand.KEY, send.session().text()).tell(send.command());
       case RunEffect.Publish publish -> publish(publish, effect);

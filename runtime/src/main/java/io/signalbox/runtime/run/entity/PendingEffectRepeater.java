@@ -5,9 +5,12 @@ import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.catalog.TenantRulesCache;
 import io.signalbox.runtime.run.effect.RunEffectDeriver;
+import io.signalbox.runtime.run.effect.WaitNotices;
+import io.signalbox.runtime.run.interpreter.call.CallFinder;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.RunWaits;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
@@ -66,10 +69,18 @@ final class PendingEffectRepeater {
 
   /**
    * Answers an agent at once, without an event batch, if its tool call is already settled or the
-   * run has abandoned its turn.
+   * run has abandoned its turn. A repeated request also gets the current notice of waits.
    */
   void repeatAnswer(RunCommand.RequestTool request, TenantRulesCache rules, RunState state) {
     RunEffectDeriver.abandonOrphan(state, request.session(), request.agentKey())
+        .ifPresent(dispatcher::execute);
+    CallFinder.find(state, request.agentKey())
+        .filter(
+            message ->
+                message.children().stream()
+                    .flatMap(it -> state.get(it).asked().stream())
+                    .anyMatch(it -> it.callId().equals(request.callId())))
+        .flatMap(it -> WaitNotices.of(run, state, it.id()))
         .ifPresent(dispatcher::execute);
     state.live().values().stream()
         .filter(
@@ -86,6 +97,13 @@ final class PendingEffectRepeater {
                 RunEffectDeriver.answerAgent(
                     run, rules.current(run.tenant()), execution.id(), state)
                     .stream())
+        .forEach(dispatcher::execute);
+  }
+
+  /** Tells the sessions again what waits, because one of them may have missed the end of a wait. */
+  void repeatNotices(String waitId, RunState state) {
+    RunWaits.find(run, state, waitId).stream()
+        .flatMap(it -> WaitNotices.above(run, state, it))
         .forEach(dispatcher::execute);
   }
 

@@ -123,6 +123,10 @@ final class RunCommandRouter {
         effectRepeater.repeatAnswer(request, dependencies.tenantRules(), state);
         yield submit(persisted, toInput(request));
       }
+      case RunCommand.Withdraw request -> {
+        effectRepeater.repeatNotices(request.waitId(), state);
+        yield submit(persisted, new RunInput.Withdrawn(request.waitId(), request.by()));
+      }
       case InternalRunCommand.ChildFound found -> submit(persisted, toInput(found));
       case InternalRunCommand.ChildStopped stopped -> submit(persisted, toInput(stopped));
       case InternalRunCommand.TimerDue _ -> {

@@ -113,7 +113,8 @@ final class RunResponder {
           viewReply(state);
       case RunInput.ToolRequested _, RunInput.Tick _, RunInput.Recovered _ -> viewReply(state);
       case RunInput.JobRequested _ -> viewReply(state);
-      case RunInput.Forked _, RunInput.GuardrailFindings _ -> viewReply(state);
+      case RunInput.Forked _, RunInput.GuardrailFindings _, RunInput.Withdrawn _ ->
+          viewReply(state);
       case RunInput.ChildFound _,
           RunInput.ChildStopped _,
           RunInput.MemoryExceeded _,

@@ -20,6 +20,7 @@ import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.interpreter.hold.ApprovalHandler;
 import io.signalbox.runtime.run.interpreter.hold.ApprovalVoteHandler;
+import io.signalbox.runtime.run.interpreter.hold.CallWithdrawer;
 import io.signalbox.runtime.run.interpreter.hold.GuardrailHoldHandler;
 import io.signalbox.runtime.run.interpreter.hold.HeldCallHandler;
 import io.signalbox.runtime.run.interpreter.task.CatchClauseEvaluator;
@@ -52,6 +53,7 @@ record RunInputRouter(
     AgentToolCallHandler agentToolCalls,
     JobHandler jobs,
     GuardrailHoldHandler guards,
+    CallWithdrawer withdrawals,
     ApprovalVoteHandler voting,
     CallOutcomeHandler outcomes,
     TimerHandler timers,
@@ -184,6 +186,7 @@ record RunInputRouter(
         agentToolCalls,
         jobs,
         guards,
+        new CallWithdrawer(context),
         voting,
         outcomes,
         timers,
@@ -225,6 +228,7 @@ record RunInputRouter(
       }
       case RunInput.Performed it -> outcomes.onOutcome(it);
       case RunInput.GuardrailFindings it -> guards.onFindings(it);
+      case RunInput.Withdrawn it -> withdrawals.onWithdrawal(it);
       case RunInput.ChildFound it -> children.onWorkflowFound(it);
       case RunInput.ChildStopped it -> children.onChildGone(it);
       case RunInput.RowsLost it -> controls.suspendAfterLoss(it);

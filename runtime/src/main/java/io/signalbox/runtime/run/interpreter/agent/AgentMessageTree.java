@@ -6,6 +6,7 @@ import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.state.MessageHop;
 import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.ArrayDeque;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
 public final class AgentMessageTree {
 
   /** Marks the call id of a one-way message to one receiver. The sender does not wait for it. */
-  public static final String RECEIVER_SEPARATOR = ">";
+  public static final String RECEIVER_SEPARATOR = RunWaits.RECEIVER_SEPARATOR;
 
   private AgentMessageTree() {}
 
@@ -52,7 +53,7 @@ public final class AgentMessageTree {
   }
 
   public static boolean isOneWay(TaskExecution execution) {
-    return execution.asked().filter(it -> it.callId().contains(RECEIVER_SEPARATOR)).isPresent();
+    return RunWaits.isDetached(execution);
   }
 
   /** Returns the receiver of a message that is not answered yet. */

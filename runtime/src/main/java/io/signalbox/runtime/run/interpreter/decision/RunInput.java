@@ -87,6 +87,9 @@ public sealed interface RunInput {
     }
   }
 
+  /** A session asks to withdraw a held call. */
+  record Withdrawn(String waitId, String by) implements RunInput {}
+
   /** An approver claims, releases or delegates an approval. */
   record Handled(
       String approvalId,

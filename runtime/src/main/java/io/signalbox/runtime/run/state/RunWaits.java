@@ -1,0 +1,124 @@
+package io.signalbox.runtime.run.state;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.Sha256;
+import io.signalbox.protocol.agent.SessionWait;
+import io.signalbox.protocol.agent.SessionWait.Kind;
+import io.signalbox.protocol.blob.BlobExternalizer;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Describes the held calls of a run's agents as the waits of their sessions. A wait's id follows
+ * from the run's state, so every notice of it names the same one. All methods are pure.
+ */
+public final class RunWaits {
+  /** Marks the call id of a one-way message to one receiver. */
+  public static final String RECEIVER_SEPARATOR = ">";
+
+  private RunWaits() {}
+
+  /** Returns the execution of the call that has or had this wait. */
+  public static Optional<TaskExecution> find(RunId run, RunState state, String waitId) {
+    String subject = SessionWait.subjectOf(waitId);
+    return state.live().values().stream()
+        .filter(it -> it.asked().isPresent() && subject(run, it).equals(subject))
+        .findFirst();
+  }
+
+  /** Returns the execution's own wait, if it is an agent's call that is held. */
+  public static Optional<SessionWait> of(RunId run, TaskExecution execution) {
+    if (execution.asked().isEmpty()) {
+      return Optional.empty();
+    }
+    if (execution.work() instanceof TaskState.Approving(ApprovalView approval)
+        && approval.status().equals("open")) {
+      String stage = approval.requestedAt().toString();
+      return Optional.of(describe(run, execution, Kind.APPROVAL, stage, wasSent(approval)));
+    }
+    if (execution.work() instanceof TaskState.Held held) {
+      return kind(held)
+          .map(it -> describe(run, execution, it, "" + held.attempt(), held.doubts() > 0));
+    }
+    return execution.work() instanceof TaskState.Calling call
+            && call.stage() == TaskState.Stage.ASKING
+        ? Optional.of(describe(run, execution, Kind.OTHER, "unknown " + call.attempt(), true))
+        : Optional.empty();
+  }
+
+  /** Returns the waits of a call, and of all calls for which it waits. */
+  public static Stream<SessionWait> within(RunId run, RunState state, TaskExecution call) {
+    return awaited(state, call).flatMap(it -> of(run, it).stream());
+  }
+
+  /** Returns the {@link SessionWait#subject subjects} of the withdrawn ones among these calls. */
+  public static Stream<String> withdrawn(RunId run, RunState state, TaskExecution call) {
+    return awaited(state, call)
+        .filter(
+            it ->
+                it.work() instanceof TaskState.Returned(Outcome.Failed failed)
+                    && failed.errorCode() == ErrorCode.CALL_WITHDRAWN)
+        .map(it -> subject(run, it));
+  }
+
+  /** Returns whether the sender of this call does not wait for it, as for a one-way message. */
+  public static boolean isDetached(TaskExecution call) {
+    return call.asked().filter(it -> it.callId().contains(RECEIVER_SEPARATOR)).isPresent();
+  }
+
+  private static Stream<TaskExecution> awaited(RunState state, TaskExecution call) {
+    return Stream.concat(
+        Stream.of(call),
+        call.children().stream()
+            .map(state::get)
+            .filter(it -> !isDetached(it))
+            .flatMap(it -> awaited(state, it)));
+  }
+
+  /** A call that only pauses between two attempts is still executing. */
+  private static Optional<Kind> kind(TaskState.Held held) {
+    return switch (RunEvent.CallHeld.kind(held.rule(), held.until())) {
+      case "timer" -> Optional.empty();
+      case "confirmation" -> Optional.of(Kind.CONFIRMATION);
+      case "client" -> Optional.of(Kind.CLIENT);
+      default -> Optional.of(Kind.OTHER);
+    };
+  }
+
+  /** Only a guardrail's approval has no terms. If its details are in a blob, assume the worst. */
+  private static boolean wasSent(ApprovalView approval) {
+    return approval.terms().isEmpty()
+        && (!BlobExternalizer.findReferences(approval.details()).isEmpty()
+            || GuardrailHold.find(approval)
+                .filter(it -> it.result().isPresent() || it.doubted().isPresent())
+                .isPresent());
+  }
+
+  private static SessionWait describe(
+      RunId run, TaskExecution execution, Kind kind, String stage, boolean sent) {
+    TaskExecution.ToolCallOrigin asked = execution.asked().orElseThrow();
+    String subject = subject(run, execution);
+    return new SessionWait(
+        run.id() + "-" + execution.parent(),
+        asked.callId(),
+        subject + Sha256.hexOfLines(subject, kind.name(), stage).substring(0, 8),
+        asked.tool(),
+        kind,
+        execution.work() instanceof TaskState.Approving it
+            ? Optional.of(it.approval().id())
+            : Optional.empty(),
+        run.id(),
+        execution.work() instanceof TaskState.Held it && kind != Kind.OTHER
+            ? Optional.of(it.arguments())
+            : Optional.empty(),
+        sent);
+  }
+
+  private static String subject(RunId run, TaskExecution execution) {
+    return SessionWait.subjectOf("w" + Sha256.hexOfLines(run.text(), "" + execution.id()));
+  }
+}
