@@ -196,6 +196,10 @@ public record ApiCall(
         bare, endpoint, path, principal, ByteString.emptyByteString(), Optional.empty());
   }
 
+  public ApiCall withoutIdempotencySeed() {
+    return new ApiCall(request, endpoint, path, principal, body, Optional.empty());
+  }
+
   public ApiCall withIdempotencySeed(String value) {
     return new ApiCall(request, endpoint, path, principal, body, Optional.of(value));
   }

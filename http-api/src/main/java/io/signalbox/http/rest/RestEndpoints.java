@@ -1,6 +1,8 @@
 package io.signalbox.http.rest;
 
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
+import io.signalbox.http.chat.ChatSessions;
+import io.signalbox.http.chat.SessionFeed;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.crew.CrewRoutes;
 import io.signalbox.http.llm.ModelRunAuthorizer;
@@ -45,7 +47,6 @@ import io.signalbox.http.rest.run.RunMigrationRoutes;
 import io.signalbox.http.rest.run.RunRoutes;
 import io.signalbox.http.rest.run.SavedSearchRoutes;
 import io.signalbox.http.rest.support.FeedFollower;
-import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.rest.support.RequestTimeouts;
 import io.signalbox.http.rest.usage.ThreadRoutes;
 import io.signalbox.http.rest.usage.UsageRoutes;
@@ -147,6 +148,12 @@ public record RestEndpoints(
     AgentSessionClient sessions = new AgentSessionClient(system, timeouts.askTimeout());
 
     RunHistoryStream stream = new RunHistoryStream(system, modules, modelContent, timeouts);
+    ChatSessions chats =
+        new ChatSessions(
+            new SessionFeed.Sources(modules, sessions, sharedServices.journals()),
+            starter,
+            streamLimiter,
+            timeouts.callWait());
     FeedFollower follower = new FeedFollower(system, streamLimiter, timeouts);
     return Stream.of(
             new CurrentCallerRoutes(modules).endpoints(),
@@ -177,14 +184,13 @@ public record RestEndpoints(
             new ScheduleRoutes(modules).endpoints(),
             new ToolRoutes(modules, taskRunner).endpoints(),
             new AgentRoutes(
-                    modules, sessions, new SessionLocator(sharedServices.journals()), taskRunner)
-                .endpoints(),
-            new AgentSessionRoutes(
                     modules,
-                    new NamedResourceHandler(modules, "agent"),
                     sessions,
-                    sharedServices.journals(),
-                    follower)
+                    new SessionLocator(sharedServices.journals()),
+                    taskRunner,
+                    chats)
+                .endpoints(),
+            new AgentSessionRoutes(modules, sessions, sharedServices.journals(), follower)
                 .endpoints(),
             new CrewRoutes(modules).endpoints(),
             new OwnerRoutes(modules).endpoints(),

@@ -137,6 +137,12 @@ public final class RunStarter {
         : startWithoutLimiter(call, startRequest, maxWait);
   }
 
+  /** Waits until a run has settled, and counts the caller's connection as long-lived. */
+  public CompletionStage<RunView> awaitSettled(RunId run, Duration maxWait) {
+    return streamLimiter.withConnection(
+        run.tenant(), () -> modules.runs().awaitSettled(run, maxWait));
+  }
+
   /** Starts a run for a caller that already counts its connection as long-lived. */
   public CompletionStage<RunView> startWithoutLimiter(
       ApiCall call, StartRequest startRequest, Optional<Duration> maxWait) {

@@ -39,8 +39,21 @@ public final class SingleTaskRunner {
    */
   public CompletionStage<ApiResponse> run(
       ApiCall call, String workflow, JsonNode input, Function<RunView, ApiResponse> onCompleted) {
-    return starter
-        .start(call, RunStarter.StartRequest.builtin(workflow, input), Optional.of(timeout))
+    return respond(
+        call,
+        starter.start(call, RunStarter.StartRequest.builtin(workflow, input), Optional.of(timeout)),
+        onCompleted);
+  }
+
+  /** Waits for a run that has been started, and responds as {@link #run} does. */
+  public CompletionStage<ApiResponse> await(
+      ApiCall call, RunId run, Function<RunView, ApiResponse> onCompleted) {
+    return respond(call, starter.awaitSettled(run, timeout), onCompleted);
+  }
+
+  private CompletionStage<ApiResponse> respond(
+      ApiCall call, CompletionStage<RunView> settled, Function<RunView, ApiResponse> onCompleted) {
+    return settled
         .thenCompose(run -> modules.runs().loadBlobs(new RunId(call.tenant(), run.id()), run))
         .thenApply(
             run ->

@@ -1,15 +1,19 @@
 package io.signalbox.http.rest.agent;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.chat.ChatMessage;
+import io.signalbox.http.chat.ChatSessions;
+import io.signalbox.http.chat.EndUserView;
+import io.signalbox.http.chat.HeldReplyFilter;
+import io.signalbox.http.chat.SessionFeed;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
-import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.AgentSessionClient;
+import io.signalbox.http.runs.ChatTarget;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.SessionLocator;
 import io.signalbox.http.runs.SingleTaskRunner;
@@ -17,7 +21,6 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.AgentReplyText;
-import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -26,6 +29,7 @@ import io.signalbox.protocol.view.ViewQuery;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * The routes that inspect an agent's sessions and send them messages. {@link AgentKind} stores the
@@ -35,19 +39,23 @@ public record AgentRoutes(
     ModuleClients modules,
     AgentSessionClient sessions,
     SessionLocator locator,
-    SingleTaskRunner taskRunner) {
+    SingleTaskRunner taskRunner,
+    ChatSessions chats) {
   public List<HttpEndpoint> endpoints() {
-    return List.of(
-        HttpEndpoint.get("/v1/agents/{name}/sessions", this::listSessions).ownWithoutPermission(),
-        HttpEndpoint.get(
-                "/v1/agents/{name}/sessions/{session}", HttpEndpoint.blocking(this::getSession))
-            .ownWithoutPermission(),
-        HttpEndpoint.post("/v1/agents/{name}/sessions/{session}/messages", this::sendMessage)
-            .requiresPermission("agent:{name}:message"));
+    return ChatTarget.forAgentsAndCrews(
+        List.of(
+            HttpEndpoint.get("/v1/agents/{name}/sessions", this::listSessions)
+                .ownWithoutPermission(),
+            HttpEndpoint.get(
+                    "/v1/agents/{name}/sessions/{session}", HttpEndpoint.blocking(this::getSession))
+                .ownWithoutPermission(),
+            HttpEndpoint.post("/v1/agents/{name}/sessions/{session}/messages", this::sendMessage)
+                .requiresPermission("agent:{name}:message")
+                .forBrowsers()));
   }
 
   private CompletionStage<ApiResponse> listSessions(ApiCall call) {
-    String agent = ResourceNames.validOrNotFound("agent", call.path("name"));
+    String agent = ChatTarget.of(call).agent();
     Optional<Owner> owner = SessionLocator.findNamedOwner(call);
     boolean withReplays =
         QueryParameters.choice(call, "replays", List.of("true", "false"))
@@ -71,7 +79,7 @@ public record AgentRoutes(
   }
 
   private ApiResponse getSession(ApiCall call) {
-    String agent = ResourceNames.validOrNotFound("agent", call.path("name"));
+    String agent = ChatTarget.of(call).agent();
     String session = ResourceNames.validOrNotFound("session", call.path("session"));
     SessionView view =
         Blocking.await(sessions.get(locator.require(call, agent, session, AccessLevel.READ)));
@@ -90,32 +98,53 @@ public record AgentRoutes(
           "A message goes to the caller's own session, so it takes neither owner nor onBehalfOf in its query. Name an end user with onBehalfOf in the body.");
     }
     ApiCall call = fields.text("onBehalfOf").map(request::forEndUser).orElse(request);
-    String agent = ResourceNames.validOrNotFound("agent", call.path("name"));
+    ChatTarget target = ChatTarget.of(call);
     String session = ResourceNames.requireValid("session", call.path("session"));
-    Optional<JsonNode> data = fields.any("data");
-    Optional<JsonNode> attachments = fields.any(Attachment.FIELD);
-    attachments
-        .flatMap(Attachment::findMessageError)
-        .ifPresent(it -> fields.addError(Attachment.FIELD, it));
-    List<Attachment> files = attachments.map(Attachment::listOf).orElse(List.of());
-    String content =
-        files.isEmpty() && data.filter(it -> !it.isEmpty()).isEmpty()
-            ? fields.requiredText("content")
-            : fields.text("content").orElse("");
-    fields.validate();
-    ObjectNode input = Json.object().put("agent", agent).put("message", content);
-    input.put("session", session);
-    input.set("data", data.orElseGet(Json::object));
-    attachments.ifPresent(it -> input.set(Attachment.FIELD, it));
-    return new NamedResourceHandler(modules, "agent")
-        .find(call, agent)
-        .thenCompose(
-            _ -> taskRunner.run(call, "ask-agent", input, run -> replyResponse(run, session)));
+    boolean isAsync =
+        QueryParameters.choice(call, "async", List.of("true", "false")).equals(Optional.of("true"));
+    ChatMessage message = ChatMessage.parse(fields);
+    if (isAsync) {
+      return Blocking.runOnVirtualThread(
+          () -> {
+            SessionFeed.TurnStart turn = chats.open(call, session).send(message);
+            return ApiResponse.accepted(
+                Json.object()
+                    .put("session", session)
+                    .put("key", turn.key())
+                    .put("cursor", turn.cursor()));
+          });
+    }
+    Function<RunView, ApiResponse> onReply = run -> replyResponse(run, session);
+    CompletionStage<ApiResponse> response =
+        message.messageId().isPresent()
+            ? Blocking.runOnVirtualThread(() -> chats.open(call, session).start(message))
+                .thenCompose(run -> taskRunner.await(call, run, onReply))
+            : target
+                .find(modules, call)
+                .thenCompose(
+                    _ ->
+                        taskRunner.run(
+                            call,
+                            "ask-agent",
+                            message.toInput(call, target.agent(), session, modules),
+                            onReply));
+    return call.browser().isPresent()
+        ? response.thenApply(it -> forEndUser(it, session))
+        : response;
   }
 
   private static ApiResponse replyResponse(RunView run, String session) {
     ObjectNode body = Json.object();
     body.set("reply", AgentReplyText.joined(run.output().orElseGet(Json::object)));
     return ApiResponse.ok(body.put("session", session).put("run", run.id()));
+  }
+
+  private static ApiResponse forEndUser(ApiResponse response, String session) {
+    ObjectNode body = Json.object().put("session", session);
+    return response
+        .objectBody()
+        .map(it -> it.get("reply"))
+        .map(it -> ApiResponse.ok(body.set("reply", EndUserView.reply(it))))
+        .orElseGet(() -> ApiResponse.accepted(body.put("status", "waiting")));
   }
 }

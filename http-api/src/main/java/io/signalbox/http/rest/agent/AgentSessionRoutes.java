@@ -1,6 +1,9 @@
 package io.signalbox.http.rest.agent;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.chat.FeedEventJson;
+import io.signalbox.http.chat.HeldReplyFilter;
+import io.signalbox.http.chat.SessionFeed;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -9,8 +12,8 @@ import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.support.FeedFollower;
-import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.AgentSessionClient;
+import io.signalbox.http.runs.ChatTarget;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.SessionLocator;
 import io.signalbox.protocol.Json;
@@ -30,7 +33,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -41,7 +43,6 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 public record AgentSessionRoutes(
     ModuleClients modules,
-    NamedResourceHandler agents,
     AgentSessionClient sessions,
     SessionJournalReader journals,
     FeedFollower follower) {
@@ -57,8 +58,17 @@ public record AgentSessionRoutes(
   private static final int MAX_EDIT_LENGTH = 30_000;
 
   public List<HttpEndpoint> endpoints() {
+    List<HttpEndpoint> feeds =
+        ChatTarget.forAgentsAndCrews(
+            List.of(
+                HttpEndpoint.get(SESSION_PATH + "/events", this::follow)
+                    .ownWithoutPermission()
+                    .forBrowsers()));
+    return Stream.concat(feeds.stream(), agentEndpoints().stream()).toList();
+  }
+
+  private List<HttpEndpoint> agentEndpoints() {
     return List.of(
-        HttpEndpoint.get(SESSION_PATH + "/events", this::follow).ownWithoutPermission(),
         HttpEndpoint.get(SESSION_PATH + "/export", HttpEndpoint.blocking(this::export)),
         HttpEndpoint.post(
                 SESSION_PATH + "/fork", HttpEndpoint.blocking(call -> forkOrRewind(call, true)))
@@ -90,7 +100,7 @@ public record AgentSessionRoutes(
     return new SessionLocator(journals)
         .require(
             call,
-            ResourceNames.validOrNotFound("agent", call.path("name")),
+            ChatTarget.of(call).agent(),
             ResourceNames.validOrNotFound("session", call.path("session")),
             needed);
   }
@@ -100,51 +110,31 @@ public record AgentSessionRoutes(
    * message.
    */
   private CompletionStage<SessionId> requireAgent(ApiCall call, AccessLevel needed) {
-    String agent = ResourceNames.validOrNotFound("agent", call.path("name"));
-    if (call.isLimitedToOwn()
-        && !call.caller().rights().allowsInAnyNamespace("agent:" + agent + ":message")) {
-      throw ProblemException.notPermitted("agent:read");
-    }
-    return agents
-        .find(call, agent)
+    return requireTarget(call)
         .thenCompose(_ -> Blocking.runOnVirtualThread(() -> sessionId(call, needed)));
   }
 
-  /**
-   * Another caller can take the name of an empty session, so it is looked up until it has an owner.
-   */
-  private CompletionStage<ApiResponse> follow(ApiCall call) {
-    AtomicReference<Optional<SessionId>> begun = new AtomicReference<>(Optional.empty());
-    return requireAgent(call, AccessLevel.READ)
-        .thenCompose(
-            _ ->
-                follower.respond(
-                    call,
-                    cursor -> {
-                      if (begun.get().isEmpty()) {
-                        SessionId id = sessionId(call, AccessLevel.READ);
-                        begun.set(
-                            journals.findOwner(id).map(_ -> sessionId(call, AccessLevel.READ)));
-                      }
-                      return begun
-                          .get()
-                          .map(id -> pollEvents(call, id, cursor))
-                          .orElseGet(() -> new AgentSessionEventCursor(cursor).result());
-                    }));
+  private CompletionStage<?> requireTarget(ApiCall call) {
+    ChatTarget target = ChatTarget.of(call);
+    if (call.isLimitedToOwn() && !target.mayMessage(call.caller().rights())) {
+      throw ProblemException.notPermitted(call.endpoint().permission(call.path()));
+    }
+    return target.find(modules, call);
   }
 
-  private FeedFollower.PollResult pollEvents(ApiCall call, SessionId id, String cursor) {
-    boolean isOwn =
-        journals.findOwner(id).filter(it -> it.principal().equals(call.caller().id())).isPresent();
-    AgentSessionEventCursor events = new AgentSessionEventCursor(cursor, isOwn);
-    SessionCommand.Live live = Blocking.await(sessions.ask(id, SessionCommand.Listen::new));
-    if (events.rows() < live.rows()) {
-      read(id, events.rows()).forEach(events::applyTurn);
-    }
-    if (events.rows() == live.rows()) {
-      events.applyPartialAnswer(live.thoughts(), live.words());
-    }
-    return events.result();
+  private CompletionStage<ApiResponse> follow(ApiCall call) {
+    boolean isChat =
+        QueryParameters.choice(call, "view", List.of("all", "chat")).equals(Optional.of("chat"));
+    var sources = new SessionFeed.Sources(modules, sessions, journals);
+    return requireTarget(call)
+        .thenCompose(
+            _ ->
+                Blocking.runOnVirtualThread(
+                    () ->
+                        new SessionFeed(
+                            sources, call, () -> sessionId(call, AccessLevel.READ), isChat)))
+        .thenCompose(
+            feed -> follower.live().respond(call, cursor -> FeedEventJson.of(feed.read(cursor))));
   }
 
   private List<SessionEventBatch> read(SessionId id, long afterRows) {

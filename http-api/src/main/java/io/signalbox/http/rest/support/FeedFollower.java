@@ -6,20 +6,21 @@ import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.core.StreamingResponses;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.text.credential.CredentialMasker;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.stream.javadsl.Source;
@@ -32,7 +33,8 @@ import org.apache.pekko.util.ByteString;
 public record FeedFollower(
     ActorSystem<?> system, LongLivedConnectionLimiter streamLimiter, RequestTimeouts timeouts) {
   /**
-   * An event of a feed. Its credentials are masked unless it is a part of the reply to the reader.
+   * An event of a feed. Its credentials are masked unless it is a part of the reply to the reader,
+   * or its producer has masked it.
    */
   public record Event(String id, String type, ObjectNode data, boolean isOwnReply) {
     public Event(String id, String type, ObjectNode data) {
@@ -61,52 +63,79 @@ public record FeedFollower(
                       it.events().stream().map(Event::shown).toList(),
                       Optional.of(it.cursor()).filter(cursor -> !cursor.equals(from))));
     }
+    AtomicReference<Optional<String>> cursor = new AtomicReference<>(Optional.empty());
+    return stream(
+        call,
+        Map.of(),
+        () -> {
+          StringBuilder text = new StringBuilder(cursor.get().isEmpty() ? "retry: 1000\n\n" : "");
+          PollResult result = poll.apply(cursor.get().orElse(from));
+          cursor.set(Optional.of(result.cursor()));
+          for (Event it : result.events()) {
+            text.append(
+                "id: " + it.id() + "\nevent: " + it.type() + "\ndata: " + it.shown() + "\n\n");
+          }
+          return new Frames(text.toString(), result.ended());
+        });
+  }
+
+  /**
+   * Returns a follower that polls three times as often while events arrive. It suits a feed whose
+   * polls need no database unless there is something to read.
+   */
+  public FeedFollower live() {
+    return new FeedFollower(
+        system,
+        streamLimiter,
+        new RequestTimeouts(
+            timeouts.askTimeout(),
+            timeouts.maxWait(),
+            timeouts.callWait(),
+            timeouts.heartbeat(),
+            timeouts.pollInterval().dividedBy(3),
+            timeouts.maxPollInterval()));
+  }
+
+  /** Complete Server-Sent Events in any format. The text is empty if nothing has happened. */
+  public record Frames(String text, boolean ended) {}
+
+  /**
+   * Streams what {@code poll} returns, and polls less often while it returns nothing. The polls may
+   * block and never overlap. A failure of the first one becomes the response, and a later one
+   * aborts the stream.
+   */
+  public CompletionStage<ApiResponse> stream(
+      ApiCall call, Map<String, String> headers, Supplier<Frames> poll) {
     return streamLimiter.withStream(
         call.tenant(),
         () ->
-            Blocking.runOnVirtualThread(() -> poll.apply(from))
+            Blocking.runOnVirtualThread(poll)
                 .thenApply(
-                    first ->
-                        new ApiResponse.RawResponse(
-                            HttpResponse.create()
-                                .withEntity(
-                                    HttpEntities.createChunked(
-                                        MediaTypes.TEXT_EVENT_STREAM.toContentType(),
-                                        stream(first, poll))))));
+                    first -> StreamingResponses.sse(frames(first, poll)).withHeaders(headers)));
   }
 
-  private record PollState(PollResult last, Duration delay) {}
+  private record PollState(boolean ended, Duration delay) {}
 
-  private Source<ByteString, NotUsed> stream(PollResult first, Function<String, PollResult> poll) {
-    return Source.<PollState, PollResult>unfoldAsync(
-            new PollState(first, timeouts.pollInterval()),
+  private Source<ByteString, NotUsed> frames(Frames first, Supplier<Frames> poll) {
+    return Source.<PollState, Frames>unfoldAsync(
+            new PollState(first.ended(), timeouts.pollInterval()),
             it ->
-                it.last().ended()
+                it.ended()
                     ? CompletableFuture.completedStage(Optional.empty())
-                    : Patterns.after(
-                            it.delay(),
-                            system,
-                            () -> Blocking.runOnVirtualThread(() -> poll.apply(it.last().cursor())))
-                        .thenApply(
-                            next ->
-                                Optional.of(
-                                    Pair.create(
-                                        new PollState(
-                                            next,
-                                            next.events().isEmpty()
-                                                ? Collections.min(
-                                                    List.of(
-                                                        it.delay().plus(it.delay().dividedBy(4)),
-                                                        timeouts.maxPollInterval()))
-                                                : timeouts.pollInterval()),
-                                        next))))
+                    : Patterns.after(it.delay(), system, () -> Blocking.runOnVirtualThread(poll))
+                        .thenApply(next -> Optional.of(Pair.create(after(it, next), next))))
         .prepend(Source.single(first))
-        .<Event>mapConcat(PollResult::events)
-        .map(
-            it ->
-                ByteString.fromString(
-                    "id: " + it.id() + "\nevent: " + it.type() + "\ndata: " + it.shown() + "\n\n"))
-        .prepend(Source.single(ByteString.fromString("retry: 1000\n\n")))
+        .filter(it -> !it.text().isEmpty())
+        .map(it -> ByteString.fromString(it.text()))
         .keepAlive(timeouts.heartbeat(), () -> ByteString.fromString(": still here\n\n"));
+  }
+
+  private PollState after(PollState state, Frames frames) {
+    Duration longer = state.delay().plus(state.delay().dividedBy(4));
+    return new PollState(
+        frames.ended(),
+        frames.text().isEmpty()
+            ? Collections.min(List.of(longer, timeouts.maxPollInterval()))
+            : timeouts.pollInterval());
   }
 }

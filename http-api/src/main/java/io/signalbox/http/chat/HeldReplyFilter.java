@@ -1,4 +1,4 @@
-package io.signalbox.http.rest.agent;
+package io.signalbox.http.chat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -23,7 +23,7 @@ import java.util.function.Function;
  * has approved them. The session journals a reply before the decision and never learns of it, so
  * the approval is looked up. An instance serves one request, and its methods may block.
  */
-final class HeldReplyFilter {
+public final class HeldReplyFilter {
   static final String NOTICE = HeldResults.WITHHELD_REPLY;
 
   private static final String REPORT = "guarded";
@@ -43,7 +43,7 @@ final class HeldReplyFilter {
   /**
    * Creates a filter that reads approvals. That of a reply has the key of its message as its id.
    */
-  static HeldReplyFilter of(ModuleClients modules, String tenant) {
+  public static HeldReplyFilter of(ModuleClients modules, String tenant) {
     return new HeldReplyFilter(
         key ->
             Blocking.await(
@@ -63,12 +63,12 @@ final class HeldReplyFilter {
                 .orElse(MissingNode.getInstance()));
   }
 
-  SessionEventBatch apply(SessionEventBatch batch) {
+  public SessionEventBatch apply(SessionEventBatch batch) {
     return new SessionEventBatch(
         batch.at(), batch.previous(), batch.facts().stream().map(this::apply).toList(), false);
   }
 
-  SessionView apply(SessionView view) {
+  public SessionView apply(SessionView view) {
     return new SessionView(
         view.agent(),
         view.session(),

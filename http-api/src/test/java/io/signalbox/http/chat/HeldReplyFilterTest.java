@@ -1,4 +1,4 @@
-package io.signalbox.http.rest.agent;
+package io.signalbox.http.chat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

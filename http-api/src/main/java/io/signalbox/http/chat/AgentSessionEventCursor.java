@@ -1,0 +1,284 @@
+package io.signalbox.http.chat;
+
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.ChatContext;
+import io.signalbox.protocol.agent.MessageContext;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.agent.SessionWait;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.text.credential.CredentialMasker;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+
+/**
+ * Produces the events of an agent session after a cursor. The cursor holds the journal row, the
+ * event within it, and how much of the model's current answer has been sent. Streamed text is not
+ * journaled piece by piece, but no text is sent twice.
+ */
+final class AgentSessionEventCursor {
+  private static final Pattern CURSOR_FORMAT = Pattern.compile("\\d{1,15}(-\\d{1,9}){4}");
+  private static final Outcome HELD_REPLY =
+      new Outcome.Failed(
+              "authorization", 409, "A guardrail holds the reply for review.", Optional.empty())
+          .withCode(ErrorCode.APPROVAL_PENDING);
+
+  private final List<FeedEvent> events = new ArrayList<>();
+  private final EarlierEvents earlier;
+  private final boolean isOwn;
+  private final boolean isChat;
+  private long rows;
+  private int eventIndex;
+  private int thoughtsSent;
+  private int textSent;
+  private int checksum;
+
+  /**
+   * Creates a cursor.
+   *
+   * @param isOwn whether the reader owns the session, and so gets answers with their credentials
+   * @param isChat whether the words are exactly what the agent says, instead of all model output
+   * @param readAfter reads the journal after a number of rows, for the context of an event
+   */
+  AgentSessionEventCursor(
+      String cursor,
+      boolean isOwn,
+      boolean isChat,
+      LongFunction<List<SessionEventBatch>> readAfter) {
+    this.isOwn = isOwn;
+    this.isChat = isChat;
+    if (!cursor.equals("0")) {
+      if (!CURSOR_FORMAT.matcher(cursor).matches()) {
+        throw ProblemException.invalid("The cursor must be the ID of an event of this session.")
+            .withCode(ErrorCode.INVALID_CURSOR);
+      }
+      String[] parts = cursor.split("-", -1);
+      rows = Long.parseLong(parts[0]);
+      eventIndex = Integer.parseInt(parts[1]);
+      thoughtsSent = Integer.parseInt(parts[2]);
+      textSent = Integer.parseInt(parts[3]);
+      checksum = Integer.parseInt(parts[4]);
+    }
+    earlier = new EarlierEvents(readAfter, rows);
+  }
+
+  /** Returns the cursor after a number of rows. */
+  static String after(long rows) {
+    return rows + "-0-0-0-0";
+  }
+
+  long rows() {
+    return rows;
+  }
+
+  String cursor() {
+    return rows + "-" + eventIndex + "-" + thoughtsSent + "-" + textSent + "-" + checksum;
+  }
+
+  /** Returns the events that were produced since the last call. */
+  FeedPage take() {
+    FeedPage page = new FeedPage(events, cursor());
+    events.clear();
+    return page;
+  }
+
+  void applyRow(SessionEventBatch row) {
+    List<SessionEvent> facts = row.facts();
+    facts.stream().limit(eventIndex).forEach(earlier::add);
+    while (eventIndex < facts.size()) {
+      SessionEvent event = facts.get(eventIndex);
+      if (event instanceof SessionEvent.ModelReplied it) {
+        applyModelAnswer(it, facts.subList(eventIndex + 1, facts.size()));
+      } else if (event instanceof SessionEvent.ModelAsked) {
+        applyPartialAnswer("", "");
+      } else if (event instanceof SessionEvent.Replied it) {
+        endTurn(it.key(), isChat ? earlier.turn(it.key()).wordsOf(it.outcome()) : "");
+      } else if (event instanceof SessionEvent.Abandoned) {
+        endTurn(event.key(), "");
+      }
+      eventIndex++;
+      earlier.add(event);
+      toFeedEvent(event).ifPresent(events::add);
+    }
+    rows++;
+    eventIndex = 0;
+    earlier.trim(rows);
+  }
+
+  /**
+   * Applies the current answer so far. If it does not continue the text already sent, the model has
+   * started over.
+   */
+  void applyPartialAnswer(String thought, String text) {
+    if (thought.isEmpty() && text.isEmpty() && !hasSentAny()) {
+      return;
+    }
+    boolean isShown =
+        !isChat
+            || earlier
+                .lastModelCall()
+                .filter(it -> earlier.turn(it.key()).speaksLive(it.call()))
+                .isPresent();
+    applyAnswer(
+        askingKey(), isShown ? thought : "", isShown ? text : "", CredentialMasker::maskUnfinished);
+  }
+
+  private void applyModelAnswer(SessionEvent.ModelReplied event, List<SessionEvent> following) {
+    String thought = "";
+    String text = "";
+    if (!isChat || earlier.turn(event.key()).isForReply(event.call())) {
+      switch (event.answer()) {
+        case ModelAnswer.Text it -> {
+          thought = it.metadata().path("thoughts").asText();
+          text =
+              isChat
+                  ? earlier.turn(event.key()).wordsOf(event.call(), it, following)
+                  : it.content();
+        }
+        case ModelAnswer.ToolCalls it -> {
+          thought = it.metadata().path("thoughts").asText();
+          text = it.content();
+        }
+        case ModelAnswer.Failed _ -> {}
+      }
+    }
+    applyAnswer(event.key(), thought, text, CredentialMasker::mask);
+    resetAnswer();
+  }
+
+  /** Sends a turn's last words, or takes back those of a model call that the turn has cancelled. */
+  private void endTurn(String key, String words) {
+    if (!words.isEmpty() || (hasSentAny() && askingKey().equals(key))) {
+      applyAnswer(key, "", words, CredentialMasker::mask);
+      resetAnswer();
+    }
+  }
+
+  private void applyAnswer(
+      String key, String plainThought, String plainText, UnaryOperator<String> mask) {
+    String thought = isOwn ? plainThought : mask.apply(plainThought);
+    String text = isOwn ? plainText : mask.apply(plainText);
+    if (thoughtsSent > thought.length()
+        || textSent > text.length()
+        || checksum != checksum(thought, text)) {
+      resetAnswer();
+      events.add(new FeedEvent.Discard(cursor(), askingKey()));
+    }
+    if (thoughtsSent < thought.length()) {
+      String delta = thought.substring(thoughtsSent);
+      thoughtsSent = thought.length();
+      checksum = checksum(thought, text);
+      events.add(new FeedEvent.Thoughts(cursor(), key, delta));
+    }
+    if (textSent < text.length()) {
+      String delta = text.substring(textSent);
+      textSent = text.length();
+      checksum = checksum(thought, text);
+      events.add(new FeedEvent.Words(cursor(), key, delta));
+    }
+  }
+
+  private String askingKey() {
+    return earlier.lastModelCall().map(SessionEvent::key).orElse("");
+  }
+
+  private boolean hasSentAny() {
+    return thoughtsSent + textSent > 0;
+  }
+
+  private int checksum(String thought, String text) {
+    return (thought.substring(0, thoughtsSent) + text.substring(0, textSent)).hashCode()
+        & 0xfffffff;
+  }
+
+  private void resetAnswer() {
+    thoughtsSent = 0;
+    textSent = 0;
+    checksum = 0;
+  }
+
+  private Optional<FeedEvent> toFeedEvent(SessionEvent event) {
+    String at = cursor();
+    String key = event.key();
+    return switch (event) {
+      case SessionEvent.MessageReceived it -> Optional.of(message(at, it));
+      case SessionEvent.ModelAsked it ->
+          Optional.of(new FeedEvent.Asking(at, key, it.purpose().orElse("reply"), it.again()));
+      case SessionEvent.ModelReplied it ->
+          it.answer() instanceof ModelAnswer.ToolCalls requested
+                  && (!isChat || earlier.turn(key).isForReply(it.call()))
+              ? Optional.of(toolCalls(at, key, requested))
+              : Optional.empty();
+      case SessionEvent.WaitStarted it -> Optional.of(waiting(at, it.held()));
+      case SessionEvent.WaitEnded it ->
+          Optional.of(new FeedEvent.WaitEnded(at, key, it.callId(), it.waitId(), it.withdrawn()));
+      case SessionEvent.ToolSettled it -> {
+        FeedTurn turn = earlier.turn(key);
+        String tool = turn.toolOf(it.callId());
+        yield Optional.of(
+            new FeedEvent.ToolResult(
+                at,
+                key,
+                it.callId(),
+                tool,
+                turn.isBuiltIn(tool),
+                turn.isClient(tool),
+                it.outcome()));
+      }
+      case SessionEvent.Replied it -> {
+        boolean isHeld =
+            isChat
+                && it.outcome() instanceof Outcome.Succeeded ok
+                && FeedTurn.isWithheld(ok.result());
+        yield Optional.of(new FeedEvent.Reply(at, key, isHeld ? HELD_REPLY : it.outcome()));
+      }
+      case SessionEvent.Undelivered it -> Optional.of(new FeedEvent.Undelivered(at, key, it.why()));
+      case SessionEvent.Abandoned _ -> Optional.of(new FeedEvent.Abandoned(at, key));
+      case SessionEvent.Continued it ->
+          it.more()
+              ? Optional.empty()
+              : Optional.of(
+                  new FeedEvent.Continued(
+                      at,
+                      it.through(),
+                      CopiedTranscript.toEvents(at, it.past().path("transcript"))));
+      case SessionEvent.SessionErased _ -> Optional.of(new FeedEvent.Erased(at));
+      case SessionEvent.Concluded _, SessionEvent.Steered _, SessionEvent.Interrupted _ ->
+          Optional.empty();
+    };
+  }
+
+  private static FeedEvent message(String at, SessionEvent.MessageReceived it) {
+    return new FeedEvent.Message(
+        at,
+        it.key(),
+        Optional.of(it.run().id()),
+        it.brief().flatMap(MessageContext::chat).flatMap(ChatContext::messageId),
+        it.message(),
+        it.brief().flatMap(MessageContext::attachments).map(Attachment::listOf).orElse(List.of()));
+  }
+
+  private FeedEvent toolCalls(String at, String key, ModelAnswer.ToolCalls requested) {
+    return new FeedEvent.ToolCalls(
+        at, key, requested.calls().stream().map(earlier.turn(key)::toFeedCall).toList());
+  }
+
+  static FeedEvent.Waiting waiting(String at, SessionWait it) {
+    return new FeedEvent.Waiting(
+        at,
+        it.key(),
+        it.callId(),
+        it.waitId(),
+        it.tool(),
+        it.kind(),
+        it.approvalId(),
+        it.arguments());
+  }
+}

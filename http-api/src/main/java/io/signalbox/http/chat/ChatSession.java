@@ -1,0 +1,160 @@
+package io.signalbox.http.chat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.http.runs.SessionLocator;
+import io.signalbox.http.runs.SingleTaskRunner;
+import io.signalbox.http.runs.WaitAnswerService;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.agent.WaitAnswer;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * A caller's own session with an agent or a crew, as a chat protocol uses it. Its events and errors
+ * are already reduced to the end user's view if the caller holds a browser token. It serves one
+ * request, and its methods block and throw {@link ProblemException}.
+ */
+public final class ChatSession {
+  private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
+
+  private final ChatSessions chats;
+  private final ApiCall call;
+  private final String agent;
+  private final String name;
+  private final SessionFeed feed;
+
+  ChatSession(ChatSessions chats, ApiCall call, String agent, String name) {
+    this.chats = chats;
+    this.call = call;
+    this.agent = agent;
+    this.name = name;
+    this.feed = new SessionFeed(chats.sources, call, this::id, true);
+  }
+
+  /**
+   * Returns once the session has the message, without waiting for the reply. A repeated {@code
+   * messageId} gives the turn of the first message, which may have ended. It fails if the message
+   * is refused or held before it reaches the session.
+   */
+  public SessionFeed.TurnStart send(ChatMessage message) {
+    MessageDelivery.Result result = deliver(message);
+    return result.turn().orElseThrow(() -> notDelivered(result.run()));
+  }
+
+  /** Like {@link #send}, but returns the message's run even if the message is refused or held. */
+  public RunId start(ChatMessage message) {
+    return new RunId(call.tenant(), deliver(message).run().id());
+  }
+
+  private MessageDelivery.Result deliver(ChatMessage message) {
+    JsonNode input = message.toInput(call, agent, name, chats.sources.modules());
+    return chats.inOrder(
+        call,
+        agent,
+        name,
+        deadline ->
+            new MessageDelivery(chats.sources.modules(), chats.starter, call, feed, input, deadline)
+                .deliver(message));
+  }
+
+  /** Returns the next events after the cursor, without waiting for any. */
+  public FeedPage read(String cursor) {
+    return feed.read(cursor);
+  }
+
+  /** Returns the cursor for the present. An answer in progress follows it from its first word. */
+  public String now() {
+    return feed.now();
+  }
+
+  /**
+   * Returns the conversation as it stands, with rewinds, forks and erasures applied. It has every
+   * open turn and every turn with an event in the journal's last {@code rows} rows, each complete.
+   */
+  public FeedPage history(int rows) {
+    return feed.history(rows);
+  }
+
+  /** Withdraws a call that waits. It fails with 409 if it is too late. */
+  public void withdraw(String waitId) {
+    command(id(), to -> new SessionCommand.Withdraw(waitId, call.caller().id(), to));
+  }
+
+  /** Gives a confirmation or the result of a client tool. Repeating an answer is harmless. */
+  public void answer(String waitId, WaitAnswer answer) {
+    new WaitAnswerService(chats.sources.modules(), chats.sources.journals())
+        .answer(call, id(), waitId, answer);
+  }
+
+  /** Stops the turn that is working, if there is one. */
+  public void interrupt() {
+    command(id(), to -> new SessionCommand.Interrupt(call.caller().id(), to));
+  }
+
+  private void command(
+      SessionId id, Function<ActorRef<SessionCommand.Heeded>, SessionCommand> command) {
+    Blocking.await(chats.sources.sessions().ask(id, command))
+        .refused()
+        .ifPresent(
+            it -> {
+              throw ProblemMapper.toProblem(it);
+            });
+  }
+
+  private SessionId id() {
+    return new SessionLocator(chats.sources.journals()).findOwn(call, agent, name);
+  }
+
+  private ProblemException notDelivered(RunView run) {
+    ProblemException problem =
+        switch (run.status()) {
+          case FAULTED, CANCELLED -> SingleTaskRunner.toProblem(run);
+          case COMPLETED ->
+              ProblemException.conflict(
+                      "This message was answered before the session was erased. Use another messageId.")
+                  .withCode(ErrorCode.CONTENT_ERASED);
+          case WAITING, SUSPENDED -> held(run);
+          case PENDING, RUNNING ->
+              ProblemException.notReady(
+                  "The session has not accepted the message yet. Send it again with the same messageId.",
+                  RETRY_AFTER);
+        };
+    return call.browser().isPresent()
+        ? EndUserView.problem(problem)
+        : problem.withMember("run", TextNode.valueOf(run.id()));
+  }
+
+  /** A message that is reported as refused must not arrive when a freeze or a limit ends. */
+  private ProblemException held(RunView run) {
+    if (run.waitingFor().stream().anyMatch(it -> it.kind().equals("approval"))) {
+      return ProblemException.conflict(
+              "The message waits for an approval. The session receives it if it is approved.")
+          .withCode(ErrorCode.APPROVAL_PENDING);
+    }
+    String cause = run.waitingFor().stream().map(it -> ": " + it.what()).findFirst().orElse("");
+    var _ =
+        Blocking.await(
+            chats
+                .sources
+                .modules()
+                .runs()
+                .cancel(
+                    new RunId(call.tenant(), run.id()),
+                    call.caller().id(),
+                    "The message could not be delivered at once."));
+    return ProblemException.notReady(
+            "The message was not delivered, because a freeze or a limit holds its run" + cause,
+            RETRY_AFTER)
+        .withCode(ErrorCode.FROZEN);
+  }
+}

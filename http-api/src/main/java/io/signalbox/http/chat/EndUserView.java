@@ -1,0 +1,145 @@
+package io.signalbox.http.chat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Sha256;
+import io.signalbox.protocol.access.BrowserAccess;
+import io.signalbox.protocol.agent.AgentReplyText;
+import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.SessionWait;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.InternalTools;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Reduces a session's events to what the holder of a browser token may see. Every event is built
+ * anew from the permitted values, so a field that is added later stays hidden. It is pure.
+ */
+public record EndUserView(BrowserAccess access) {
+  private static final String FAILED = "The request could not be completed.";
+
+  /** Returns the event as the end user sees it, or nothing. */
+  public Stream<FeedEvent> apply(FeedEvent event) {
+    String at = event.cursor();
+    String key = opaque(event.key());
+    return switch (event) {
+      case FeedEvent.Message it ->
+          Stream.of(
+              new FeedEvent.Message(
+                  at, key, Optional.empty(), it.messageId(), it.text(), it.files()));
+      case FeedEvent.Asking it ->
+          it.purpose().equals("reply")
+              ? Stream.of(new FeedEvent.Asking(at, key, it.purpose(), it.again()))
+              : Stream.empty();
+      case FeedEvent.Words it -> Stream.of(new FeedEvent.Words(at, key, it.text()));
+      case FeedEvent.Thoughts _ -> Stream.empty();
+      case FeedEvent.Discard _ -> Stream.of(new FeedEvent.Discard(at, key));
+      case FeedEvent.ToolCalls it -> {
+        List<FeedEvent.Call> calls = it.calls().stream().filter(call -> !call.builtIn()).toList();
+        yield calls.isEmpty() ? Stream.empty() : Stream.of(new FeedEvent.ToolCalls(at, key, calls));
+      }
+      case FeedEvent.Waiting it -> Stream.of(waiting(it));
+      case FeedEvent.WaitEnded it ->
+          Stream.of(new FeedEvent.WaitEnded(at, key, it.callId(), it.waitId(), it.withdrawn()));
+      case FeedEvent.ToolResult it ->
+          it.builtIn()
+              ? Stream.empty()
+              : Stream.of(
+                  new FeedEvent.ToolResult(
+                      at, key, it.callId(), it.tool(), false, it.client(), result(it)));
+      case FeedEvent.Reply it ->
+          Stream.of(
+              new FeedEvent.Reply(
+                  at,
+                  key,
+                  it.outcome() instanceof Outcome.Succeeded ok
+                      ? new Outcome.Succeeded(reply(ok.result()), Usage.NONE)
+                      : failure(it.outcome())));
+      case FeedEvent.Undelivered _ -> Stream.of(new FeedEvent.Undelivered(at, key, FAILED));
+      case FeedEvent.Abandoned _ -> Stream.of(new FeedEvent.Abandoned(at, key));
+      case FeedEvent.Continued it ->
+          Stream.of(
+              new FeedEvent.Continued(at, key, it.copied().stream().flatMap(this::apply).toList()));
+      case FeedEvent.Erased _ -> Stream.of(new FeedEvent.Erased(at));
+    };
+  }
+
+  /** A turn's key contains the ID of its run. */
+  static String opaque(String key) {
+    return key.isEmpty() ? key : Sha256.hex(key).substring(0, 24);
+  }
+
+  private static FeedEvent waiting(FeedEvent.Waiting it) {
+    boolean isForEndUser =
+        it.kind() == SessionWait.Kind.CONFIRMATION || it.kind() == SessionWait.Kind.CLIENT;
+    return new FeedEvent.Waiting(
+        it.cursor(),
+        opaque(it.key()),
+        it.callId(),
+        it.waitId(),
+        isForEndUser || InternalTools.find(it.tool()).isEmpty() ? it.tool() : "",
+        it.kind(),
+        Optional.empty(),
+        it.arguments().filter(_ -> isForEndUser));
+  }
+
+  private Outcome result(FeedEvent.ToolResult it) {
+    return it.outcome() instanceof Outcome.Succeeded ok
+        ? new Outcome.Succeeded(
+            it.client() || access.showsResultsOf(it.tool()) ? ok.result() : NullNode.getInstance(),
+            Usage.NONE)
+        : failure(it.outcome());
+  }
+
+  /** Returns the permitted fields of an agent's reply. */
+  public static JsonNode reply(JsonNode result) {
+    ObjectNode fields = result instanceof ObjectNode it ? it : Json.object();
+    return Json.object()
+        .<ObjectNode>setAll(fields)
+        .retain("message", "data", "withdrawn", AgentReplyText.EARLIER, Attachment.FIELD);
+  }
+
+  private static Outcome failure(Outcome outcome) {
+    if (outcome instanceof Outcome.Unknown) {
+      return new Outcome.Unknown("It is not known whether the request was carried out.");
+    }
+    Notice notice =
+        Notice.of(outcome instanceof Outcome.Failed it ? it.errorCode() : ErrorCode.RUNTIME_ERROR);
+    return new Outcome.Failed("runtime", notice.status(), notice.text(), Optional.empty())
+        .withCode(notice.code());
+  }
+
+  /** Returns a failure of a message's run as the end user sees it. */
+  public static ProblemException problem(ProblemException cause) {
+    Notice notice = Notice.of(ErrorCode.parse(cause.errorCodeId()).orElse(ErrorCode.RUNTIME_ERROR));
+    return ProblemException.of(notice.status(), "message-failed", notice.text())
+        .withCode(notice.code());
+  }
+
+  /** The fixed text that replaces an error's own. */
+  private record Notice(int status, ErrorCode code, String text) {
+    static Notice of(ErrorCode code) {
+      return switch (code) {
+        case INTERRUPTED -> new Notice(409, code, "The answer was stopped.");
+        case CALL_WITHDRAWN -> new Notice(409, code, "The request was withdrawn.");
+        case RUN_CANCELLED -> new Notice(409, code, "The request was cancelled.");
+        case SESSION_BUSY -> new Notice(409, code, "The agent is still answering another message.");
+        case CONTENT_ERASED -> new Notice(409, code, "This conversation was erased.");
+        case APPROVAL_PENDING -> new Notice(409, code, "The message is waiting for a review.");
+        case APPROVAL_DENIED -> new Notice(403, code, "The request was declined.");
+        case GUARDRAIL_BLOCKED, POLICY_DENIED, NOT_ALLOWED, PERMISSION_DENIED, MODEL_REFUSED ->
+            new Notice(403, ErrorCode.NOT_ALLOWED, "The request is not allowed.");
+        case BUDGET_EXCEEDED, RATE_LIMIT_EXCEEDED, RATE_LIMITED, FROZEN, UNAVAILABLE ->
+            new Notice(503, ErrorCode.UNAVAILABLE, "The agent is unavailable. Try again later.");
+        default -> new Notice(502, ErrorCode.RUNTIME_ERROR, FAILED);
+      };
+    }
+  }
+}

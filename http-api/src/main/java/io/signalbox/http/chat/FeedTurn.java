@@ -1,0 +1,127 @@
+package io.signalbox.http.chat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.agent.AgentReplyText;
+import io.signalbox.protocol.agent.ClientTool;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.guardrail.HeldResults;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.text.conversation.ReasoningMarkup;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The events of one turn so far. It determines which of the model's texts are the agent's words in
+ * a chat. All methods are pure.
+ */
+record FeedTurn(List<SessionEvent> events) {
+
+  /** Returns whether a call's text may be shown while the model is still writing it. */
+  boolean speaksLive(int call) {
+    return isForReply(call)
+        && ofType(SessionEvent.MessageReceived.class)
+            .allMatch(it -> it.agent().outputSchema().isEmpty());
+  }
+
+  /** Returns whether a model call is neither a plan nor a summary. */
+  boolean isForReply(int call) {
+    return ofType(SessionEvent.ModelAsked.class)
+        .noneMatch(it -> it.call() == call && it.purpose().isPresent());
+  }
+
+  /**
+   * Returns the words of a model's text answer. They are empty unless the answer is the reply.
+   *
+   * @param following the events that were journalled together with the answer, after it
+   */
+  String wordsOf(int call, ModelAnswer.Text answer, List<SessionEvent> following) {
+    if (answer.metadata().path("interrupted").asBoolean()) {
+      return speaksLive(call) ? answer.content() : "";
+    }
+    String words =
+        following.stream()
+            .filter(it -> events.stream().limit(1).anyMatch(own -> own.key().equals(it.key())))
+            .flatMap(
+                it ->
+                    it instanceof SessionEvent.Replied(String _, Outcome.Succeeded ok, boolean _)
+                        ? Stream.of(ok.result())
+                        : it instanceof SessionEvent.Concluded end
+                            ? Stream.of(end.result())
+                            : Stream.empty())
+            .findFirst()
+            .filter(it -> !isWithheld(it))
+            .map(it -> it.path("message").asText())
+            .orElse("");
+    // The streamed text may differ from the reply in its outer white space.
+    return words.strip().equals(answer.content().strip()) ? answer.content() : words;
+  }
+
+  /** Returns the words of a reply that a tool call has given, as after a handoff. */
+  String wordsOf(Outcome outcome) {
+    if (!(outcome instanceof Outcome.Succeeded reply)
+        || !(reply.result().has("answeredBy") || reply.result().has("finished"))
+        || isWithheld(reply.result())) {
+      return "";
+    }
+    long said =
+        answers()
+            .filter(
+                it ->
+                    it instanceof ModelAnswer.ToolCalls calls
+                        && !ReasoningMarkup.withoutBlocks(calls.content()).isBlank())
+            .count();
+    return Stream.concat(
+            AgentReplyText.earlier(reply.result()).stream().skip(said),
+            Stream.of(reply.result().path("message").asText()))
+        .filter(it -> !it.isEmpty())
+        .collect(Collectors.joining("\n\n"));
+  }
+
+  /** Returns whether a guardrail holds the reply and no one has approved it. */
+  static boolean isWithheld(JsonNode reply) {
+    return HeldResults.isHeldReply(reply.path("metadata"))
+        && reply.path("message").asText().equals(HeldResults.WITHHELD_REPLY);
+  }
+
+  /** Returns the tool of a call. The only call that no model requests is the recall. */
+  String toolOf(String callId) {
+    return answers()
+        .flatMap(
+            it -> it instanceof ModelAnswer.ToolCalls all ? all.calls().stream() : Stream.empty())
+        .filter(it -> it.id().equals(callId))
+        .map(ModelAnswer.Call::tool)
+        .findFirst()
+        .orElse(InternalTools.SEARCH);
+  }
+
+  /** A tool that the agent was not given counts as built in, so that an end user never sees it. */
+  boolean isBuiltIn(String tool) {
+    return ofType(SessionEvent.MessageReceived.class)
+        .flatMap(it -> it.tools().stream())
+        .noneMatch(it -> it.name().equals(tool) && !InternalTools.isInternal(it));
+  }
+
+  boolean isClient(String tool) {
+    return ofType(SessionEvent.MessageReceived.class)
+        .flatMap(it -> it.tools().stream())
+        .anyMatch(it -> it.name().equals(tool) && ClientTool.runsInClient(it));
+  }
+
+  FeedEvent.Call toFeedCall(ModelAnswer.Call call) {
+    return new FeedEvent.Call(
+        call.id(), call.tool(), call.arguments(), isBuiltIn(call.tool()), isClient(call.tool()));
+  }
+
+  private Stream<ModelAnswer> answers() {
+    return ofType(SessionEvent.ModelReplied.class)
+        .filter(it -> isForReply(it.call()))
+        .map(SessionEvent.ModelReplied::answer);
+  }
+
+  private <T> Stream<T> ofType(Class<T> type) {
+    return events.stream().filter(type::isInstance).map(type::cast);
+  }
+}

@@ -1,0 +1,131 @@
+package io.signalbox.http.chat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.RunIds;
+import io.signalbox.http.runs.RunStarter;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.OwnedNames;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Starts the run of one message and waits until the session has journalled the message, or until
+ * the run has stopped before that. Methods block.
+ *
+ * @param input the input of {@code ask-agent}
+ * @param deadline the value of {@link System#nanoTime} at which the wait ends
+ */
+record MessageDelivery(
+    ModuleClients modules,
+    RunStarter starter,
+    ApiCall call,
+    SessionFeed feed,
+    JsonNode input,
+    long deadline) {
+  private static final int MAX_ATTEMPTS = 10;
+  private static final Duration FIRST_DELAY = Duration.ofMillis(5);
+  private static final Duration MAX_DELAY = Duration.ofMillis(250);
+
+  /** The message's run, and its turn if the session has the message. */
+  record Result(RunView run, Optional<SessionFeed.TurnStart> turn) {}
+
+  Result deliver(ChatMessage message) {
+    if (message.messageId().isEmpty()) {
+      // With an Idempotency-Key, an earlier request may have delivered the message.
+      long rows = call.seed().isPresent() ? 0 : feed.rows();
+      RunId run = starter.newRunId(call.tenant(), call.seed(), true);
+      start(call, run);
+      return await(run, rows);
+    }
+    for (int attempt = 1; ; attempt++) {
+      RunId run = runOf(message.messageId().get(), attempt);
+      long rows = feed.rows();
+      if (startUnlessKnown(run)) {
+        return await(run, rows);
+      }
+      Result earlier = await(run, 0);
+      RunStatus status = earlier.run().status();
+      // A message that the session has refused had no effect, so its ID can be used again.
+      boolean wasRefused =
+          earlier.turn().isEmpty()
+              && (status == RunStatus.FAULTED || status == RunStatus.CANCELLED);
+      requireSender(earlier.run());
+      if (!wasRefused || attempt == MAX_ATTEMPTS) {
+        requireSameContent(message, run, earlier.run());
+        return earlier;
+      }
+    }
+  }
+
+  private RunId runOf(String messageId, int attempt) {
+    Owner owner = call.caller().owner();
+    List<Object> seed =
+        List.of(
+            "message",
+            owner.principal(),
+            owner.endUser().orElse(""),
+            input.path("agent"),
+            input.path("session"),
+            messageId,
+            attempt);
+    return new RunId(call.tenant(), RunIds.derive(Json.tree(seed).toString()));
+  }
+
+  private boolean startUnlessKnown(RunId run) {
+    try {
+      start(call.withoutIdempotencySeed(), run);
+      return true;
+    } catch (RuntimeException e) {
+      if (ProblemMapper.toProblem(e).errorCodeId().equals(ErrorCode.RUN_ALREADY_EXISTS.id())) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private void start(ApiCall sender, RunId run) {
+    var request = RunStarter.StartRequest.builtin("ask-agent", input);
+    var _ = Blocking.await(starter.startAs(sender, run, request, Optional.empty()));
+  }
+
+  /** Anyone who can start runs can choose their IDs. */
+  private void requireSender(RunView run) {
+    if (!OwnedNames.isSame(run.ownerOrAdministrators(), call.caller().owner())) {
+      throw ProblemException.conflict("This messageId is in use. Choose another one.");
+    }
+  }
+
+  private void requireSameContent(ChatMessage message, RunId id, RunView run) {
+    if (!message.hasContentOf(Blocking.await(modules.runs().loadBlobs(id, run)).input(), input)) {
+      throw ProblemException.conflict(
+          "A message with this messageId and other content was sent before. Give each message its own ID.");
+    }
+  }
+
+  private Result await(RunId id, long rows) {
+    Duration delay = FIRST_DELAY;
+    while (true) {
+      // The run is read first, because the message is in the journal before the run can go on.
+      RunView run = Blocking.await(modules.runs().get(id));
+      Optional<SessionFeed.TurnStart> turn = feed.findTurn(id, rows);
+      boolean isUnderway = run.status() == RunStatus.PENDING || run.status() == RunStatus.RUNNING;
+      if (turn.isPresent() || !isUnderway || System.nanoTime() - deadline > 0) {
+        return new Result(run, turn);
+      }
+      Blocking.pause(delay);
+      delay = Collections.min(List.of(delay.multipliedBy(2), MAX_DELAY));
+    }
+  }
+}

@@ -1,0 +1,235 @@
+package io.signalbox.http.chat;
+
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.PathPrefix;
+import io.signalbox.http.runs.AgentSessionClient;
+import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.agent.SessionJournalReader;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Reads a session's events as one caller may see them. A read asks the session's entity, and uses
+ * the database only if the journal has grown. It serves one request at a time, and methods block.
+ */
+public final class SessionFeed {
+  /** The cursor that skips everything before the model's current answer. */
+  public static final String NOW = "now";
+
+  /** How often the name of a session without messages is looked up again. */
+  private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(3);
+
+  private final Sources sources;
+  private final ApiCall call;
+  private final Supplier<SessionId> locate;
+  private final boolean isChat;
+  private SessionId id;
+  private Optional<Owner> owner = Optional.empty();
+  private long locatedAt = System.nanoTime();
+  private Optional<AgentSessionEventCursor> position = Optional.empty();
+  private boolean isAtEnd;
+
+  /** The parts of the gateway from which feeds are read. */
+  public record Sources(
+      ModuleClients modules, AgentSessionClient sessions, SessionJournalReader journals) {}
+
+  /** A message's turn, and the cursor before its first event. */
+  public record TurnStart(String key, String cursor) {}
+
+  /**
+   * Creates a feed.
+   *
+   * @param locate finds the session and checks the caller's access to it
+   * @param isChat whether the words are exactly what the agent says; always so for a browser token
+   */
+  public SessionFeed(Sources sources, ApiCall call, Supplier<SessionId> locate, boolean isChat) {
+    this.sources = sources;
+    this.call = call;
+    this.locate = locate;
+    this.isChat = isChat || call.browser().isPresent();
+    this.id = locate.get();
+  }
+
+  /** Returns the cursor for the present. An answer in progress follows it from its first word. */
+  public String now() {
+    return AgentSessionEventCursor.after(rows());
+  }
+
+  /** Returns the next events after the cursor, without waiting for any. */
+  public FeedPage read(String from) {
+    SessionCommand.Live live = listen();
+    String start = from.equals(NOW) ? AgentSessionEventCursor.after(live.rows()) : from;
+    AgentSessionEventCursor cursor =
+        position
+            .filter(it -> it.cursor().equals(start))
+            .orElseGet(() -> new AgentSessionEventCursor(start, isOwn(), isChat, this::readRows));
+    position = Optional.empty();
+    if (owner.isEmpty()) {
+      isAtEnd = true;
+      return cursor.take();
+    }
+    FeedCredentialMask mask = new FeedCredentialMask(isOwn());
+    if (cursor.rows() < live.rows()) {
+      List<SessionEventBatch> rows = readRows(cursor.rows());
+      if (rows.stream()
+              .flatMap(it -> it.facts().stream())
+              .anyMatch(it -> it instanceof SessionEvent.SessionErased)
+          && hasChangedHands()) {
+        return new FeedPage(List.of(new FeedEvent.Erased("0")), "0");
+      }
+      rows.forEach(cursor::applyRow);
+    }
+    if (cursor.rows() == live.rows()) {
+      cursor.applyPartialAnswer(live.thoughts(), live.words());
+    }
+    isAtEnd = cursor.rows() >= live.rows();
+    position = Optional.of(cursor);
+    FeedPage page = cursor.take();
+    return new FeedPage(
+        page.events().stream().map(mask::apply).flatMap(this::toView).toList(), page.cursor());
+  }
+
+  /** Returns the complete turns that are open or have an event in the last rows of the journal. */
+  FeedPage history(int lastRows) {
+    long start = Math.max(0, rows() - lastRows);
+    FeedPage page = readAll(start);
+    Set<String> needed = page.events().stream().map(FeedEvent::key).collect(Collectors.toSet());
+    if (start > 0) {
+      Blocking.await(sources.sessions().get(id))
+          .waiting()
+          .forEach(it -> needed.add(shownKey(it.key())));
+    }
+    for (long step = lastRows; start > 0 && !page.begunTurns().containsAll(needed); step *= 2) {
+      start = Math.max(0, start - step);
+      page = readAll(start);
+    }
+    Set<String> begun = page.begunTurns();
+    return new FeedPage(
+        page.events().stream().filter(it -> begun.contains(it.key())).toList(), page.cursor());
+  }
+
+  private FeedPage readAll(long afterRows) {
+    FeedPage page = read(AgentSessionEventCursor.after(afterRows));
+    List<FeedEvent> events = new ArrayList<>(page.events());
+    for (String last = ""; !isAtEnd && !last.equals(page.cursor()); ) {
+      last = page.cursor();
+      page = read(last);
+      events.addAll(page.events());
+    }
+    return new FeedPage(events, page.cursor()).asHistory();
+  }
+
+  long rows() {
+    return listen().rows();
+  }
+
+  /** Finds the turn of a run's message among the rows after {@code from}. */
+  Optional<TurnStart> findTurn(RunId run, long from) {
+    long end = rows();
+    long row = from;
+    while (row < end) {
+      List<SessionEventBatch> rows = sources.journals().readAfter(id, row);
+      for (SessionEventBatch batch : rows) {
+        for (SessionEvent event : batch.facts()) {
+          if (event instanceof SessionEvent.MessageReceived it && it.run().equals(run)) {
+            return Optional.of(
+                new TurnStart(shownKey(it.key()), AgentSessionEventCursor.after(row)));
+          }
+        }
+        row++;
+      }
+      row = rows.isEmpty() ? end : row;
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Another caller can take the name of an empty session, so it is looked up until it has an owner.
+   */
+  private SessionCommand.Live listen() {
+    SessionCommand.Live live =
+        Blocking.await(sources.sessions().ask(id, SessionCommand.Listen::new));
+    if (owner.isEmpty()
+        && (live.rows() > 0 || System.nanoTime() - locatedAt > LOOKUP_INTERVAL.toNanos())) {
+      SessionId before = id;
+      // Access is checked after the owner is known, so that no other owner can come between.
+      Optional<Owner> found = sources.journals().findOwner(before);
+      id = locate.get();
+      locatedAt = System.nanoTime();
+      if (!id.equals(before)) {
+        return listen();
+      }
+      owner = found;
+    }
+    return live;
+  }
+
+  /**
+   * The name of a deleted session is free again, and its next owner's events are not the reader's.
+   */
+  private boolean hasChangedHands() {
+    Optional<Owner> found = sources.journals().findOwner(id);
+    SessionId before = id;
+    id = locate.get();
+    boolean hasChanged = !id.equals(before);
+    owner = hasChanged ? Optional.empty() : found;
+    isAtEnd = false;
+    return hasChanged;
+  }
+
+  private String shownKey(String key) {
+    return call.browser().isPresent() ? EndUserView.opaque(key) : key;
+  }
+
+  private boolean isOwn() {
+    return owner.filter(it -> it.principal().equals(call.caller().id())).isPresent();
+  }
+
+  private Stream<FeedEvent> toView(FeedEvent event) {
+    return call.browser()
+        .map(it -> new EndUserView(it.access()).apply(event))
+        .orElseGet(() -> Stream.of(event));
+  }
+
+  private List<SessionEventBatch> readRows(long after) {
+    List<SessionEventBatch> rows = sources.journals().readAfter(id, after);
+    HeldReplyFilter filter = HeldReplyFilter.of(sources.modules(), id.tenant());
+    return rows.stream().map(this::withValues).map(filter::apply).toList();
+  }
+
+  /** Loads the large values of a row. Without a chat, only the text of a message needs them. */
+  private SessionEventBatch withValues(SessionEventBatch row) {
+    if (row.claims().isEmpty()) {
+      return row;
+    }
+    List<SessionEvent> facts = new ArrayList<>();
+    for (SessionEvent event : row.facts()) {
+      boolean isNeeded =
+          isChat || (event instanceof SessionEvent.MessageReceived it && it.claimed().isPresent());
+      SessionEvent loaded =
+          isNeeded
+              ? Blocking.await(
+                  sources
+                      .modules()
+                      .blobInliner()
+                      .inline(id.tenant(), PathPrefix.of(call.request()), event))
+              : event;
+      facts.add(
+          loaded instanceof SessionEvent.MessageReceived it ? it.withResolvedMessage() : loaded);
+    }
+    return new SessionEventBatch(row.at(), row.previous(), facts, row.busy());
+  }
+}
