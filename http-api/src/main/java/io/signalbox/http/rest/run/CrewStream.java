@@ -32,6 +32,7 @@ final class CrewStream {
   private static final int MAX_OPEN_RUNS = 200;
 
   private final FollowedRun root;
+  private final ConversationStore conversations;
   private final ApiCall call;
   private final PartialReplyReader partialReplies;
   private final boolean isOwn;
@@ -42,7 +43,13 @@ final class CrewStream {
   /** The next remark of a run, or the start of its next child. */
   private record Step(FollowedRun run, Instant at, boolean isRemark) {}
 
-  CrewStream(FollowedRun root, ApiCall call, PartialReplyReader partialReplies, boolean isOwn) {
+  CrewStream(
+      FollowedRun root,
+      ConversationStore conversations,
+      ApiCall call,
+      PartialReplyReader partialReplies,
+      boolean isOwn) {
+    this.conversations = conversations;
     this.isOwn = isOwn;
     this.root = root;
     this.call = call;
@@ -104,9 +111,9 @@ final class CrewStream {
   }
 
   /** A parent is read before its children, so their remarks precede its answer to them. */
-  private static void refillAll(FollowedRun run) {
-    run.refill();
-    run.children.forEach(CrewStream::refillAll);
+  private void refillAll(FollowedRun run) {
+    run.refill(conversations);
+    run.children.forEach(this::refillAll);
   }
 
   private Optional<Step> nextStep() {
@@ -145,8 +152,8 @@ final class CrewStream {
                 .data()
                 .put("run", run.id.id())
                 .put("crew", run.workflow.name()));
-    if (run.refill() || run.ended) {
-      run.children.forEach(CrewStream::refillAll);
+    if (run.refill(conversations) || run.ended) {
+      run.children.forEach(this::refillAll);
     }
     return event;
   }
@@ -155,7 +162,7 @@ final class CrewStream {
     FollowedRun.ChildStart start = parent.starts.removeFirst();
     parent.openedSeq = start.seq();
     if (isVisible(start)) {
-      parent.open(start).refill();
+      parent.open(start).refill(conversations);
     }
   }
 

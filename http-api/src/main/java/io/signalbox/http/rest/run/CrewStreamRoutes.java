@@ -33,7 +33,8 @@ public record CrewStreamRoutes(
               boolean isOwn = it.ownerOrAdministrators().principal().equals(call.caller().id());
               var stream =
                   new CrewStream(
-                      new FollowedRun(modules, conversations, run, it.workflow(), ""),
+                      new FollowedRun(modules, run, it.workflow(), ""),
+                      conversations,
                       call,
                       new PartialReplyReader(sessions, call, isOwn),
                       isOwn);

@@ -52,21 +52,16 @@ final class FollowedRun {
   boolean ended;
 
   private final ModuleClients modules;
-  private final ConversationStore conversations;
+
   private final Map<String, String> speakersByCall = new HashMap<>();
   private long historySeq;
   private boolean historyEnded;
   private boolean faulted;
   private boolean hasConversation;
 
-  FollowedRun(
-      ModuleClients modules,
-      ConversationStore conversations,
-      RunId id,
-      WorkflowRef workflow,
-      String path) {
+  FollowedRun(ModuleClients modules, RunId id, WorkflowRef workflow, String path) {
     this.modules = modules;
-    this.conversations = conversations;
+
     this.id = id;
     this.workflow = workflow;
     this.path = path;
@@ -76,11 +71,7 @@ final class FollowedRun {
   FollowedRun open(ChildStart start) {
     FollowedRun child =
         new FollowedRun(
-            modules,
-            conversations,
-            new RunId(id.tenant(), start.run()),
-            start.workflow(),
-            pathOf(start));
+            modules, new RunId(id.tenant(), start.run()), start.workflow(), pathOf(start));
     children.add(child);
     return child;
   }
@@ -94,6 +85,11 @@ final class FollowedRun {
     return historyEnded ? Set.of() : Set.copyOf(speakersByCall.values());
   }
 
+  /** Returns whether the history that has been read ends the run. */
+  boolean hasStopped() {
+    return historyEnded;
+  }
+
   /** A faulted run is not finished, because a retry of its parent continues it. */
   boolean isFinished() {
     return ended && !faulted && remarks.isEmpty() && starts.isEmpty() && children.isEmpty();
@@ -103,7 +99,7 @@ final class FollowedRun {
    * Reads further remarks if none is waiting, and returns whether there were any. The history is
    * read again afterwards, so that every child that started before those remarks is known.
    */
-  boolean refill() {
+  boolean refill(ConversationStore conversations) {
     if (!remarks.isEmpty()) {
       return false;
     }

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -69,7 +70,10 @@ final class PartialReplyReader {
   }
 
   /** A session that does not answer loses nothing, because its reply arrives as a remark. */
-  private CompletionStage<String> listen(FollowedRun run, String agent) {
+  CompletionStage<String> listen(FollowedRun run, String agent) {
+    if (!allowed) {
+      return CompletableFuture.completedStage("");
+    }
     return sessions
         .<SessionCommand.Live>ask(
             new SessionId(run.id.tenant(), agent, run.id.id()), SessionCommand.Listen::new)
