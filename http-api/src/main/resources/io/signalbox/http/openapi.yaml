@@ -5247,6 +5247,7 @@ components:
         key: {type: string}
         awaited: {type: boolean}
         depth: {type: integer, minimum: 1}
+        sessionCall: {type: object, description: "The tool call of an agent that waits for this run. Its `session` shows the calls that this run holds."}
     RunLine:
       type: object
       required: [id, workflow, status, labels, startedAt, waitingFor]

@@ -1,6 +1,7 @@
 package io.signalbox.protocol.run;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import io.signalbox.protocol.SessionId;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +15,8 @@ import java.util.Optional;
  * @param depth the number of ancestors, at least 1
  * @param namespaces the namespaces of the ancestors, nearest first; absent in old journals
  * @param root the topmost ancestor; absent in old journals
+ * @param sessionCall the outermost agent's call that waits for this run, and so for all that it
+ *     holds
  */
 public record ParentRun(
     String run,
@@ -22,7 +25,23 @@ public record ParentRun(
     boolean awaited,
     int depth,
     Optional<List<String>> namespaces,
-    Optional<String> root) {
+    Optional<String> root,
+    Optional<SessionCall> sessionCall) {
+  /** A tool call of the session's message with this key. */
+  public record SessionCall(SessionId session, String key, String callId) {}
+
+  /** Creates the parent of a run for which no session waits. */
+  public ParentRun(
+      String run,
+      String task,
+      String key,
+      boolean awaited,
+      int depth,
+      Optional<List<String>> namespaces,
+      Optional<String> root) {
+    this(run, task, key, awaited, depth, namespaces, root, Optional.empty());
+  }
+
   @JsonCreator
   public ParentRun {
     namespaces = namespaces.map(List::copyOf);

@@ -10,6 +10,7 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.run.Usage;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Takes the place of the model of a {@link CrewAgent}. It calls the crew once for each message, and
@@ -27,12 +28,24 @@ final class CrewProxyModel implements ModelClient {
       return new ModelAnswer.ToolCalls("", List.of(call), metadata, Usage.NONE);
     }
     if (!result.isObject()) {
+      ErrorCode code =
+          Stream.of(ErrorCode.RUN_CANCELLED, ErrorCode.CALL_WITHDRAWN)
+              .filter(it -> it.asField().equals(Optional.of(inputs.path("code").asText())))
+              .findFirst()
+              .orElse(ErrorCode.CREW_FAILED);
       return failure(
-          "The crew %s failed: %s", crew, inputs.path("failure").asText(result.asText()));
+          code,
+          "The crew %s did not finish: %s",
+          crew,
+          inputs.path("failure").asText(result.asText()));
     }
     String text = result.path("message").asText();
     if (!hasResult(result)) {
-      return failure("The crew %s ended without a result (%s).", crew, result.path("ended"));
+      return failure(
+          ErrorCode.CREW_FAILED,
+          "The crew %s ended without a result (%s).",
+          crew,
+          result.path("ended"));
     }
     metadata.setAll(result.<ObjectNode>deepCopy().retain("by", "ended"));
     if (!result.path("data").isEmpty()) {
@@ -53,8 +66,7 @@ final class CrewProxyModel implements ModelClient {
   }
 
   /** The status is one that a session does not retry, because members may have acted. */
-  private static ModelAnswer failure(String format, String crew, Object reason) {
-    return new ModelAnswer.Failed(422, format.formatted(crew, reason))
-        .withCode(ErrorCode.CREW_FAILED);
+  private static ModelAnswer failure(ErrorCode code, String format, String crew, Object reason) {
+    return new ModelAnswer.Failed(422, format.formatted(crew, reason)).withCode(code);
   }
 }

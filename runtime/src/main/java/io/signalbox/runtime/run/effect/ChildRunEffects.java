@@ -69,7 +69,8 @@ final class ChildRunEffects {
             child.awaited(),
             startInfo.parent().map(ParentRun::depth).orElse(0) + 1,
             Optional.of(FreezeRules.namespaces(startInfo)),
-            startInfo.parent().flatMap(ParentRun::root).or(() -> Optional.of(run.id())));
+            startInfo.parent().flatMap(ParentRun::root).or(() -> Optional.of(run.id())),
+            ChildWaitNotices.findCaller(run, state, execution).filter(_ -> child.awaited()));
     return new RunEffect.StartChild(
         new RunId(run.tenant(), child.run().orElse("")),
         work.key(),

@@ -44,6 +44,7 @@ public final class RunEffectDeriver {
     TenantRules own = ReplayRules.of(rules, after.replay());
     List<RunEffect> effects =
         new ArrayList<>(WaitNotices.changed(run, events, before, after).toList());
+    ChildWaitNotices.changed(run, before, after).ifPresent(effects::add);
     for (RunEvent event : events) {
       of(run, own, event, before, after)
           .flatMap(it -> ReplayEffects.confine(after, it))

@@ -4,6 +4,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.catalog.TenantRulesCache;
+import io.signalbox.runtime.run.effect.ChildWaitNotices;
 import io.signalbox.runtime.run.effect.RunEffectDeriver;
 import io.signalbox.runtime.run.effect.WaitNotices;
 import io.signalbox.runtime.run.interpreter.call.CallFinder;
@@ -102,9 +103,15 @@ final class PendingEffectRepeater {
 
   /** Tells the sessions again what waits, because one of them may have missed the end of a wait. */
   void repeatNotices(String waitId, RunState state) {
+    repeatChildNotice(state);
     RunWaits.find(run, state, waitId).stream()
         .flatMap(it -> WaitNotices.above(run, state, it))
         .forEach(dispatcher::execute);
+  }
+
+  /** Tells the session above a child run again what waits. A parent regularly repeats the start. */
+  void repeatChildNotice(RunState state) {
+    ChildWaitNotices.current(run, state).ifPresent(dispatcher::execute);
   }
 
   /** Retries an effect that failed, unless the run no longer waits for it. */

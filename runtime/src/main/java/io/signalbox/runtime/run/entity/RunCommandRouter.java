@@ -95,7 +95,10 @@ final class RunCommandRouter {
       case RunCommand.Start request
           when request.order().replaces().isPresent() && state.begun().isEmpty() ->
           origin.readPredecessor(request);
-      case RunCommand.Start request -> origin.start(persisted, request, Optional.empty());
+      case RunCommand.Start request -> {
+        effectRepeater.repeatChildNotice(state);
+        yield origin.start(persisted, request, Optional.empty());
+      }
       case AdoptCall request -> {
         calls.onOutcome(state, request.answer());
         if (persisted.head().isEmpty()) {

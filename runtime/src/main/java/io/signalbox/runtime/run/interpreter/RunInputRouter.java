@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.interpreter;
 
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.runtime.run.interpreter.agent.AgentRetryHandler;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import io.signalbox.runtime.run.interpreter.authorization.LocalCallHandler;
@@ -228,6 +229,14 @@ record RunInputRouter(
       }
       case RunInput.Performed it -> outcomes.onOutcome(it);
       case RunInput.GuardrailFindings it -> guards.onFindings(it);
+      case RunInput.Withdrawn it when withdrawals.endsRun(it) -> {
+        return controls.decide(
+            new RunInput.Control(
+                RunCommand.Verb.CANCEL,
+                it.by(),
+                Optional.of("The request was withdrawn while it waited for a person."),
+                Optional.empty()));
+      }
       case RunInput.Withdrawn it -> withdrawals.onWithdrawal(it);
       case RunInput.ChildFound it -> children.onWorkflowFound(it);
       case RunInput.ChildStopped it -> children.onChildGone(it);

@@ -50,6 +50,31 @@ public final class RunWaits {
         : Optional.empty();
   }
 
+  /**
+   * Returns the wait of a workflow's own task for an approval, such as a crew's question to a
+   * person. It has no tool, and only a session above the run shows it.
+   */
+  public static Optional<SessionWait> ofTask(RunId run, TaskExecution execution) {
+    if (execution.asked().isPresent()
+        || !(execution.work() instanceof TaskState.Approving(ApprovalView approval))
+        || !approval.status().equals("open")) {
+      return Optional.empty();
+    }
+    String subject = subject(run, execution);
+    String waitId =
+        subject + Sha256.hexOfLines(subject, approval.requestedAt().toString()).substring(0, 8);
+    return Optional.of(
+        new SessionWait(
+            "",
+            "",
+            waitId,
+            "",
+            Kind.APPROVAL,
+            Optional.of(approval.id()),
+            run.id(),
+            Optional.empty()));
+  }
+
   /** Returns the waits of a call, and of all calls for which it waits. */
   public static Stream<SessionWait> within(RunId run, RunState state, TaskExecution call) {
     return awaited(state, call).flatMap(it -> of(run, it).stream());

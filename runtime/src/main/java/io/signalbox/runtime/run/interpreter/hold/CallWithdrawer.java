@@ -16,6 +16,13 @@ import java.util.Optional;
  * notice.
  */
 public record CallWithdrawer(DecisionContext context) {
+  /** Returns whether the wait is that of the workflow's own task, without which it cannot go on. */
+  public boolean endsRun(RunInput.Withdrawn request) {
+    return context.state().live().values().stream()
+        .flatMap(it -> RunWaits.ofTask(context.run(), it).stream())
+        .anyMatch(it -> it.waitId().equals(request.waitId()));
+  }
+
   public void onWithdrawal(RunInput.Withdrawn request) {
     RunWaits.find(context.run(), context.state(), request.waitId())
         .ifPresent(
