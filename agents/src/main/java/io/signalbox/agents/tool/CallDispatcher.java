@@ -1,5 +1,6 @@
 package io.signalbox.agents.tool;
 
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.agents.guardrail.enforcement.GuardedCallExecutor;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
 import io.signalbox.agents.tool.mcp.McpConnectionPool;
@@ -184,7 +185,7 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
    */
   private Outcome executeWithinBudget(Perform call) {
     return accounts.executeWithinQuota(
-        call, () -> circuitBreakers.execute(call, () -> executors.execute(call)));
+        call, () -> call.tool().filter(ClientTool::runsInClient).isPresent() ? ClientToolRelay.execute(call) : circuitBreakers.execute(call, () -> executors.execute(call)));
   }
 
   private void reportOutcome(Perform call, Outcome outcome) {

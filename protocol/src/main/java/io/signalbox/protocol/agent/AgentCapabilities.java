@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param planning whether it writes a plan before it starts work
  * @param stream whether its model streams responses
  * @param stopLoops whether repeated calls that yield nothing new are also refused outside crews
+ * @param clientTools the tools that the sender of a direct message runs
  * @param browser the pages that may chat with it, and the results that they see
  * @param modelOptions the options of its model calls, such as the reasoning effort
  */
@@ -44,7 +45,8 @@ public record AgentCapabilities(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean planning,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean stream,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean stopLoops,
-    Optional<BrowserAccess> browser,
+    @JsonSetter(nulls = Nulls.AS_EMPTY) List<ClientTool> clientTools,
+Optional<BrowserAccess> browser,
     Optional<AgentModelOptions> modelOptions) {
   public static final List<String> WHEN_BUSY = List.of("queue", "interrupt", "reject");
   public static final int MAX_RECALL = 20;
@@ -64,7 +66,7 @@ public record AgentCapabilities(
           Optional.empty(),
           false,
           false,
-          false,
+          false, List.of(),
           Optional.empty(),
           Optional.empty());
 
@@ -76,6 +78,7 @@ public record AgentCapabilities(
     memory = List.copyOf(memory);
     knowledge = List.copyOf(knowledge);
     guardrails = List.copyOf(guardrails);
+clientTools = List.copyOf(clientTools);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.agent;
 
+import io.signalbox.protocol.run.Outcome;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.support.json.JsonFieldReader;
@@ -73,7 +74,19 @@ public record ClientTool(String name, String description, JsonNode parameters) {
     return tool.kind().equals(KIND) || tool.kind().equals(ANSWER_KIND);
   }
 
-  /** Returns the tool as models and policies see it. It is a read, since only its sender acts. */
+  /**
+ * Returns the outcome with which an executor tells the run to hand the call to the client. It is a failure, so that no late copy can settle the call.
+ */
+public static Outcome handOver(JsonNode arguments) {
+return new Outcome.Failed(KIND, 202, "The client runs this tool.", Optional.empty()).withErrorResponse(Optional.of(arguments));
+}
+
+/** Returns the checked arguments, if the outcome is that of {@link #handOver}. */
+public static Optional<JsonNode> findHandedOver(Outcome.Failed outcome) {
+return outcome.response().filter(_ -> outcome.kind().equals(KIND));
+}
+
+/** Returns the tool as models and policies see it. It is a read, since only its sender acts. */
   public ToolDefinition define(String kind) {
     return new ToolDefinition(
         name,

@@ -121,6 +121,6 @@ public final class OpenApiToolMapper {
             rule.timeout().orElse(service.timeout()),
             rule.approvers(),
             config)
-        .withApproval(rule.approval());
+        .withApproval(rule.approval()).withConfirm(rule.confirm());
   }
 }

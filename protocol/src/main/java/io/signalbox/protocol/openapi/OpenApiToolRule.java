@@ -1,5 +1,6 @@
 package io.signalbox.protocol.openapi;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolRisk;
@@ -11,6 +12,7 @@ import java.util.Optional;
  * An administrator's overrides for one operation of a service.
  *
  * @param name the tool's name after the service's prefix
+ * @param confirm whether the end user must confirm each call
  */
 public record OpenApiToolRule(
     Optional<String> name,
@@ -19,7 +21,7 @@ public record OpenApiToolRule(
     Optional<OnUnknownOutcome> onUnknownOutcome,
     Optional<Duration> timeout,
     List<String> approvers,
-    Optional<ApprovalPolicy> approval) {
+    Optional<ApprovalPolicy> approval, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean confirm) {
   /** No overrides. */
   public static final OpenApiToolRule NONE =
       new OpenApiToolRule(
@@ -28,8 +30,7 @@ public record OpenApiToolRule(
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
-          List.of(),
-          Optional.empty());
+          List.of(), Optional.empty(), false);
 
   public OpenApiToolRule {
     approvers = List.copyOf(approvers);

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.tool;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.approval.ApprovalPolicy;
@@ -21,7 +22,8 @@ import java.util.Optional;
  * @param taint the declared trust of its results and roles of its arguments
  * @param fuse its circuit breaker and concurrency limit; the configured defaults if absent
  * @param connector the connector that executes its calls in a private network; the gateway executes
- *     them if absent
+ * them if absent
+ * @param confirm whether the end user must confirm each call, before any approval
  */
 public record ToolDefinition(
     String name,
@@ -37,7 +39,7 @@ public record ToolDefinition(
     Optional<ApprovalPolicy> approval,
     Optional<ToolTaint> taint,
     Optional<ToolCircuitBreakerConfig> fuse,
-    Optional<String> connector) {
+    Optional<String> connector, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean confirm) {
   @JsonCreator
   public ToolDefinition {
     approvers = List.copyOf(approvers);
@@ -69,10 +71,7 @@ public record ToolDefinition(
         timeout,
         approvers,
         config,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+        Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
   }
 
   /** Returns a copy with the given approval policy. */
@@ -90,8 +89,7 @@ public record ToolDefinition(
         config,
         other,
         taint,
-        fuse,
-        connector);
+        fuse, connector, confirm);
   }
 
   /** Returns a copy with the given taint declaration. */
@@ -109,8 +107,7 @@ public record ToolDefinition(
         config,
         approval,
         other,
-        fuse,
-        connector);
+        fuse, connector, confirm);
   }
 
   /** Returns a copy with the given config. */
@@ -128,11 +125,15 @@ public record ToolDefinition(
         other,
         approval,
         taint,
-        fuse,
-        connector);
+        fuse, connector, confirm);
   }
 
-  /** Returns a copy without a connector. */
+  /** Returns a copy whose calls do or do not need the end user's confirmation. */
+public ToolDefinition withConfirm(boolean other) {
+return new ToolDefinition(name, kind, description, parameters, result, risk, onUnknownOutcome, timeout, approvers, config, approval, taint, fuse, connector, other);
+}
+
+/** Returns a copy without a connector. */
   public ToolDefinition withoutConnector() {
     return new ToolDefinition(
         name,
@@ -147,8 +148,7 @@ public record ToolDefinition(
         config,
         approval,
         taint,
-        fuse,
-        Optional.empty());
+        fuse, Optional.empty(), confirm);
   }
 
   /** Returns the taint declaration, or the empty one if there is none. */

@@ -106,8 +106,7 @@ final class McpToolMapper {
         risk,
         rule.onUnknownOutcome().orElseGet(() -> outcomePolicy(server, item, risk)),
         rule.timeout().orElse(server.timeout()),
-        rule.approvers(),
-        config);
+        rule.approvers(), config).withConfirm(rule.confirm());
   }
 
   /** A server's own hints count only if the operator trusts them. */

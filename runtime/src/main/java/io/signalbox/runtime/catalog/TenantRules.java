@@ -1,5 +1,6 @@
 package io.signalbox.runtime.catalog;
 
+import java.util.HashMap;
 import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.GlobPattern;
@@ -83,7 +84,14 @@ public record TenantRules(
         accounts);
   }
 
-  /** Returns a copy under which no call needs an account. */
+  /** Returns a copy that also has this tool. */
+public TenantRules withTool(ToolDefinition tool) {
+Map<String, ToolDefinition> all = new HashMap<>(tools);
+all.put(tool.name(), tool);
+return new TenantRules(version, all, agents, grants, taint, limits, accessRules, guardrails, modelRoutes, connections, accounts);
+}
+
+/** Returns a copy under which no call needs an account. */
   public TenantRules withoutAccounts() {
     return withAccounts(version, Optional.empty());
   }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.policy;
 
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Teams;
@@ -26,7 +27,11 @@ final class CallerPermissionCheck implements PolicyCheck {
       // The receiver's own calls are checked against the same caller.
       return PolicyCheckResult.NONE;
     }
-    if (isLentByAgent(request, direct)) {
+    if (request.definition().filter(ClientTool::runsInClient).isPresent()) {
+// The caller runs the tool itself.
+return PolicyCheckResult.NONE;
+}
+if (isLentByAgent(request, direct)) {
       return PolicyCheckResult.NONE;
     }
     if (request.requester() instanceof PolicyRequest.Requester.Agent

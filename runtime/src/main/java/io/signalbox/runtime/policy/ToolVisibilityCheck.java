@@ -1,5 +1,6 @@
 package io.signalbox.runtime.policy;
 
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageOrigin;
@@ -64,7 +65,10 @@ final class ToolVisibilityCheck implements PolicyCheck {
    * The run checks a message's receiver and a memory scope, because only the run knows the crew.
    */
   private static boolean isGranted(AgentDefinition agent, PolicyRequest request) {
-    Optional<ToolDefinition> builtIn = request.definition().filter(InternalTools::isInternal);
+    if (request.definition().filter(ClientTool::runsInClient).isPresent()) {
+return true; // The run defines such a tool only for the agent to which it is offered.
+}
+Optional<ToolDefinition> builtIn = request.definition().filter(InternalTools::isInternal);
     if (builtIn.isEmpty()) {
       return request.rules().reach().offers(agent, request.tool());
     }

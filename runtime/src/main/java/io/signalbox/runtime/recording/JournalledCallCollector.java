@@ -1,5 +1,6 @@
 package io.signalbox.runtime.recording;
 
+import io.signalbox.protocol.agent.ClientTool;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -158,6 +159,7 @@ final class JournalledCallCollector {
       }
       case RunEvent.ApprovalExpired it -> onDecided(it.id(), "expired", Optional.empty());
       case RunEvent.GrantUsed it -> onGrant(it);
+case RunEvent.CallHeld it when it.approvals().isPresent() -> onConfirmationRequested(it);
       default -> {} // Other events say nothing about calls.
     }
   }
@@ -192,7 +194,7 @@ final class JournalledCallCollector {
   }
 
   private void onDispatched(RunEvent.CallDispatched event) {
-    event.tool().ifPresent(it -> tools.put(it.name(), it));
+    event.tool().filter(it -> !it.kind().equals(ClientTool.ANSWER_KIND)).ifPresent(it -> tools.put(it.name(), it));
     JournalledCall known = calls.get(event.id());
     if (event.kind() == CallKind.WORKFLOW
         && known != null
@@ -281,7 +283,14 @@ final class JournalledCallCollector {
             : event.terms().map(ApprovalTerms::rules).orElse(List.of("tool-approvers")));
   }
 
-  /** A workflow's own call has no arguments in the journal until it is dispatched. */
+  /** A declined call never requests its approvals, but a replay finds that it needs them. */
+private void onConfirmationRequested(RunEvent.CallHeld event) {
+event.tool().ifPresent(it -> tools.put(it.name(), it));
+List<String> rules = event.approvals().stream().flatMap(JsonNode::valueStream).map(it -> it.path("rule").asText()).toList();
+find(event.id()).filter(_ -> !rules.isEmpty()).ifPresent(it -> it.requireApproval("open", rules));
+}
+
+/** A workflow's own call has no arguments in the journal until it is dispatched. */
   private void onGrant(RunEvent.GrantUsed event) {
     JournalledCall call =
         calls.computeIfAbsent(event.id(), id -> new JournalledCall(owner, id, at));

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.recording;
 
+import io.signalbox.protocol.agent.ChatContext;
+import io.signalbox.protocol.agent.ClientTool;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -100,6 +102,9 @@ record SessionRecorder(
       recorder.include(it.run, call.id);
       ObjectNode message = message(call.arguments);
       it.edited.ifPresent(text -> message.put("message", text));
+recorder.read(it.run).start()
+.flatMap(start -> ChatContext.ofInput(start.input()).clientTools())
+.ifPresent(tools -> message.putObject(ChatContext.FIELD).set(ClientTool.FIELD, tools));
       output =
           call.outcome.orElse(null) instanceof Outcome.Succeeded ok
               ? Optional.of(ok.result())

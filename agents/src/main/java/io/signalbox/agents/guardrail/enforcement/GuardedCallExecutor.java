@@ -1,5 +1,6 @@
 package io.signalbox.agents.guardrail.enforcement;
 
+import io.signalbox.protocol.agent.ClientTool;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.trace.SpanContentGate;
 import io.signalbox.protocol.Json;
@@ -56,7 +57,7 @@ public final class GuardedCallExecutor {
 
   private Performed executeGuarded(
       Perform request, AppliedGuardrails guardrails, Function<Perform, Outcome> executor) {
-    if (request.mode() == Perform.Mode.PROBE) {
+    if (request.mode() == Perform.Mode.PROBE || request.hasToolOfKind(ClientTool.ANSWER_KIND)) {
       return inspectResult(request, guardrails, executor.apply(request), Optional.empty());
     }
     var inspection =
@@ -72,7 +73,8 @@ public final class GuardedCallExecutor {
     Outcome outcome =
         executor.apply(
             arguments == request.arguments() ? request : request.withArguments(arguments));
-    return inspectResult(request, guardrails, outcome, inspection.report());
+    // A client tool has no result yet.
+return request.hasToolOfKind(ClientTool.KIND) ? toResult(request, outcome, inspection.report()) : inspectResult(request, guardrails, outcome, inspection.report());
   }
 
   private Performed inspectResult(

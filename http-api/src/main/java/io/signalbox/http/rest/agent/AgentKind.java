@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.agent;
 
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
@@ -66,6 +67,7 @@ public record AgentKind() implements ResourceKind<AgentDefinition> {
                       .formatted(it.field(), it.permission()));
             });
     agent.abilities().guardrails().forEach(it -> context.find("guardrail", it));
+context.requireUpgradeFor(ClientTool.FIELD, !agent.abilities().clientTools().isEmpty());
     return context.save(
         to ->
             new CatalogCommand.PutAgent(
@@ -138,7 +140,10 @@ public record AgentKind() implements ResourceKind<AgentDefinition> {
     if (recall.isPresent() && memory.isEmpty() && knowledge.isEmpty()) {
       fields.addError("recall", "needs a scope in memory or a knowledge base in knowledge");
     }
-    return new AgentCapabilities(
+    List<ClientTool> clientTools = ClientTool.parse(fields);
+clientTools.stream().map(ClientTool::name).filter(fields.texts("tools")::contains)
+.forEach(it -> fields.addError(ClientTool.FIELD, "must not repeat the gateway tool " + it));
+return new AgentCapabilities(
         validatedList(
             fields, "fallbacks", MODEL.asMatchPredicate(), "names of the form provider/model"),
         validatedList(fields, "handoffs", name, "names"),
@@ -157,7 +162,7 @@ public record AgentKind() implements ResourceKind<AgentDefinition> {
         fields.flag("planning", false),
         fields.flag("stream", false),
         fields.flag("stopLoops", false),
-        BrowserAccessParser.parse(fields),
+        clientTools, BrowserAccessParser.parse(fields),
         fields
             .object("modelOptions")
             .map(_ -> parseModelOptions(fields.nestedObject("modelOptions"))));

@@ -84,6 +84,7 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
   public CatalogReply.Saved store(
       ResourceContext context, String name, McpServerDefinition server) {
     secrets.require(context.call(), server.reach().secretReferences());
+context.requireUpgradeFor("confirm", server.tools().values().stream().anyMatch(McpToolRule::confirm));
     if (server.session().isPresent() && !context.modules().runs().allNodesUseConnections()) {
       throw ProblemException.conflict(
           "A node of an earlier version would ignore session. Finish the upgrade first.");
@@ -205,7 +206,7 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
         onUnknownOutcome,
         fields.duration("timeout"),
         fields.texts("approvers"),
-        isHidden(fields));
+        isHidden(fields), fields.flag("confirm", false));
   }
 
   /** Text such as {@code yes} is refused, because reading it as false would offer the tool. */

@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.agent;
 
+import io.signalbox.protocol.tool.ToolDefinition;
 import static io.signalbox.protocol.support.concurrent.Blocking.join;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -87,7 +88,8 @@ public record OpenApiServiceKind(OpenApiImporter importer, SecretUseCheck secret
     OpenApiImport.Prepared it =
         new OpenApiImport(importer, spec.service(), spec.source(), findPinned(context, name))
             .prepare();
-    ConnectionTarget.of(it.tools().getFirst())
+    context.requireUpgradeFor("confirm", it.tools().stream().anyMatch(ToolDefinition::confirm));
+ConnectionTarget.of(it.tools().getFirst())
         .ifPresent(target -> UserAuthenticationCheck.require(context, secrets, target));
     var catalog = context.modules().catalogFor(context.call());
     return join(

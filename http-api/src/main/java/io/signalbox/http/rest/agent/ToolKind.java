@@ -119,7 +119,8 @@ public record ToolKind(ToolSources sources, ToolHealth.Source health, SecretUseC
     secrets.require(context.call(), Stream.ofNullable(secret).toList());
     ConnectionTarget.of(tool)
         .ifPresent(it -> UserAuthenticationCheck.require(context, secrets, it));
-    Permissions rights = context.call().caller().rights();
+    context.requireUpgradeFor("confirm", tool.confirm());
+Permissions rights = context.call().caller().rights();
     return context.save(
         to -> new CatalogCommand.PutTool(context.tenant(), tool, Json.tree(tool), rights, to));
   }
@@ -170,7 +171,8 @@ public record ToolKind(ToolSources sources, ToolHealth.Source health, SecretUseC
     Optional<ToolCircuitBreakerConfig> circuitBreaker = CircuitBreakerParser.parse(fields);
     Optional<String> connector =
         fields.matching("connector", ResourceNames.PATTERN, ResourceNames.RULE);
-    fields.validate();
+    boolean confirm = fields.flag("confirm", false);
+fields.validate();
     return new ToolDefinition(
         name,
         kind,
@@ -184,8 +186,7 @@ public record ToolKind(ToolSources sources, ToolHealth.Source health, SecretUseC
         config.orElseGet(Json::object),
         approval,
         taint,
-        circuitBreaker,
-        connector);
+        circuitBreaker, connector, confirm);
   }
 
   /** A credential is the name of one in the settings, or an object that names a secret. */

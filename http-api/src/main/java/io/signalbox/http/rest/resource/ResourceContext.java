@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.resource;
 
+import io.signalbox.http.core.ProblemException;
 import static io.signalbox.protocol.support.concurrent.Blocking.join;
 
 import io.signalbox.http.core.ApiCall;
@@ -24,7 +25,14 @@ public record ResourceContext(ApiCall call, ModuleClients modules) {
     return join(new NamedResourceHandler(modules, kind).find(call, name));
   }
 
-  /** Sends a command that stores a resource. The catalog applies the rules of ownership to it. */
+  /** Refuses a field of chats that is set, unless every node enforces it. */
+public void requireUpgradeFor(String field, boolean isSet) {
+if (isSet && !modules.runs().allNodesHoldChats()) {
+throw ProblemException.conflict("A node of an earlier version would ignore " + field + ". Finish the upgrade first.");
+}
+}
+
+/** Sends a command that stores a resource. The catalog applies the rules of ownership to it. */
   public CatalogReply.Saved save(Function<ActorRef<CatalogReply>, CatalogCommand> command) {
     return join(modules.catalogFor(call).ask(CatalogReply.Saved.class, command));
   }

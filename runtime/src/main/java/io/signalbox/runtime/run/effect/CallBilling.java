@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.effect;
 
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.quota.Bill;
@@ -28,7 +29,10 @@ final class CallBilling {
     if (rules.limits().budgets().isEmpty() || call.kind() == CallKind.MODEL) {
       return Optional.empty();
     }
-    Map<String, String> path = path(run, state);
+    if (call.tool().filter(it -> it.kind().equals(ClientTool.ANSWER_KIND)).isPresent()) {
+return Optional.empty(); // The call was counted when it was handed to the client.
+}
+Map<String, String> path = path(run, state);
     path.put(Budget.TOOL, target(call));
     TaskExecution execution = state.live().get(call.id());
     String agent = execution == null ? "" : FreezeRules.requestingAgent(execution);

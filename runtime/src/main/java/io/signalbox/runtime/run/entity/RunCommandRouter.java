@@ -113,7 +113,8 @@ final class RunCommandRouter {
           refuseAsBusy(request.replyTo(), "The run is starting. Retry shortly.");
       case RunCommand.Control request -> submit(persisted, toInput(request), request.replyTo());
       case RunCommand.Resolve request -> submit(persisted, toInput(request), request.replyTo());
-      case RunCommand.Decide request -> submit(persisted, toInput(request), request.replyTo());
+      case RunCommand.Answer request -> submit(persisted, toInput(request), request.replyTo());
+case RunCommand.Decide request -> submit(persisted, toInput(request), request.replyTo());
       case RunCommand.Handle request -> submit(persisted, toInput(request), request.replyTo());
       case RunCommand.Drive request -> submit(persisted, toInput(request), request.replyTo());
       case RunCommand.Deliver request -> deliver(persisted, request);

@@ -112,7 +112,7 @@ final class RunResponder {
       case RunInput.Start _, RunInput.Control _, RunInput.Resolved _, RunInput.Performed _ ->
           viewReply(state);
       case RunInput.ToolRequested _, RunInput.Tick _, RunInput.Recovered _ -> viewReply(state);
-      case RunInput.JobRequested _ -> viewReply(state);
+      case RunInput.JobRequested _, RunInput.Answered _ -> viewReply(state);
       case RunInput.Forked _, RunInput.GuardrailFindings _, RunInput.Withdrawn _ ->
           viewReply(state);
       case RunInput.ChildFound _,

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter;
 
+import io.signalbox.runtime.run.interpreter.agent.SenderTools;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -158,7 +159,8 @@ record CallTaskHandler(
             it -> {
               throw new IllegalArgumentException("The argument attachments " + it + ".");
             });
-    String name = with.path("agent").asText();
+    SenderTools.findError(context.rules(), context.state().startInfo()).ifPresent(it -> { throw new IllegalArgumentException(it); });
+String name = with.path("agent").asText();
     if (with.has("conversation")
         && !with.get("conversation").asText().matches(ConversationId.NAME_PATTERN)) {
       throw new IllegalArgumentException(

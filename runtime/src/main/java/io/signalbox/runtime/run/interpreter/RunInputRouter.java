@@ -1,5 +1,7 @@
 package io.signalbox.runtime.run.interpreter;
 
+import io.signalbox.runtime.run.interpreter.hold.AnswerHandler;
+import io.signalbox.runtime.run.interpreter.call.AnswerRequester;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.runtime.run.interpreter.agent.AgentRetryHandler;
@@ -55,7 +57,7 @@ record RunInputRouter(
     JobHandler jobs,
     GuardrailHoldHandler guards,
     CallWithdrawer withdrawals,
-    ApprovalVoteHandler voting,
+    ApprovalVoteHandler voting, AnswerHandler answers,
     CallOutcomeHandler outcomes,
     TimerHandler timers,
     RunControlHandler controls,
@@ -101,9 +103,10 @@ record RunInputRouter(
     var messages = new AgentMessageHandler(context, policies, refuser, calls);
     var builtInTools = new BuiltInToolCalls(context, refuser, children, messages);
     var replays = new ReplayHandler(context, completer, calls, settler, builtInTools);
-    var toolCalls =
+    var answerRequests = new AnswerRequester(context, refuser);
+var toolCalls =
         new ToolCallHandler(
-            context, policies, approvalRequests, refuser, calls, children, builtInTools, replays);
+            context, policies, approvalRequests, refuser, calls, children, builtInTools, replays, answerRequests);
     var agentToolCalls =
         new AgentToolCallHandler(context, agentRetries, policies, planning, messages, toolCalls);
     var jobToolCalls = new JobToolCallHandler(context, policies, refuser, toolCalls);
@@ -111,7 +114,8 @@ record RunInputRouter(
         new JobHandler(
             context, canceller, completer, localCalls, modelCalls, children, replays, jobToolCalls);
 
-    var heldCalls =
+    var answers = new AnswerHandler(context, policies, refuser, settler, toolCalls);
+var heldCalls =
         new HeldCallHandler(
             context,
             policies,
@@ -119,8 +123,7 @@ record RunInputRouter(
             refuser,
             settler,
             unknownOutcomes,
-            toolCalls,
-            jobToolCalls);
+            toolCalls, jobToolCalls, answers);
     var guards =
         new GuardrailHoldHandler(
             context,
@@ -158,9 +161,7 @@ record RunInputRouter(
             settler,
             unknownOutcomes,
             errorResponses,
-            children,
-            replays,
-            guards);
+            children, replays, guards, answerRequests);
     var timers = new TimerHandler(context, faults, completer, settler, unknownOutcomes, jobs);
     var controls = new RunControlHandler(context, canceller, compensations);
     var starts = new RunStartHandler(context, controls);
@@ -188,7 +189,7 @@ record RunInputRouter(
         jobs,
         guards,
         new CallWithdrawer(context),
-        voting,
+        voting, answers,
         outcomes,
         timers,
         controls,
@@ -218,7 +219,8 @@ record RunInputRouter(
       case RunInput.Handled it -> {
         return voting.onAction(it);
       }
-      case RunInput.Resolved it -> {
+      case RunInput.Answered it -> { return answers.onAnswer(it); }
+case RunInput.Resolved it -> {
         return unknownOutcomes.onResolved(it);
       }
       case RunInput.ToolRequested it -> {

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.run.state;
 
+import io.signalbox.protocol.agent.ChatContext;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
@@ -167,7 +169,13 @@ public record RunStartInfo(
     return caller.orElseGet(() -> Caller.named(startedBy));
   }
 
-  /** Returns the run's owner. */
+  /** Returns whether an end user with a browser token reads what the run's agents say. */
+@JsonIgnore
+public boolean isReadInBrowser() {
+return starter().browser() || ChatContext.ofInput(input).browser();
+}
+
+/** Returns the run's owner. */
   public Owner owner() {
     return caller.map(Caller::owner).orElseGet(() -> Owner.of(startedBy));
   }

@@ -183,7 +183,8 @@ public record RunState(
                   new TaskState.Returned(
                       CallEventApplier.refusal(refused.why(), refused.task(), refused.rule()))));
       case RunEvent.CallDispatched dispatched -> CallEventApplier.dispatched(this, dispatched);
-      case RunEvent.CallHeld held -> CallEventApplier.held(this, held);
+      case RunEvent.CallAnswered _ -> this;
+case RunEvent.CallHeld held -> CallEventApplier.held(this, held);
       case RunEvent.CallUnknown unknown -> CallEventApplier.unknown(this, unknown);
       case RunEvent.CallProbed probed -> CallEventApplier.probed(this, probed);
       case RunEvent.CallSettled settled ->

@@ -75,7 +75,7 @@ public final class AgentMessageBuilder {
                         with.hasNonNull("reply")
                             ? agent.with(agent.model(), Optional.of(with.get("reply")))
                             : agent,
-                        tools(rules, startInfo, agent, call),
+                        tools(rules, startInfo, agent, execution, call),
                         blobRef.isPresent()
                             ? ""
                             : message.isTextual() ? message.textValue() : message.toString(),
@@ -235,7 +235,7 @@ public final class AgentMessageBuilder {
   }
 
   private static List<ToolDefinition> tools(
-      TenantRules rules, RunStartInfo startInfo, AgentDefinition agent, TaskState.Calling call) {
+      TenantRules rules, RunStartInfo startInfo, AgentDefinition agent, TaskExecution execution, TaskState.Calling call) {
     List<ToolDefinition> tools = new ArrayList<>(rules.toolsOf(agent));
     List<String> receivers = receivers(rules, call);
     for (String name :
@@ -254,7 +254,12 @@ public final class AgentMessageBuilder {
             MemoryScopeResolver.readableScopes(agent.abilities()))
         .ifPresent(tools::add);
     offer(rules, InternalTools.ADD, "scope", agent.abilities().memory()).ifPresent(tools::add);
-    Caller caller = startInfo.caller().orElseGet(() -> Caller.named(startInfo.startedBy()));
+    if (execution.asked().isEmpty()) {
+List<ToolDefinition> ofClient = SenderTools.offered(rules, startInfo, agent.name());
+tools.removeIf(it -> ofClient.stream().anyMatch(own -> own.name().equals(it.name())));
+tools.addAll(ofClient);
+}
+Caller caller = startInfo.caller().orElseGet(() -> Caller.named(startInfo.startedBy()));
     List<String> denied =
         DeniedTools.among(
             rules,

@@ -1,5 +1,9 @@
 package io.signalbox.runtime.run.interpreter.authorization;
 
+import io.signalbox.protocol.agent.ClientTool;
+import io.signalbox.runtime.run.interpreter.agent.SenderTools;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.protocol.tool.ToolDefinition;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.analysis.taint.TaintContext;
 import io.signalbox.protocol.definition.CallKind;
@@ -112,7 +116,12 @@ public record ToolCallAuthorizer(DecisionContext context) {
         : "";
   }
 
-  /** Builds the policy engine's request for a call. */
+  /** Returns the tool that a name means for the agent, which may be a client tool. */
+public Optional<ToolDefinition> findTool(String agent, String name) {
+return agent.isEmpty() ? context.rules().tool(name) : SenderTools.find(context.rules(), context.state().startInfo(), agent, name);
+}
+
+/** Builds the policy engine's request for a call. */
   PolicyRequest policyRequest(
       String agent,
       String tool,
@@ -120,8 +129,8 @@ public record ToolCallAuthorizer(DecisionContext context) {
       Optional<TaintContext> taintContext,
       Set<String> granted) {
     RunStartInfo startInfo = context.state().begun().orElseThrow();
-    return new PolicyRequest(
-        context.rules(),
+    TenantRules rules = findTool(agent, tool).filter(ClientTool::runsInClient).map(context.rules()::withTool).orElse(context.rules());
+return new PolicyRequest(rules,
         agent.isEmpty()
             ? new PolicyRequest.Requester.Workflow()
             : new PolicyRequest.Requester.Agent(agent),

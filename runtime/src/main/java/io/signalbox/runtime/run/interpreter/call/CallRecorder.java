@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter.call;
 
+import io.signalbox.protocol.agent.ClientTool;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.account.ActingAccount;
@@ -186,11 +187,11 @@ public record CallRecorder(DecisionContext context) {
     return freeze.scope() + " is frozen: " + freeze.reason();
   }
 
-  /** Omits a definition that the run has already recorded, unless it names the call's account. */
+  /** Omits a definition that the run has already recorded, unless it differs from call to call. */
   Optional<ToolDefinition> unlessRecorded(Optional<ToolDefinition> tool) {
     return tool.filter(
         current ->
-            current.config().has(ActingAccount.FIELD)
+            current.config().has(ActingAccount.FIELD) || ClientTool.runsInClient(current)
                 || !current.equals(context.state().tools().get(current.name())));
   }
 

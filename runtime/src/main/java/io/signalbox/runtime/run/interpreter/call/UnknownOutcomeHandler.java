@@ -251,7 +251,7 @@ public record UnknownOutcomeHandler(
     return problem + "; name one in 'call': " + String.join(", ", asked) + ".";
   }
 
-  private static Optional<Outcome> outcome(RunInput.Resolved resolution) {
+  private Optional<Outcome> outcome(RunInput.Resolved resolution) {
     return switch (resolution.outcome()) {
       case "succeeded" ->
           Optional.of(new Outcome.Succeeded(resolution.result().orElse(Json.object()), Usage.NONE));
@@ -260,7 +260,7 @@ public record UnknownOutcomeHandler(
               new Outcome.Failed(
                   "runtime",
                   500,
-                  resolution.by() + " says it failed: " + resolution.reason(),
+                  context.state().startInfo().isReadInBrowser() ? "The call failed." : resolution.by() + " says it failed: " + resolution.reason(),
                   Optional.empty()));
       default -> Optional.empty();
     };

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter.decision;
 
+import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
@@ -113,7 +114,10 @@ public sealed interface RunInput {
       String by)
       implements RunInput {}
 
-  record ToolRequested(
+  /** A caller answers a call that waits for a confirmation or for a client tool's result. */
+record Answered(String waitId, JsonNode answer, Owner by) implements RunInput {}
+
+record ToolRequested(
       SessionId session,
       String agentKey,
       String callId,

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter.hold;
 
+import io.signalbox.protocol.agent.ClientTool;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
@@ -209,13 +210,17 @@ public record ApprovalVoteHandler(
       return localCalls.checkEdit(open.execution(), vote.arguments().get());
     }
     String name = open.approval().tool().get();
-    ToolDefinition tool = context.rules().tool(name).orElse(null);
+    ToolDefinition tool = policies.findTool(policies.agent(open.execution()), name).orElse(null);
     if (tool == null) {
       return Optional.of(
           new Refusal.Conflict("There is no tool " + name + " any more.")
               .withCode(ErrorCode.TOOL_NOT_FOUND));
     }
-    List<ValidationError> errors =
+    boolean isSeenBySender = tool.confirm() || ClientTool.runsInClient(tool) || open.approval().termsOrDefault().granted().contains(RunEvent.CallHeld.CONFIRMATION_RULE);
+if (isSeenBySender && !vote.arguments().equals(open.approval().arguments())) {
+return Optional.of(invalid("The end user confirms or runs this call with exactly these arguments. Approve it as it is, or reject it.", "/arguments", "cannot be changed for this tool"));
+}
+List<ValidationError> errors =
         ArgumentSchemaValidator.validate(tool.parameters(), vote.arguments().get(), "/arguments");
     if (!errors.isEmpty()) {
       return Optional.of(

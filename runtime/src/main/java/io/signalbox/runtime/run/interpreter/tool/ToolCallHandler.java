@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter.tool;
 
+import io.signalbox.runtime.run.interpreter.call.AnswerRequester;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -40,7 +41,7 @@ public record ToolCallHandler(
     CallSender calls,
     ChildRunHandler children,
     BuiltInToolCalls builtInTools,
-    ReplayHandler replays) {
+    ReplayHandler replays, AnswerRequester answerRequests) {
   public void applyPolicy(TaskExecution execution, PolicyDecision decision, JsonNode arguments) {
     switch (decision) {
       case PolicyDecision.Allowed allowed ->
@@ -56,7 +57,7 @@ public record ToolCallHandler(
 
   public void dispatch(
       TaskExecution execution, ToolDefinition tool, JsonNode arguments, Set<String> granted) {
-    if (startsChild(execution, arguments)) {
+    if (answerRequests.stopIfUnconfirmed(execution, tool, arguments, granted, List.of()) || startsChild(execution, arguments)) {
       return;
     }
     (InternalTools.isInternal(tool)
@@ -74,7 +75,8 @@ public record ToolCallHandler(
    */
   public void hold(
       TaskExecution execution, PolicyDecision.Held held, JsonNode arguments, Set<String> granted) {
-    Optional<String> invalid =
+    if (answerRequests.stopIfUnconfirmed(execution, held.tool(), arguments, granted, held.approvals())) { return; }
+Optional<String> invalid =
         HeldArgumentCheck.findRefusal(held.tool().parameters(), held.tool().approval(), arguments);
     if (invalid.isPresent()) {
       refuser.failInvalidArguments(execution, invalid.get());

@@ -1,0 +1,124 @@
+package io.signalbox.runtime.run.interpreter.agent;
+
+import io.signalbox.protocol.agent.ChatContext;
+import io.signalbox.protocol.agent.ClientTool;
+import io.signalbox.protocol.agent.CrewAgent;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.util.List;
+import java.util.Map;
+import io.signalbox.protocol.agent.MessageOrigin;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Optional;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.run.ReplayMode;
+import io.signalbox.protocol.run.ReservedLabels;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import java.util.stream.Stream;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.util.LinkedHashMap;
+
+/**
+ * Determines whether a run can ask the sender of its message, and which client tools that sender
+ * runs. All methods are pure.
+ */
+public final class SenderTools {
+  private static final String DIRECT_MESSAGE = "ask-agent";
+
+  private SenderTools() {}
+
+  /**
+   * Returns whether a session shows the run's waits to a sender who can answer them. That holds for
+   * a direct message to a named session, and for the crews that such a message starts.
+   */
+  public static boolean canAskSender(RunStartInfo startInfo) {
+    return isDirectMessage(startInfo)
+        || (startInfo.workflow().namespace().equals(InternalTools.CREWS)
+            && startInfo
+                .ancestorNamespaces()
+                .filter(it -> !it.isEmpty() && it.getLast().equals(MessageOrigin.SYSTEM_NAMESPACE))
+                .isPresent()
+            && startInfo.parent().isPresent());
+  }
+
+  /** Neither MCP nor A2A has a way to answer a wait. */
+  private static boolean isDirectMessage(RunStartInfo startInfo) {
+    return startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+        && startInfo.workflow().name().equals(DIRECT_MESSAGE)
+        && startInfo.parent().isEmpty()
+        && !startInfo.input().path("session").asText().isEmpty()
+        && !startInfo.labels().containsKey(ReservedLabels.MCP_OWNER)
+        && !startInfo.labels().containsKey(ReservedLabels.A2A_OWNER);
+  }
+
+  /**
+   * Returns the client tools of the agent to which a direct message is addressed. A gateway tool
+   * precedes a declared tool of the same name, and a declared tool precedes the message's.
+   */
+  public static List<ToolDefinition> offered(
+      TenantRules rules, RunStartInfo startInfo, String agent) {
+    return all(rules, startInfo, agent)
+        .filter(it -> !isGatewayTool(rules, it.name()))
+        .map(it -> it.define(ClientTool.KIND))
+        .toList();
+  }
+
+  /** Returns the agent's client tool of this name, or else the gateway's tool. */
+  public static Optional<ToolDefinition> find(
+      TenantRules rules, RunStartInfo startInfo, String agent, String name) {
+    return isGatewayTool(rules, name)
+        ? rules.tool(name)
+        : offered(rules, startInfo, agent).stream()
+            .filter(it -> it.name().equals(name))
+            .findFirst()
+            .or(() -> rules.tool(name));
+  }
+
+  /** Returns why the run's message cannot be sent with the client tools that it lists. */
+  public static Optional<String> findError(TenantRules rules, RunStartInfo startInfo) {
+    if (!isDirectMessage(startInfo)) {
+      return Optional.empty();
+    }
+    JsonFieldReader fields = readerOfMessage(startInfo);
+    List<ClientTool> tools = ClientTool.parse(fields);
+    try {
+      fields.validate();
+    } catch (RefusalException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+    return tools.stream()
+        .filter(it -> isGatewayTool(rules, it.name()))
+        .findFirst()
+        .map(it -> "The client tool %s has the name of a gateway tool. Rename it.".formatted(it.name()));
+  }
+
+  private static Stream<ClientTool> all(TenantRules rules, RunStartInfo startInfo, String agent) {
+    if (!isDirectMessage(startInfo)
+        || CrewAgent.isCrew(agent)
+        || !startInfo.input().path("agent").asText().equals(agent)) {
+      return Stream.empty();
+    }
+    Map<String, ClientTool> byName = new LinkedHashMap<>();
+    Stream.concat(
+            Stream.ofNullable(rules.agents().get(agent))
+                .flatMap(it -> it.abilities().clientTools().stream()),
+            ClientTool.parse(readerOfMessage(startInfo)).stream())
+        .forEach(it -> byName.putIfAbsent(it.name(), it));
+    return byName.values().stream();
+  }
+
+  private static JsonFieldReader readerOfMessage(RunStartInfo startInfo) {
+    ObjectNode fields = Json.object();
+    ChatContext.ofInput(startInfo.input())
+        .clientTools()
+        .ifPresent(it -> fields.set(ClientTool.FIELD, it));
+    return JsonFieldReader.of(fields);
+  }
+
+  /** A replay registers every tool that its recording called, including the client tools. */
+  private static boolean isGatewayTool(TenantRules rules, String name) {
+    return rules.tool(name).filter(it -> !it.kind().equals(ReplayMode.TOOL_KIND)).isPresent();
+  }
+}

@@ -1,0 +1,103 @@
+package io.signalbox.runtime.run.interpreter.call;
+
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import java.time.Duration;
+import io.signalbox.runtime.run.interpreter.authorization.HeldArgumentCheck;
+import io.signalbox.protocol.Json;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Optional;
+import io.signalbox.runtime.policy.PolicyCheckResult;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.agent.SenderTools;
+import java.util.Set;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.run.RunEvent.CallHeld;
+
+/**
+ * Holds a tool call until the sender of the agent's message confirms it or runs it. Such a hold is
+ * no approval, so votes, standing grants and notifications never concern it.
+ */
+public record AnswerRequester(DecisionContext context, CallRefuser refuser) {
+  /** The sender is in a conversation, and does not expect a call to be made much later. */
+  private static final Duration EXPIRY = Duration.ofMinutes(15);
+
+  /**
+   * Holds or refuses a call that lacks its confirmation, and returns whether it did. A replay takes
+   * the answer from the call's recorded outcome.
+   *
+   * @param approvals the approvals that follow, which a later decision could not always find again
+   */
+  public boolean stopIfUnconfirmed(
+      TaskExecution execution,
+      ToolDefinition tool,
+      JsonNode arguments,
+      Set<String> granted,
+      List<PolicyCheckResult.RequireApproval> approvals) {
+    if (!tool.confirm() || granted.contains(CallHeld.CONFIRMATION_RULE)) {
+      return false;
+    }
+    if (!SenderTools.canAskSender(context.state().startInfo()) || execution.asked().isEmpty()) {
+      refuser.refuse(
+          execution,
+          new PolicyDecision.Refused(
+              CallHeld.CONFIRMATION_RULE,
+              "the tool %s needs an end user's confirmation, so only an agent can call it, in a chat session"
+                  .formatted(tool.name()),
+              List.of()));
+      return true;
+    }
+    if (failIfInvalid(execution, tool, arguments)) {
+      return true;
+    }
+    if (context.isReplay()) {
+      return false;
+    }
+    hold(execution, tool, arguments, 0, granted, Optional.of(Json.tree(approvals)));
+    return true;
+  }
+
+  /** Hands a call that has passed the policies and the guardrails to the client. */
+  public void awaitClient(TaskExecution execution, TaskState.Calling call, JsonNode arguments) {
+    ToolDefinition tool = call.tool().orElseThrow();
+    if (!failIfInvalid(execution, tool, arguments)) {
+      hold(execution, tool, arguments, call.attempt(), Set.of(), Optional.empty());
+    }
+  }
+
+  private boolean failIfInvalid(TaskExecution execution, ToolDefinition tool, JsonNode arguments) {
+    Optional<String> error =
+        HeldArgumentCheck.findRefusal(tool.parameters(), Optional.empty(), arguments);
+    error.ifPresent(it -> refuser.failInvalidArguments(execution, it));
+    return error.isPresent();
+  }
+
+  private void hold(
+      TaskExecution execution,
+      ToolDefinition tool,
+      JsonNode arguments,
+      int attempt,
+      Set<String> granted,
+      Optional<JsonNode> approvals) {
+    context.record(
+        new CallHeld(
+            execution.id(),
+            execution.task(),
+            context.keyOf(execution),
+            attempt,
+            CallKind.TOOL,
+            tool.name(),
+            arguments,
+            Optional.of(tool),
+            tool.onUnknownOutcome(),
+            tool.confirm() ? CallHeld.CONFIRMATION_RULE : CallHeld.CLIENT_RULE,
+            tool.confirm() ? "the end user must confirm the call" : "the client must run the tool",
+            Optional.of(context.now().plus(EXPIRY)),
+            Optional.of(granted.stream().sorted().toList()),
+            Optional.empty(),
+            approvals));
+  }
+}

@@ -1,0 +1,173 @@
+package io.signalbox.runtime.run.interpreter.hold;
+
+import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
+import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.interpreter.call.CallRecorder;
+import io.signalbox.runtime.run.interpreter.call.CallRefuser;
+import io.signalbox.runtime.run.interpreter.call.CallSettler;
+import io.signalbox.protocol.agent.ClientTool;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.runtime.run.interpreter.agent.GuardrailSelector;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Optional;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.access.OwnedNames;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import java.util.Set;
+import java.util.stream.Stream;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
+import io.signalbox.runtime.run.interpreter.tool.ToolCallHandler;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.util.TreeSet;
+import io.signalbox.protocol.agent.WaitAnswer;
+import io.signalbox.protocol.run.RunEvent.CallHeld;
+import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
+
+/**
+ * Continues a call that waits for the sender of the agent's message. No other principal can answer,
+ * and an answer never stands for an approval.
+ */
+public record AnswerHandler(
+    DecisionContext context,
+    ToolCallAuthorizer policies,
+    CallRefuser refuser,
+    CallSettler settler,
+    ToolCallHandler toolCalls) {
+
+  public Optional<Refusal> onAnswer(RunInput.Answered input) {
+    if (!OwnedNames.isSame(input.by(), context.state().startInfo().owner())) {
+      return Optional.of(
+          new Refusal.NotAllowed(
+              "Only the sender of the message can answer this wait. For an end user, name the same onBehalfOf as in the message.",
+              "wait-sender"));
+    }
+    WaitAnswer answer = WaitAnswer.parse(JsonFieldReader.of(input.answer()));
+    Optional<TaskExecution> found = RunWaits.find(context.run(), context.state(), input.waitId());
+    if (found.isEmpty()) {
+      return hasEnded();
+    }
+    TaskExecution execution = found.get();
+    boolean isConfirmation = answer instanceof WaitAnswer.Confirmation;
+    if (!(execution.work() instanceof TaskState.Held call)
+        || !call.rule().equals(isConfirmation ? CallHeld.CONFIRMATION_RULE : CallHeld.CLIENT_RULE)) {
+      return Optional.of(
+          new Refusal.Conflict(
+              "This wait does not take such an answer. A confirmation takes confirmed, a client tool takes result or error, and no other wait can be answered."));
+    }
+    if (hasExpired(call)) {
+      return hasEnded();
+    }
+    context.record(
+        new RunEvent.CallAnswered(
+            execution.id(),
+            execution.task(),
+            input.waitId(),
+            describe(answer),
+            JsonDigest.of(input.answer()),
+            input.by()));
+    Optional<Outcome> outcome = answer.outcome();
+    if (outcome.isEmpty()) {
+      continueConfirmed(execution, call);
+    } else if (isConfirmation || !hasGuardrails(execution, call)) {
+      settler.settle(execution, call.key(), outcome.get(), "answer");
+    } else {
+      submitToGuardrails(execution, call, input.answer());
+    }
+    return Optional.empty();
+  }
+
+  /** Fails a call whose sender has not answered in time. */
+  void expireIfDue(TaskExecution execution, TaskState.Held call) {
+    if (hasExpired(call)) {
+      String detail =
+          call.rule().equals(CallHeld.CONFIRMATION_RULE)
+              ? "The user did not confirm this call in time, so it was not made."
+              : "The client did not report a result in time. It may or may not have run the tool.";
+      settler.settle(
+          execution,
+          call.key(),
+          new Outcome.Failed("timeout", 408, detail, Optional.empty()),
+          "answer");
+    }
+  }
+
+  private boolean hasExpired(TaskState.Held call) {
+    return call.until().filter(it -> it.isAfter(context.now())).isEmpty();
+  }
+
+  private static Optional<Refusal> hasEnded() {
+    return Optional.of(
+        new Refusal.Conflict("This wait has ended. It was answered, has expired or was withdrawn.")
+            .withCode(ErrorCode.WAIT_ENDED));
+  }
+
+  private static String describe(WaitAnswer answer) {
+    return switch (answer) {
+      case WaitAnswer.Confirmation it -> it.confirmed() ? "confirmed" : "declined";
+      case WaitAnswer.Result _ -> "result";
+      case WaitAnswer.Failure _ -> "error";
+    };
+  }
+
+  /** The rules may have changed during the wait, so the call is decided again. */
+  private void continueConfirmed(TaskExecution execution, TaskState.Held call) {
+    Set<String> granted = new TreeSet<>(call.granted().orElse(List.of()));
+    granted.add(CallHeld.CONFIRMATION_RULE);
+    switch (policies.decideAgain(execution, call.target(), call.arguments(), granted)) {
+      case PolicyDecision.Refused refusal -> refuser.refuse(execution, refusal);
+      case PolicyDecision.Allowed it -> proceed(execution, call, it.tool(), List.of(), granted);
+      case PolicyDecision.Held it -> proceed(execution, call, it.tool(), it.approvals(), granted);
+    }
+  }
+
+  /** The new decision does not know what the agent had read, so the earlier approvals stay due. */
+  private void proceed(
+      TaskExecution execution,
+      TaskState.Held call,
+      ToolDefinition tool,
+      List<RequireApproval> current,
+      Set<String> granted) {
+    Stream<RequireApproval> earlier =
+        call.approvals()
+            .orElseThrow()
+            .valueStream()
+            .map(it -> Json.fromTree(it, RequireApproval.class))
+            .filter(it -> current.stream().noneMatch(now -> now.rule().equals(it.rule())));
+    List<RequireApproval> due = Stream.concat(earlier, current.stream()).toList();
+    if (ApprovedTools.hasChanged(call.tool().orElseThrow(), tool)) {
+      refuser.refuse(execution, ApprovedTools.refusal(tool.name()));
+    } else if (due.isEmpty()) {
+      toolCalls.dispatch(execution, tool, call.arguments(), granted);
+    } else {
+      var held = new PolicyDecision.Held(due.getFirst().rule(), tool, due, List.of());
+      toolCalls.hold(execution, held, call.arguments(), granted);
+    }
+  }
+
+  private boolean hasGuardrails(TaskExecution execution, TaskState.Held call) {
+    return GuardrailSelector.forCall(
+            context.rules(), context.state(), execution.id(), call.target(), false)
+        .isPresent();
+  }
+
+  /** Guardrails run in executors, so the answer passes through one, which returns it. */
+  private void submitToGuardrails(TaskExecution execution, TaskState.Held call, JsonNode answer) {
+    ToolDefinition tool =
+        new ClientTool(call.target(), "", Json.object()).define(ClientTool.ANSWER_KIND);
+    new CallRecorder(context)
+        .resend(
+            execution,
+            CallEventApplier.asCalling(call).withTool(Optional.of(tool)).withArguments(answer),
+            "guardrails check the client's answer");
+  }
+}
