@@ -50,6 +50,7 @@ function AgentFields() {
   const catalog = useModelCatalog()
   const models = [...routeChoices(catalog), ...modelChoices(catalog)]
   const agents = useNameChoices('/v1/agents')
+  const tools = useNameChoices('/v1/tools')
   const isScripted = String(draft.model).startsWith('scripted/') || draft.script !== undefined
   return (
     <>
@@ -60,7 +61,7 @@ function AgentFields() {
         <TextInput at="/goal" label="Goal" />
       </FieldRow>
       <TextInput at="/instructions" label="Instructions" rows={6} />
-      <MultiPickerInput at="/tools" label="Tools" options={useNameChoices('/v1/tools')} hint="A pattern such as jira.* includes all matching tools." />
+      <MultiPickerInput at="/tools" label="Tools" options={tools} hint="A pattern such as jira.* includes all matching tools." />
       <MultiPickerInput at="/knowledge" label="Knowledge bases" options={useNameChoices('/v1/knowledge')} empty="There are none yet. Create one on the Knowledge page." />
       {isScripted && <JsonInput at="/script" label="Script" hint="The replies that a scripted model plays, as JSON." />}
       <MoreFields title="Limits and safety">
@@ -75,6 +76,11 @@ function AgentFields() {
         </FieldRow>
         <PickerInput at="/owner" label="Owner" options={useUserChoices()} hint="A tool can exclude the owner from approving this agent’s calls." />
         <Checkbox at="/stopLoops" label="Stop the agent when it repeats itself" />
+      </MoreFields>
+      <MoreFields title="Chat in a web page">
+        <LinesInput at="/browser/origins" label="Allowed origins" hint="Enter one on each line, such as https://shop.example. Only these pages can use a browser token." />
+        <MultiPickerInput at="/browser/results" label="Tools whose results the end user sees" options={tools} />
+        <JsonInput at="/clientTools" label="Tools that run in the page" hint="A JSON list of objects with a name, a description and parameters." />
       </MoreFields>
       <MoreFields title="Model options">
         <MultiPickerInput at="/fallbacks" label="Fallback models" options={models} hint="They are tried in order when the model fails." />

@@ -18,7 +18,7 @@ export const isOver = (events: HistoryEvent[]) => ENDS.includes(events.findLast(
 
 const STATES: Record<string, State> = {
   'task.started': 'running', 'task.entered': 'running', 'task.iterated': 'running', 'task.retried': 'running', 'task.completed': 'done', 'task.faulted': 'failed', 'task.cancelled': 'skipped', 'task.skipped': 'skipped',
-  'retry.scheduled': 'waits', 'wait.started': 'waits', 'event.awaited': 'waits', 'event.received': 'running', 'tool.held': 'waits', 'tool.unknown': 'unknown', 'tool.called': 'running', 'model.called': 'running', 'message.sent': 'running', 'tool.resolved': 'running',
+  'retry.scheduled': 'waits', 'wait.started': 'waits', 'event.awaited': 'waits', 'event.received': 'running', 'tool.held': 'waits', 'tool.unknown': 'unknown', 'tool.called': 'running', 'model.called': 'running', 'message.sent': 'running', 'tool.resolved': 'running', 'tool.answered': 'running',
   'approval.requested': 'asks', 'approval.expired': 'running',
 }
 

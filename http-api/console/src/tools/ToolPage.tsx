@@ -67,6 +67,7 @@ export default function ToolPage() {
           source: `${SOURCES[source.kind]} ${source.name}`,
           ...((path ?? url) && { request: `${method?.toUpperCase() ?? ''} ${path ?? url}`.trim() }),
           risk: RISKS[tool.risk],
+          ...(tool.confirm && { confirmation: 'The end user confirms each call, before any approval' }),
           ...(tool.ownership && { team: describeOwnership(tool.ownership) }),
           ...(!isUseOnly(tool) && { ifTheOutcomeIsUnknown: OUTCOMES[tool.onUnknownOutcome], timeout: countOf(secondsOf(tool.timeout), 'second') }),
         }} />
@@ -106,16 +107,19 @@ function ApprovalForm({ tool, current, done }: { tool: Tool; current: string[]; 
 
 function SettingsForm({ tool }: { tool: Tool }) {
   const [risk, setRisk] = useState(tool.risk)
+  const confirmed = tool.confirm ?? false
+  const [confirm, setConfirm] = useState(confirmed)
   const [seconds, setSeconds] = useState(String(secondsOf(tool.timeout)))
   function save() {
     // An unchanged value is not stored, so that the tool keeps following its service or server.
     const timeout = parseAmount('Timeout in seconds', seconds) ?? 0
-    return saveRules(tool, { ...(risk !== tool.risk && { risk }), ...(timeout !== secondsOf(tool.timeout) && { timeout: `PT${timeout}S` }) })
+    return saveRules(tool, { ...(risk !== tool.risk && { risk }), ...(confirm !== confirmed && { confirm }), ...(timeout !== secondsOf(tool.timeout) && { timeout: `PT${timeout}S` }) })
   }
   return (
     <DialogForm title={`Edit ${tool.name}`} send={save}>
       <SelectInput label="Risk" value={risk} options={RISKS} onChange={setRisk} hint="Choose “Read-only” only if a call changes nothing and may be repeated." />
       <TextInput label="Timeout in seconds" kind="number" value={seconds} onChange={setSeconds} />
+      <CheckInput checked={confirm} onChange={setConfirm}>The end user confirms each call, so only an agent in a chat can make it</CheckInput>
     </DialogForm>
   )
 }

@@ -2060,6 +2060,18 @@ paths:
       responses:
         "200": {description: The mailbox., content: {application/json: {schema: {$ref: "#/components/schemas/Mailbox"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/agents/{name}/sessions/{session}/waits/{waitId}/answer:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {name: waitId, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: answerWait
+      summary: Answer a wait
+      description: Confirms or declines a call, or reports the result of a client tool. Only the sender of the message can answer, and an approval cannot be answered. Sending the same answer again is harmless.
+      tags: [agents]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}, {$ref: "#/components/parameters/OnBehalfOf"}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/WaitAnswer"}}}}
+      responses:
+        "200": {description: The answer is recorded., content: {application/json: {schema: {type: object, required: [waitId], properties: {waitId: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/mailboxes:
     get:
       operationId: listMailboxes
@@ -2610,6 +2622,18 @@ paths:
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
         "200": {description: A page of crews., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Crew"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/crews/{name}/sessions/{session}/waits/{waitId}/answer:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {name: waitId, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: answerCrewWait
+      summary: Answer a wait in a chat with a crew
+      description: Confirms or declines a call, or reports the result of a client tool. Only the sender of the message can answer, and an approval cannot be answered. Sending the same answer again is harmless.
+      tags: [crews]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}, {$ref: "#/components/parameters/OnBehalfOf"}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/WaitAnswer"}}}}
+      responses:
+        "200": {description: The answer is recorded., content: {application/json: {schema: {type: object, required: [waitId], properties: {waitId: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/crews/{name}/tokens:
     parameters: [{$ref: "#/components/parameters/Name"}]
@@ -5152,7 +5176,7 @@ components:
       type: object
       required: [kind, task, what]
       properties:
-        kind: {enum: [approval, event, timer, outcome, run, quota, freeze, connection]}
+        kind: {enum: [approval, event, timer, outcome, run, quota, freeze, connection, confirmation, client]}
         task: {type: string, format: json-pointer}
         id: {type: string, description: "The ID of the approval, subscription, child run or rule. For an unknown outcome, it is the idempotency key of the call. For a connection, it is `connection:SERVER/PRINCIPAL`."}
         until: {type: string, format: date-time}
@@ -5489,6 +5513,7 @@ components:
         timeout: {type: string, format: duration, default: PT30S, description: The timeout of one call. The maximum is PT1H.}
         approvers: {type: array, items: {type: string}, description: "Approvers as `role:NAME` or `user:ID`. If any are listed, every call requires approval."}
         approval: {$ref: "#/components/schemas/ApprovalPolicy"}
+        confirm: {type: boolean, description: "Whether the end user must confirm each call in a chat, before any approval."}
         config: {type: object, description: "The settings for the tool's kind. `http` takes `url`, and optionally `method`, `headers`, `query`, `body`, `output` and `idempotencyHeader`. With `onUnknownOutcome: probe`, it also takes a `probe` whose `url` contains `{idempotencyKey}`. That URL must return 2xx if the call took effect and 404 if it did not. `sql` takes `datasource`, `query`, and optionally `rowLimit`."}
         taint: {$ref: "#/components/schemas/ToolTaint"}
         connector: {type: string, pattern: "^[A-Za-z0-9._-]{1,128}$", description: "The connector that executes the calls inside a private network. If omitted, the gateway executes them."}
@@ -5523,6 +5548,7 @@ components:
               timeout: {type: string, format: duration}
               approvers: {type: array, items: {type: string}}
               approval: {$ref: "#/components/schemas/ApprovalPolicy"}
+              confirm: {type: boolean, description: "Whether the end user must confirm each call in a chat, before any approval."}
     OpenApiServiceDefinition:
       allOf: [{$ref: "#/components/schemas/OpenApiServiceSettings"}]
       required: [operations]
@@ -5598,6 +5624,7 @@ components:
               timeout: {type: string}
               approvers: {type: array, items: {type: string}}
               hidden: {type: boolean}
+              confirm: {type: boolean, description: "Whether the end user must confirm each call in a chat, before any approval."}
     McpServer:
       type: object
       required: [name, transport, digest, health, changes]
@@ -5668,6 +5695,7 @@ components:
         approvers: {type: array, items: {type: string}}
         approval: {$ref: "#/components/schemas/ApprovalPolicy"}
         config: {type: object}
+        confirm: {type: boolean, description: "Whether the end user must confirm each call in a chat, before any approval."}
         connector: {type: string, pattern: "^[A-Za-z0-9._-]{1,128}$", description: "The connector that executes the calls inside a private network. If omitted, the gateway executes them."}
         fuse:
           type: object
@@ -6027,6 +6055,7 @@ components:
         planning: {type: boolean}
         stream: {type: boolean}
         stopLoops: {type: boolean}
+        clientTools: {$ref: "#/components/schemas/ClientTools"}
         browser: {$ref: "#/components/schemas/BrowserAccess"}
         modelOptions:
           type: object
@@ -6381,6 +6410,27 @@ components:
       type: object
       required: [token, expiresAt]
       properties: {token: {type: string}, expiresAt: {type: string, format: date-time}}
+    ClientTools:
+      type: array
+      description: The tools that the sender of a direct message runs. The list has at most 16 KiB of JSON.
+      maxItems: 32
+      items:
+        type: object
+        required: [name]
+        additionalProperties: false
+        properties:
+          name: {type: string, pattern: "^[A-Za-z_][A-Za-z0-9_-]{0,63}$"}
+          description: {type: string}
+          parameters: {type: object, description: The JSON Schema of the arguments.}
+    WaitAnswer:
+      type: object
+      description: An answer has exactly one of `confirmed`, `result` and `error`, and at most 64 KiB of JSON.
+      additionalProperties: false
+      properties:
+        confirmed: {type: boolean, description: The end user's answer to a wait for `confirmation`.}
+        result: {description: The result of a client tool.}
+        error: {type: string, description: Why a client tool failed.}
+        onBehalfOf: {$ref: "#/components/schemas/EndUser"}
     BrowserAccess:
       type: object
       description: The rules for requests with a browser token.

@@ -1,5 +1,6 @@
 package io.signalbox.http.rest;
 
+import io.signalbox.http.rest.agent.WaitAnswerRoutes;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.chat.ChatSessions;
 import io.signalbox.http.chat.SessionFeed;
@@ -192,6 +193,7 @@ public record RestEndpoints(
                 .endpoints(),
             new AgentSessionRoutes(modules, sessions, sharedServices.journals(), follower)
                 .endpoints(),
+            new WaitAnswerRoutes(modules, sharedServices.journals()).endpoints(),
             new CrewRoutes(modules).endpoints(),
             new OwnerRoutes(modules).endpoints(),
             new ConversationRoutes(modules, sharedServices.conversations(), follower).endpoints(),

@@ -1,5 +1,8 @@
 package io.signalbox.runtime.run.interpreter.hold;
 
+import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.RunViews;
+import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
 import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.interpreter.call.CallRecorder;
@@ -52,8 +55,9 @@ public record AnswerHandler(
               "wait-sender"));
     }
     WaitAnswer answer = WaitAnswer.parse(JsonFieldReader.of(input.answer()));
-    Optional<TaskExecution> found = RunWaits.find(context.run(), context.state(), input.waitId());
-    if (found.isEmpty()) {
+    Optional<TaskExecution> found = RunWaits.find(context.run(), context.state(), input.waitId())
+.filter(it -> RunWaits.of(context.run(), it).map(SessionWait::waitId).equals(Optional.of(input.waitId())));
+if (found.isEmpty() || RunViews.status(context.state()).ended()) {
       return hasEnded();
     }
     TaskExecution execution = found.get();
@@ -67,7 +71,10 @@ public record AnswerHandler(
     if (hasExpired(call)) {
       return hasEnded();
     }
-    context.record(
+    if (!(context.state().phase() instanceof RunPhase.Running)) {
+return Optional.of(new Refusal.Conflict("The run is suspended or frozen. Answer again once it continues.").withCode(ErrorCode.RUN_STATE_CONFLICT));
+}
+context.record(
         new RunEvent.CallAnswered(
             execution.id(),
             execution.task(),
