@@ -82,6 +82,9 @@ export function Builder({ kept, draft }: { kept?: Schemas['Crew']; draft?: Schem
             <TextInput label="Budget (USD)" number value={stopValue(crew, 'budget')} change={(text) => set({ until: withStopCondition(crew, 'budget', text) })} />
           </div>
         </Card>
+        <Card title="Chat in a web page" lead="Only the pages of these origins, such as https://shop.example, can use a browser token.">
+          <TextInput label="Allowed origins (comma-separated)" value={crew.browser?.origins?.join(', ')} change={(text) => set({ browser: { ...crew.browser, origins: splitList(text) } })} />
+        </Card>
       </Fragment>
       {keep.error && <div role="alert" className={css.fault}>{faults?.map(({ pointer, message }) => <p key={pointer + message}>{formatPointer(pointer)}{pointer && ': '}{message}</p>) ?? keep.error.message}</div>}
       {isSuiteNotPassed(keep.error) && <p>Select “Save as draft”, and then “Run against a suite” at the top of this page.</p>}

@@ -52,7 +52,6 @@ export function describeStatus(run: Run, approval: Approval | undefined, now: nu
 }
 
 const ANSWERS: Record<string, string> = { confirmed: 'confirmed the call', declined: 'declined the call', result: 'returned the result of a client tool', error: 'reported that a client tool failed' }
-const senderOf = ({ principal, endUser }: { principal: string; endUser?: string }) => (endUser ? `End user ${endUser}` : who(principal))
 
 const STANDALONE: Record<string, string> = { 'ask-model': 'The model call', 'ask-agent': 'The agent’s turn', 'call-tool': 'The tool call' }
 
@@ -108,7 +107,10 @@ export function describeEvent({ type, task, data }: HistoryEvent): { who: string
     case 'tool.requested': return say(`requested a call to ${text('tool')}`, agent(data))
     case 'tool.refused': return say(`was not allowed to call ${text('tool')}. ${sentence(text('why'))}`, agent(data))
     case 'tool.held': return say(parseConsentWait(text('rule')) ? 'put the call on hold until its account is connected' : `put the call on hold. ${sentence(text('why'))}`)
-    case 'tool.answered': return say(ANSWERS[text('answer')] ?? 'answered the call', senderOf(data.by as { principal: string; endUser?: string }))
+    case 'tool.answered': {
+      const { principal, endUser } = data.by as { principal: string; endUser?: string }
+      return say(ANSWERS[text('answer')] ?? 'answered the call', endUser ? `The end user ${endUser}` : who(principal))
+    }
     case 'tool.called': return say(`called ${text('target')}${Number(data.attempt) > 1 ? `, attempt ${text('attempt')}` : ''}`)
     case 'message.sent': return say(`sent a message to the agent ${text('target')}`)
     case 'run.requested': return say(`started the workflow ${text('target')}`)
