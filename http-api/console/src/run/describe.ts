@@ -107,10 +107,7 @@ export function describeEvent({ type, task, data }: HistoryEvent): { who: string
     case 'tool.requested': return say(`requested a call to ${text('tool')}`, agent(data))
     case 'tool.refused': return say(`was not allowed to call ${text('tool')}. ${sentence(text('why'))}`, agent(data))
     case 'tool.held': return say(parseConsentWait(text('rule')) ? 'put the call on hold until its account is connected' : `put the call on hold. ${sentence(text('why'))}`)
-    case 'tool.answered': {
-      const { principal, endUser } = data.by as { principal: string; endUser?: string }
-      return say(ANSWERS[text('answer')] ?? 'answered the call', endUser ? `The end user ${endUser}` : who(principal))
-    }
+    case 'tool.answered': return say(ANSWERS[text('answer')] ?? 'answered the call', data.endUser ? `The end user ${text('endUser')}` : who(text('by')))
     case 'tool.called': return say(`called ${text('target')}${Number(data.attempt) > 1 ? `, attempt ${text('attempt')}` : ''}`)
     case 'message.sent': return say(`sent a message to the agent ${text('target')}`)
     case 'run.requested': return say(`started the workflow ${text('target')}`)

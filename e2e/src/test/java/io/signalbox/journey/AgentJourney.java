@@ -77,24 +77,36 @@ class AgentJourney {
   }
 
   @Test
-void aConfirmationPrecedesTheApprovalAndReplacesNone() throws Exception { new ChatRequestScenarios(client).aConfirmationPrecedesTheApprovalAndReplacesNone(); }
+  void aConfirmationPrecedesTheApprovalAndReplacesNone() throws Exception {
+    new ChatRequestScenarios(client).aConfirmationPrecedesTheApprovalAndReplacesNone();
+  }
 
-@Test
-void aDeclinedOrUnaskedCallIsNotMade() throws Exception { new ChatRequestScenarios(client).aDeclinedOrUnaskedCallIsNotMade(); }
+  @Test
+  void aDeclinedOrUnaskedCallIsNotMade() throws Exception {
+    new ChatRequestScenarios(client).aDeclinedOrUnaskedCallIsNotMade();
+  }
 
-@Test
-void aMemberOfACrewAsksInTheChatOfTheCrew() throws Exception { new ChatRequestScenarios(client).aMemberOfACrewAsksInTheChatOfTheCrew(); }
+  @Test
+  void aMemberOfACrewAsksInTheChatOfTheCrew() throws Exception {
+    new ChatRequestScenarios(client).aMemberOfACrewAsksInTheChatOfTheCrew();
+  }
 
-@Test
-void aPagesResultIsUntrustedEvenForAConfirmedCall() throws Exception { new ChatRequestScenarios(client).aPagesResultIsUntrustedEvenForAConfirmedCall(); }
+  @Test
+  void aPagesResultIsUntrustedEvenForAConfirmedCall() throws Exception {
+    new ChatRequestScenarios(client).aPagesResultIsUntrustedEvenForAConfirmedCall();
+  }
 
-@Test
-void policiesAndGuardrailsSeeTheToolsOfAMessage() throws Exception { new ChatRequestScenarios(client).policiesAndGuardrailsSeeTheToolsOfAMessage(); }
+  @Test
+  void policiesAndGuardrailsSeeTheToolsOfAMessage() throws Exception {
+    new ChatRequestScenarios(client).policiesAndGuardrailsSeeTheToolsOfAMessage();
+  }
 
-@Test
-void theModelOfABrowserTurnLearnsNoApproverOrReason() throws Exception { new ChatRequestScenarios(client).theModelOfABrowserTurnLearnsNoApproverOrReason(); }
+  @Test
+  void theModelOfABrowserTurnLearnsNoApproverOrReason() throws Exception {
+    new ChatRequestScenarios(client).theModelOfABrowserTurnLearnsNoApproverOrReason();
+  }
 
-@Test
+  @Test
   void anUnknownAgentIs404() throws Exception {
     client.post("/v1/agents/nobody/sessions/s/messages", "{content: Hello}").problem(404);
   }

@@ -23,7 +23,7 @@ record ChatRequestScenarios(Client admin) {
 
       assertThat(wait.path("arguments").toString()).isEqualTo("{\"order\":\"A-1\"}");
       assertThat(admin.types(run)).doesNotContain("approval.requested");
-      admin.post("/v1/approvals/" + heldKey(run) + "/decision", "decision: approve").problem(409);
+      admin.post("/v1/approvals/" + heldKey(run) + "/decisions", "decision: approve").problem(409);
       admin.post(answer, "{confirmed: true, onBehalfOf: ann}").problem(404);
       admin.post(answer + "?owner=service:shop&onBehalfOf=ann", "confirmed: true").problem(422);
       token(backend, "refunds", "bob").post(answer, "confirmed: true").problem(404);
@@ -34,7 +34,7 @@ record ChatRequestScenarios(Client admin) {
       ann.post(answer, "confirmed: false").problem(409);
 
       JsonNode approval = awaitWait(backend, session + "?onBehalfOf=ann", "approval");
-      String decision = "/v1/approvals/" + approval.path("approvalId").asText() + "/decision";
+      String decision = "/v1/approvals/" + approval.path("approvalId").asText() + "/decisions";
       ann.post(answerPath(session, approval), "confirmed: true").problem(409);
       admin.post(decision, "{decision: approve, arguments: {order: A-2}}").problem(422);
       assertThat(shop.received("/refund")).isEmpty();
@@ -160,7 +160,7 @@ record ChatRequestScenarios(Client admin) {
       String approval = awaitWait(backend, own, "approval").path("approvalId").asText();
       admin
           .keyFor("user:lena", "admin")
-          .post("/v1/approvals/" + approval + "/decision", "{decision: reject, reason: a fraud}")
+          .post("/v1/approvals/" + approval + "/decisions", "{decision: reject, reason: a fraud}")
           .expect(200);
       String run = approval.substring(0, approval.lastIndexOf('-'));
       admin.completed(run);
@@ -236,19 +236,9 @@ record ChatRequestScenarios(Client admin) {
   }
 
   private void assertReplaysAlike(String agent, String run) throws Exception {
-    admin.post("/v1/suites/" + agent + "/cases", "runs: [" + run + "]").expect(201);
-    String id =
-        admin
-            .post("/v1/suites/" + agent + "/evaluations", "agent: " + agent)
-            .expect(202)
-            .json()
-            .path("id")
-            .asText();
-    JsonNode evaluation =
-        Eventually.get(
-            "the evaluation has ended",
-            () -> admin.get("/v1/evaluations/" + id).expect(200).json(),
-            it -> !it.path("status").asText().equals("running"));
-    assertThat(evaluation.path("status").asText()).as("%s", evaluation).isEqualTo("passed");
+    HostedCases cases = new HostedCases(admin);
+    cases.save(agent, "runs: [" + run + "]");
+    cases.assertPasses(
+        agent, "kind: agent, name: %s, version: live".formatted(agent), List.of("live"));
   }
 }

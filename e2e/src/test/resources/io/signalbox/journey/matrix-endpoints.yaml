@@ -9,6 +9,8 @@ continues:
   POST /v1/links/{token}: APPROVAL
   POST /v1/dead-letters/{id}/resend: EVENT
   POST /v1/agents/{name}/sessions/{session}/mailbox: REST
+  POST /v1/agents/{name}/sessions/{session}/waits/{waitId}/answer: REST
+  POST /v1/crews/{name}/sessions/{session}/waits/{waitId}/answer: REST
   POST /v1/runs/{id}/conversations/{conversation}: REST
   PUT /v1/knowledge/{name}: REST
   POST /v1/evaluations/{id}/resume: EVALUATION

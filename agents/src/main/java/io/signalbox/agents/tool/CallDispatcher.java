@@ -1,6 +1,5 @@
 package io.signalbox.agents.tool;
 
-import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.agents.guardrail.enforcement.GuardedCallExecutor;
 import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
 import io.signalbox.agents.tool.mcp.McpConnectionPool;
@@ -8,6 +7,7 @@ import io.signalbox.agents.tool.quota.QuotaAccounting;
 import io.signalbox.agents.tool.resilience.ToolCircuitBreakers;
 import io.signalbox.agents.tool.support.ToolExecutor;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -185,7 +185,11 @@ public final class CallDispatcher extends AbstractBehavior<Perform> {
    */
   private Outcome executeWithinBudget(Perform call) {
     return accounts.executeWithinQuota(
-        call, () -> call.tool().filter(ClientTool::runsInClient).isPresent() ? ClientToolRelay.execute(call) : circuitBreakers.execute(call, () -> executors.execute(call)));
+        call,
+        () ->
+            call.tool().filter(ClientTool::runsInClient).isPresent()
+                ? ClientToolRelay.execute(call)
+                : circuitBreakers.execute(call, () -> executors.execute(call)));
   }
 
   private void reportOutcome(Perform call, Outcome outcome) {

@@ -1,10 +1,11 @@
 package io.signalbox.agents.tool;
 
 import io.signalbox.protocol.agent.ClientTool;
-import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.agent.WaitAnswer;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
-import io.signalbox.protocol.agent.WaitAnswer;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+
 /**
  * Stands in for the executor of a client tool, so that guardrails see its arguments and its result.
  * It sends nothing, and is pure.

@@ -1,6 +1,5 @@
 package io.signalbox.http.rest;
 
-import io.signalbox.http.rest.agent.WaitAnswerRoutes;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.chat.ChatSessions;
 import io.signalbox.http.chat.SessionFeed;
@@ -16,6 +15,7 @@ import io.signalbox.http.rest.access.RevocationRoutes;
 import io.signalbox.http.rest.agent.AgentRoutes;
 import io.signalbox.http.rest.agent.AgentSessionRoutes;
 import io.signalbox.http.rest.agent.ToolRoutes;
+import io.signalbox.http.rest.agent.WaitAnswerRoutes;
 import io.signalbox.http.rest.apply.ResourceFileRoutes;
 import io.signalbox.http.rest.approval.ApprovalLinkRoutes;
 import io.signalbox.http.rest.approval.ApprovalRoutes;
@@ -193,7 +193,7 @@ public record RestEndpoints(
                 .endpoints(),
             new AgentSessionRoutes(modules, sessions, sharedServices.journals(), follower)
                 .endpoints(),
-            new WaitAnswerRoutes(modules, sharedServices.journals()).endpoints(),
+            new WaitAnswerRoutes(chats).endpoints(),
             new CrewRoutes(modules).endpoints(),
             new OwnerRoutes(modules).endpoints(),
             new ConversationRoutes(modules, sharedServices.conversations(), follower).endpoints(),

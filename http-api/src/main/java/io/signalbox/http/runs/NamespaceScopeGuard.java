@@ -69,6 +69,7 @@ public final class NamespaceScopeGuard {
           "GET /v1/agents/{name}/sessions/{session}/export",
           "POST /v1/agents/{name}/sessions/{session}/fork",
           "POST /v1/agents/{name}/sessions/{session}/rewind",
+          "POST /v1/agents/{name}/sessions/{session}/waits/{waitId}/answer",
           "POST /v1/agents/{name}/sessions/{session}/messages",
           "POST /v1/agents/{name}/tokens",
           "GET /v1/grants",

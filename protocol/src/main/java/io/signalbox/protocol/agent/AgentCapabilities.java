@@ -46,7 +46,7 @@ public record AgentCapabilities(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean stream,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean stopLoops,
     @JsonSetter(nulls = Nulls.AS_EMPTY) List<ClientTool> clientTools,
-Optional<BrowserAccess> browser,
+    Optional<BrowserAccess> browser,
     Optional<AgentModelOptions> modelOptions) {
   public static final List<String> WHEN_BUSY = List.of("queue", "interrupt", "reject");
   public static final int MAX_RECALL = 20;
@@ -66,7 +66,8 @@ Optional<BrowserAccess> browser,
           Optional.empty(),
           false,
           false,
-          false, List.of(),
+          false,
+          List.of(),
           Optional.empty(),
           Optional.empty());
 
@@ -78,7 +79,7 @@ Optional<BrowserAccess> browser,
     memory = List.copyOf(memory);
     knowledge = List.copyOf(knowledge);
     guardrails = List.copyOf(guardrails);
-clientTools = List.copyOf(clientTools);
+    clientTools = List.copyOf(clientTools);
   }
 
   /**

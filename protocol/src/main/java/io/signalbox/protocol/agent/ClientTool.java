@@ -1,8 +1,8 @@
 package io.signalbox.protocol.agent;
 
-import io.signalbox.protocol.run.Outcome;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -75,18 +75,20 @@ public record ClientTool(String name, String description, JsonNode parameters) {
   }
 
   /**
- * Returns the outcome with which an executor tells the run to hand the call to the client. It is a failure, so that no late copy can settle the call.
- */
-public static Outcome handOver(JsonNode arguments) {
-return new Outcome.Failed(KIND, 202, "The client runs this tool.", Optional.empty()).withErrorResponse(Optional.of(arguments));
-}
+   * Returns the outcome with which an executor tells the run to hand the call to the client. It is
+   * a failure, so that no late copy can settle the call.
+   */
+  public static Outcome handOver(JsonNode arguments) {
+    return new Outcome.Failed(KIND, 202, "The client runs this tool.", Optional.empty())
+        .withErrorResponse(Optional.of(arguments));
+  }
 
-/** Returns the checked arguments, if the outcome is that of {@link #handOver}. */
-public static Optional<JsonNode> findHandedOver(Outcome.Failed outcome) {
-return outcome.response().filter(_ -> outcome.kind().equals(KIND));
-}
+  /** Returns the checked arguments, if the outcome is that of {@link #handOver}. */
+  public static Optional<JsonNode> findHandedOver(Outcome.Failed outcome) {
+    return outcome.response().filter(_ -> outcome.kind().equals(KIND));
+  }
 
-/** Returns the tool as models and policies see it. It is a read, since only its sender acts. */
+  /** Returns the tool as models and policies see it. It is a read, since only its sender acts. */
   public ToolDefinition define(String kind) {
     return new ToolDefinition(
         name,

@@ -18,10 +18,12 @@ public record McpToolRule(
     Optional<OnUnknownOutcome> onUnknownOutcome,
     Optional<Duration> timeout,
     List<String> approvers,
-    boolean hidden, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean confirm) {
+    boolean hidden,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean confirm) {
   /** No overrides. */
   public static final McpToolRule NONE =
-      new McpToolRule(Optional.empty(), Optional.empty(), Optional.empty(), List.of(), false, false);
+      new McpToolRule(
+          Optional.empty(), Optional.empty(), Optional.empty(), List.of(), false, false);
 
   public McpToolRule {
     approvers = List.copyOf(approvers);

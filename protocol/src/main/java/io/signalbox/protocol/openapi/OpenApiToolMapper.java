@@ -121,6 +121,7 @@ public final class OpenApiToolMapper {
             rule.timeout().orElse(service.timeout()),
             rule.approvers(),
             config)
-        .withApproval(rule.approval()).withConfirm(rule.confirm());
+        .withApproval(rule.approval())
+        .withConfirm(rule.confirm());
   }
 }

@@ -21,7 +21,8 @@ public record OpenApiToolRule(
     Optional<OnUnknownOutcome> onUnknownOutcome,
     Optional<Duration> timeout,
     List<String> approvers,
-    Optional<ApprovalPolicy> approval, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean confirm) {
+    Optional<ApprovalPolicy> approval,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean confirm) {
   /** No overrides. */
   public static final OpenApiToolRule NONE =
       new OpenApiToolRule(
@@ -30,7 +31,9 @@ public record OpenApiToolRule(
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
-          List.of(), Optional.empty(), false);
+          List.of(),
+          Optional.empty(),
+          false);
 
   public OpenApiToolRule {
     approvers = List.copyOf(approvers);

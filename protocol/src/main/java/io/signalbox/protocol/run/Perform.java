@@ -75,11 +75,11 @@ public record Perform(
   }
 
   /** Returns whether the call is that of a tool of this kind. */
-public boolean hasToolOfKind(String toolKind) {
-return tool.filter(it -> it.kind().equals(toolKind)).isPresent();
-}
+  public boolean hasToolOfKind(String toolKind) {
+    return tool.filter(it -> it.kind().equals(toolKind)).isPresent();
+  }
 
-/** Returns a copy with the given bill. */
+  /** Returns a copy with the given bill. */
   public Perform withBill(Optional<Bill> newBill) {
     return new Perform(
         run,

@@ -100,7 +100,7 @@ import java.util.Optional;
   @JsonSubTypes.Type(name = "runFrozen", value = RunEvent.RunFrozen.class),
   @JsonSubTypes.Type(name = "runThawed", value = RunEvent.RunThawed.class),
   @JsonSubTypes.Type(name = "callHeld", value = RunEvent.CallHeld.class),
-@JsonSubTypes.Type(name = "callAnswered", value = RunEvent.CallAnswered.class),
+  @JsonSubTypes.Type(name = "callAnswered", value = RunEvent.CallAnswered.class),
   @JsonSubTypes.Type(name = "jobAsked", value = RunEvent.JobAsked.class),
   @JsonSubTypes.Type(name = "jobRecalled", value = RunEvent.JobRecalled.class),
   @JsonSubTypes.Type(name = "replayStarted", value = RunEvent.ReplayStarted.class),
@@ -651,14 +651,23 @@ public sealed interface RunEvent {
       implements RunEvent {}
 
   /**
- * The sender of the agent's message answered a held call. The next event continues the call. Journal format 7.
- *
- * @param answer {@code confirmed}, {@code declined}, {@code result} or {@code error}
- * @param answerHash the digest of the whole answer, by which a repetition is recognised
- */
-record CallAnswered(long id, String task, String waitId, String answer, @ErasableContent String answerHash, Owner by) implements RunEvent {}
+   * The sender of the agent's message answered a held call. The next event continues the call.
+   * Journal format 7.
+   *
+   * @param answer {@code confirmed}, {@code declined}, {@code result} or {@code error}
+   * @param answerHash the digest of the whole answer, by which a repetition is recognised
+   */
+  record CallAnswered(
+      long id,
+      String task,
+      String waitId,
+      String answer,
+      @ErasableContent String answerHash,
+      String by,
+      Optional<String> endUser)
+      implements RunEvent {}
 
-/**
+  /**
    * An approval was requested. The task waits until it is decided.
    *
    * @param tool set, along with {@code arguments} and {@code argumentsHash}, if a tool call is held
@@ -896,8 +905,8 @@ record CallAnswered(long id, String task, String waitId, String answer, @Erasabl
   record RunThawed(String rule, Optional<Instant> since) implements RunEvent {}
 
   /**
-   * A call was not sent and waits for a freeze to end, for consent, for an answer, for capacity under a limit or,
-   * if an earlier attempt may have taken effect, for the service to recover.
+   * A call was not sent and waits for a freeze to end, for consent, for an answer, for capacity
+   * under a limit or, if an earlier attempt may have taken effect, for the service to recover.
    *
    * @param attempt the number of earlier dispatches
    * @param tool together with {@code onUnknownOutcome}, as in {@link CallDispatched}
@@ -907,9 +916,9 @@ record CallAnswered(long id, String task, String waitId, String answer, @Erasabl
    *     not depend on time
    * @param granted for a tool call that was never sent, the rules whose approval it already has
    * @param cleared as in {@link CallDispatched}
- * @param approvals in a wait for confirmation, the approvals that the call needs afterwards
- */
- record CallHeld(
+   * @param approvals in a wait for confirmation, the approvals that the call needs afterwards
+   */
+  record CallHeld(
       long id,
       String task,
       String key,
@@ -922,15 +931,46 @@ record CallAnswered(long id, String task, String waitId, String answer, @Erasabl
       String rule,
       String why,
       Optional<Instant> until,
-      Optional<List<String>> granted, Optional<String> cleared, Optional<JsonNode> approvals) implements RunEvent {
-@JsonCreator
-public CallHeld {}
+      Optional<List<String>> granted,
+      Optional<String> cleared,
+      Optional<JsonNode> approvals)
+      implements RunEvent {
+    @JsonCreator
+    public CallHeld {}
 
-/** Creates a hold that is no wait for confirmation. */
-public CallHeld(long id, String task, String key, int attempt, CallKind kind, String target, JsonNode arguments, Optional<ToolDefinition> tool, OnUnknownOutcome onUnknownOutcome, String rule, String why, Optional<Instant> until, Optional<List<String>> granted, Optional<String> cleared) {
-this(id, task, key, attempt, kind, target, arguments, tool, onUnknownOutcome, rule, why, until, granted, cleared, Optional.empty());
-}
-
+    /** Creates a hold that is no wait for confirmation. */
+    public CallHeld(
+        long id,
+        String task,
+        String key,
+        int attempt,
+        CallKind kind,
+        String target,
+        JsonNode arguments,
+        Optional<ToolDefinition> tool,
+        OnUnknownOutcome onUnknownOutcome,
+        String rule,
+        String why,
+        Optional<Instant> until,
+        Optional<List<String>> granted,
+        Optional<String> cleared) {
+      this(
+          id,
+          task,
+          key,
+          attempt,
+          kind,
+          target,
+          arguments,
+          tool,
+          onUnknownOutcome,
+          rule,
+          why,
+          until,
+          granted,
+          cleared,
+          Optional.empty());
+    }
 
     /** The rule that holds a call of unknown outcome which cannot be sent again yet. */
     public static final String UNKNOWN_OUTCOME_RULE = "unknown-outcome";

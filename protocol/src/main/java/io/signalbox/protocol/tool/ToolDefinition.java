@@ -1,7 +1,7 @@
 package io.signalbox.protocol.tool;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param taint the declared trust of its results and roles of its arguments
  * @param fuse its circuit breaker and concurrency limit; the configured defaults if absent
  * @param connector the connector that executes its calls in a private network; the gateway executes
- * them if absent
+ *     them if absent
  * @param confirm whether the end user must confirm each call, before any approval
  */
 public record ToolDefinition(
@@ -39,7 +39,8 @@ public record ToolDefinition(
     Optional<ApprovalPolicy> approval,
     Optional<ToolTaint> taint,
     Optional<ToolCircuitBreakerConfig> fuse,
-    Optional<String> connector, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean confirm) {
+    Optional<String> connector,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean confirm) {
   @JsonCreator
   public ToolDefinition {
     approvers = List.copyOf(approvers);
@@ -71,7 +72,11 @@ public record ToolDefinition(
         timeout,
         approvers,
         config,
-        Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        false);
   }
 
   /** Returns a copy with the given approval policy. */
@@ -89,7 +94,9 @@ public record ToolDefinition(
         config,
         other,
         taint,
-        fuse, connector, confirm);
+        fuse,
+        connector,
+        confirm);
   }
 
   /** Returns a copy with the given taint declaration. */
@@ -107,7 +114,9 @@ public record ToolDefinition(
         config,
         approval,
         other,
-        fuse, connector, confirm);
+        fuse,
+        connector,
+        confirm);
   }
 
   /** Returns a copy with the given config. */
@@ -125,15 +134,32 @@ public record ToolDefinition(
         other,
         approval,
         taint,
-        fuse, connector, confirm);
+        fuse,
+        connector,
+        confirm);
   }
 
   /** Returns a copy whose calls do or do not need the end user's confirmation. */
-public ToolDefinition withConfirm(boolean other) {
-return new ToolDefinition(name, kind, description, parameters, result, risk, onUnknownOutcome, timeout, approvers, config, approval, taint, fuse, connector, other);
-}
+  public ToolDefinition withConfirm(boolean other) {
+    return new ToolDefinition(
+        name,
+        kind,
+        description,
+        parameters,
+        result,
+        risk,
+        onUnknownOutcome,
+        timeout,
+        approvers,
+        config,
+        approval,
+        taint,
+        fuse,
+        connector,
+        other);
+  }
 
-/** Returns a copy without a connector. */
+  /** Returns a copy without a connector. */
   public ToolDefinition withoutConnector() {
     return new ToolDefinition(
         name,
@@ -148,7 +174,9 @@ return new ToolDefinition(name, kind, description, parameters, result, risk, onU
         config,
         approval,
         taint,
-        fuse, Optional.empty(), confirm);
+        fuse,
+        Optional.empty(),
+        confirm);
   }
 
   /** Returns the taint declaration, or the empty one if there is none. */

@@ -98,15 +98,17 @@ final class McpToolMapper {
     }
     JsonNode schema = item.path("inputSchema");
     return new ToolDefinition(
-        name,
-        "mcp",
-        item.path("description").asText(item.path("title").asText(name)),
-        schema.isObject() ? schema : Json.object().put("type", "object"),
-        Optional.empty(),
-        risk,
-        rule.onUnknownOutcome().orElseGet(() -> outcomePolicy(server, item, risk)),
-        rule.timeout().orElse(server.timeout()),
-        rule.approvers(), config).withConfirm(rule.confirm());
+            name,
+            "mcp",
+            item.path("description").asText(item.path("title").asText(name)),
+            schema.isObject() ? schema : Json.object().put("type", "object"),
+            Optional.empty(),
+            risk,
+            rule.onUnknownOutcome().orElseGet(() -> outcomePolicy(server, item, risk)),
+            rule.timeout().orElse(server.timeout()),
+            rule.approvers(),
+            config)
+        .withConfirm(rule.confirm());
   }
 
   /** A server's own hints count only if the operator trusts them. */

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.catalog;
 
-import java.util.HashMap;
 import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.GlobPattern;
@@ -21,6 +20,7 @@ import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.delegation.CallDelegationCheck;
 import io.signalbox.runtime.delegation.DefinitionReach;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,13 +85,24 @@ public record TenantRules(
   }
 
   /** Returns a copy that also has this tool. */
-public TenantRules withTool(ToolDefinition tool) {
-Map<String, ToolDefinition> all = new HashMap<>(tools);
-all.put(tool.name(), tool);
-return new TenantRules(version, all, agents, grants, taint, limits, accessRules, guardrails, modelRoutes, connections, accounts);
-}
+  public TenantRules withTool(ToolDefinition tool) {
+    Map<String, ToolDefinition> all = new HashMap<>(tools);
+    all.put(tool.name(), tool);
+    return new TenantRules(
+        version,
+        all,
+        agents,
+        grants,
+        taint,
+        limits,
+        accessRules,
+        guardrails,
+        modelRoutes,
+        connections,
+        accounts);
+  }
 
-/** Returns a copy under which no call needs an account. */
+  /** Returns a copy under which no call needs an account. */
   public TenantRules withoutAccounts() {
     return withAccounts(version, Optional.empty());
   }

@@ -127,8 +127,9 @@ final class WaitAnalyzer {
         String reason = wait.principal() + " must connect an account of " + wait.server();
         yield stuck(it.task, held.seq(), Kind.CONNECTION, reason, held.at());
       }
-      case RunEvent.CallHeld.CONFIRMATION_RULE, RunEvent.CallHeld.CLIENT_RULE -> waiting(it.task, held.seq(), Kind.EVENT, held.event().why(), held.at());
-case "quota" -> waiting(it.task, held.seq(), Kind.BUDGET, held.event().why(), held.at());
+      case RunEvent.CallHeld.CONFIRMATION_RULE, RunEvent.CallHeld.CLIENT_RULE ->
+          waiting(it.task, held.seq(), Kind.EVENT, held.event().why(), held.at());
+      case "quota" -> waiting(it.task, held.seq(), Kind.BUDGET, held.event().why(), held.at());
       default ->
           waiting(
               it.task,

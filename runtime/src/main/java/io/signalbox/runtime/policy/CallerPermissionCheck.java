@@ -1,10 +1,10 @@
 package io.signalbox.runtime.policy;
 
-import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.TenantRoles;
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.tool.InternalTools;
@@ -28,10 +28,10 @@ final class CallerPermissionCheck implements PolicyCheck {
       return PolicyCheckResult.NONE;
     }
     if (request.definition().filter(ClientTool::runsInClient).isPresent()) {
-// The caller runs the tool itself.
-return PolicyCheckResult.NONE;
-}
-if (isLentByAgent(request, direct)) {
+      // The caller runs the tool itself.
+      return PolicyCheckResult.NONE;
+    }
+    if (isLentByAgent(request, direct)) {
       return PolicyCheckResult.NONE;
     }
     if (request.requester() instanceof PolicyRequest.Requester.Agent

@@ -1,7 +1,7 @@
 package io.signalbox.runtime.policy;
 
-import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.tool.InternalTools;
@@ -66,9 +66,9 @@ final class ToolVisibilityCheck implements PolicyCheck {
    */
   private static boolean isGranted(AgentDefinition agent, PolicyRequest request) {
     if (request.definition().filter(ClientTool::runsInClient).isPresent()) {
-return true; // The run defines such a tool only for the agent to which it is offered.
-}
-Optional<ToolDefinition> builtIn = request.definition().filter(InternalTools::isInternal);
+      return true; // The run defines such a tool only for the agent to which it is offered.
+    }
+    Optional<ToolDefinition> builtIn = request.definition().filter(InternalTools::isInternal);
     if (builtIn.isEmpty()) {
       return request.rules().reach().offers(agent, request.tool());
     }

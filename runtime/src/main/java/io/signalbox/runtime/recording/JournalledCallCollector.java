@@ -1,11 +1,11 @@
 package io.signalbox.runtime.recording;
 
-import io.signalbox.protocol.agent.ClientTool;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.encryption.ContentRestorer;
@@ -159,7 +159,7 @@ final class JournalledCallCollector {
       }
       case RunEvent.ApprovalExpired it -> onDecided(it.id(), "expired", Optional.empty());
       case RunEvent.GrantUsed it -> onGrant(it);
-case RunEvent.CallHeld it when it.approvals().isPresent() -> onConfirmationRequested(it);
+      case RunEvent.CallHeld it when it.approvals().isPresent() -> onConfirmationRequested(it);
       default -> {} // Other events say nothing about calls.
     }
   }
@@ -194,7 +194,10 @@ case RunEvent.CallHeld it when it.approvals().isPresent() -> onConfirmationReque
   }
 
   private void onDispatched(RunEvent.CallDispatched event) {
-    event.tool().filter(it -> !it.kind().equals(ClientTool.ANSWER_KIND)).ifPresent(it -> tools.put(it.name(), it));
+    event
+        .tool()
+        .filter(it -> !it.kind().equals(ClientTool.ANSWER_KIND))
+        .ifPresent(it -> tools.put(it.name(), it));
     JournalledCall known = calls.get(event.id());
     if (event.kind() == CallKind.WORKFLOW
         && known != null
@@ -284,13 +287,19 @@ case RunEvent.CallHeld it when it.approvals().isPresent() -> onConfirmationReque
   }
 
   /** A declined call never requests its approvals, but a replay finds that it needs them. */
-private void onConfirmationRequested(RunEvent.CallHeld event) {
-event.tool().ifPresent(it -> tools.put(it.name(), it));
-List<String> rules = event.approvals().stream().flatMap(JsonNode::valueStream).map(it -> it.path("rule").asText()).toList();
-find(event.id()).filter(_ -> !rules.isEmpty()).ifPresent(it -> it.requireApproval("open", rules));
-}
+  private void onConfirmationRequested(RunEvent.CallHeld event) {
+    event.tool().ifPresent(it -> tools.put(it.name(), it));
+    List<String> rules =
+        event.approvals().stream()
+            .flatMap(JsonNode::valueStream)
+            .map(it -> it.path("rule").asText())
+            .toList();
+    find(event.id())
+        .filter(_ -> !rules.isEmpty())
+        .ifPresent(it -> it.requireApproval("open", rules));
+  }
 
-/** A workflow's own call has no arguments in the journal until it is dispatched. */
+  /** A workflow's own call has no arguments in the journal until it is dispatched. */
   private void onGrant(RunEvent.GrantUsed event) {
     JournalledCall call =
         calls.computeIfAbsent(event.id(), id -> new JournalledCall(owner, id, at));

@@ -1,7 +1,5 @@
 package io.signalbox.runtime.recording;
 
-import io.signalbox.protocol.agent.ChatContext;
-import io.signalbox.protocol.agent.ClientTool;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -10,6 +8,8 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.ChatContext;
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.MessageContext.MessageRef;
 import io.signalbox.protocol.agent.SessionCheckpointReader;
 import io.signalbox.protocol.recording.RecordedFailure;
@@ -102,9 +102,11 @@ record SessionRecorder(
       recorder.include(it.run, call.id);
       ObjectNode message = message(call.arguments);
       it.edited.ifPresent(text -> message.put("message", text));
-recorder.read(it.run).start()
-.flatMap(start -> ChatContext.ofInput(start.input()).clientTools())
-.ifPresent(tools -> message.putObject(ChatContext.FIELD).set(ClientTool.FIELD, tools));
+      recorder
+          .read(it.run)
+          .start()
+          .flatMap(start -> ChatContext.ofInput(start.input()).clientTools())
+          .ifPresent(tools -> message.putObject(ChatContext.FIELD).set(ClientTool.FIELD, tools));
       output =
           call.outcome.orElse(null) instanceof Outcome.Succeeded ok
               ? Optional.of(ok.result())

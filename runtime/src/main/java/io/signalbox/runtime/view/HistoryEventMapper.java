@@ -160,7 +160,7 @@ public final class HistoryEventMapper {
       case RunEvent.JobRecalled it when it.recordedNotice().isPresent() -> "job.noticed";
       case RunEvent.JobRecalled it -> it.recordsDelivery() ? "job.delivered" : "job.recalled";
       case RunEvent.CallHeld _ -> "tool.held";
-case RunEvent.CallAnswered _ -> "tool.answered";
+      case RunEvent.CallAnswered _ -> "tool.answered";
       case RunEvent.ReplayStarted _ -> "replay.started";
       case RunEvent.CallReplayed _ -> "tool.replayed";
       case RunEvent.RunMigrated _ -> "workflow.migrated";

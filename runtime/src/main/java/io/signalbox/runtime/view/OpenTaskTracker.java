@@ -57,7 +57,7 @@ final class OpenTaskTracker {
       case RunEvent.CallProbed it -> release(it.id());
       case RunEvent.CallSettled it -> release(it.id());
       case RunEvent.CallResolved it -> release(it.id());
-case RunEvent.CallAnswered it -> release(it.id());
+      case RunEvent.CallAnswered it -> release(it.id());
       case RunEvent.ItemStarted it -> open.put(it.id(), new Open(it.parent(), Optional.empty()));
       // A compensation has no parent, because it outlives the task that started it when the whole
       // run is compensated.

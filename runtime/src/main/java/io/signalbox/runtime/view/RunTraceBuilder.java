@@ -93,6 +93,8 @@ final class RunTraceBuilder {
         root.attributes().put("frozenBy", it.rule());
       }
       case RunEvent.RunThawed _ -> root.status("running");
+      case RunEvent.CallAnswered it ->
+          executionSpan(it.id()).attributes().put("answer", it.answer());
       case RunEvent.CallHeld it -> executionSpan(it.id()).attributes().put("heldBy", it.rule());
       case RunEvent.RunRetried _ -> root.reopen();
       case RunEvent.RunCancelled _ -> root.end(at, "cancelled");

@@ -1,9 +1,9 @@
 package io.signalbox.agents.guardrail.enforcement;
 
-import io.signalbox.protocol.agent.ClientTool;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.trace.SpanContentGate;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.guardrail.GuardrailFinding;
 import io.signalbox.protocol.guardrail.GuardrailReport;
@@ -74,7 +74,9 @@ public final class GuardedCallExecutor {
         executor.apply(
             arguments == request.arguments() ? request : request.withArguments(arguments));
     // A client tool has no result yet.
-return request.hasToolOfKind(ClientTool.KIND) ? toResult(request, outcome, inspection.report()) : inspectResult(request, guardrails, outcome, inspection.report());
+    return request.hasToolOfKind(ClientTool.KIND)
+        ? toResult(request, outcome, inspection.report())
+        : inspectResult(request, guardrails, outcome, inspection.report());
   }
 
   private Performed inspectResult(

@@ -1,6 +1,5 @@
 package io.signalbox.http.rest.agent;
 
-import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
@@ -17,6 +16,7 @@ import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.AgentDefinition.Limits;
 import io.signalbox.protocol.agent.AgentModelOptions;
 import io.signalbox.protocol.agent.BrowserAccessParser;
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.catalog.CatalogCommand;
 import io.signalbox.protocol.catalog.CatalogReply;
 import io.signalbox.protocol.memory.MemoryScope;
@@ -67,7 +67,7 @@ public record AgentKind() implements ResourceKind<AgentDefinition> {
                       .formatted(it.field(), it.permission()));
             });
     agent.abilities().guardrails().forEach(it -> context.find("guardrail", it));
-context.requireUpgradeFor(ClientTool.FIELD, !agent.abilities().clientTools().isEmpty());
+    context.requireUpgradeFor(ClientTool.FIELD, !agent.abilities().clientTools().isEmpty());
     return context.save(
         to ->
             new CatalogCommand.PutAgent(
@@ -141,9 +141,11 @@ context.requireUpgradeFor(ClientTool.FIELD, !agent.abilities().clientTools().isE
       fields.addError("recall", "needs a scope in memory or a knowledge base in knowledge");
     }
     List<ClientTool> clientTools = ClientTool.parse(fields);
-clientTools.stream().map(ClientTool::name).filter(fields.texts("tools")::contains)
-.forEach(it -> fields.addError(ClientTool.FIELD, "must not repeat the gateway tool " + it));
-return new AgentCapabilities(
+    clientTools.stream()
+        .map(ClientTool::name)
+        .filter(fields.texts("tools")::contains)
+        .forEach(it -> fields.addError(ClientTool.FIELD, "must not repeat the gateway tool " + it));
+    return new AgentCapabilities(
         validatedList(
             fields, "fallbacks", MODEL.asMatchPredicate(), "names of the form provider/model"),
         validatedList(fields, "handoffs", name, "names"),
@@ -162,7 +164,8 @@ return new AgentCapabilities(
         fields.flag("planning", false),
         fields.flag("stream", false),
         fields.flag("stopLoops", false),
-        clientTools, BrowserAccessParser.parse(fields),
+        clientTools,
+        BrowserAccessParser.parse(fields),
         fields
             .object("modelOptions")
             .map(_ -> parseModelOptions(fields.nestedObject("modelOptions"))));

@@ -84,7 +84,8 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
   public CatalogReply.Saved store(
       ResourceContext context, String name, McpServerDefinition server) {
     secrets.require(context.call(), server.reach().secretReferences());
-context.requireUpgradeFor("confirm", server.tools().values().stream().anyMatch(McpToolRule::confirm));
+    context.requireUpgradeFor(
+        "confirm", server.tools().values().stream().anyMatch(McpToolRule::confirm));
     if (server.session().isPresent() && !context.modules().runs().allNodesUseConnections()) {
       throw ProblemException.conflict(
           "A node of an earlier version would ignore session. Finish the upgrade first.");
@@ -206,7 +207,8 @@ context.requireUpgradeFor("confirm", server.tools().values().stream().anyMatch(M
         onUnknownOutcome,
         fields.duration("timeout"),
         fields.texts("approvers"),
-        isHidden(fields), fields.flag("confirm", false));
+        isHidden(fields),
+        fields.flag("confirm", false));
   }
 
   /** Text such as {@code yes} is refused, because reading it as false would offer the tool. */

@@ -1,6 +1,5 @@
 package io.signalbox.http.rest.agent;
 
-import io.signalbox.protocol.tool.ToolDefinition;
 import static io.signalbox.protocol.support.concurrent.Blocking.join;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -24,6 +23,7 @@ import io.signalbox.protocol.catalog.CatalogReply.PinnedService;
 import io.signalbox.protocol.openapi.OpenApiImporter;
 import io.signalbox.protocol.openapi.OpenApiService;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.tool.ToolDefinition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -89,7 +89,7 @@ public record OpenApiServiceKind(OpenApiImporter importer, SecretUseCheck secret
         new OpenApiImport(importer, spec.service(), spec.source(), findPinned(context, name))
             .prepare();
     context.requireUpgradeFor("confirm", it.tools().stream().anyMatch(ToolDefinition::confirm));
-ConnectionTarget.of(it.tools().getFirst())
+    ConnectionTarget.of(it.tools().getFirst())
         .ifPresent(target -> UserAuthenticationCheck.require(context, secrets, target));
     var catalog = context.modules().catalogFor(context.call());
     return join(

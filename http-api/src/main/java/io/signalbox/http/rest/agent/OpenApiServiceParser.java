@@ -137,6 +137,7 @@ public final class OpenApiServiceParser {
             .map(_ -> OnUnknownOutcome.parse(fields.choice("onUnknownOutcome", POLICIES))),
         timeout(fields),
         approvers,
-        ApprovalPolicyParser.parse(fields, approvers), fields.flag("confirm", false));
+        ApprovalPolicyParser.parse(fields, approvers),
+        fields.flag("confirm", false));
   }
 }

@@ -120,7 +120,7 @@ public record ToolKind(ToolSources sources, ToolHealth.Source health, SecretUseC
     ConnectionTarget.of(tool)
         .ifPresent(it -> UserAuthenticationCheck.require(context, secrets, it));
     context.requireUpgradeFor("confirm", tool.confirm());
-Permissions rights = context.call().caller().rights();
+    Permissions rights = context.call().caller().rights();
     return context.save(
         to -> new CatalogCommand.PutTool(context.tenant(), tool, Json.tree(tool), rights, to));
   }
@@ -172,7 +172,7 @@ Permissions rights = context.call().caller().rights();
     Optional<String> connector =
         fields.matching("connector", ResourceNames.PATTERN, ResourceNames.RULE);
     boolean confirm = fields.flag("confirm", false);
-fields.validate();
+    fields.validate();
     return new ToolDefinition(
         name,
         kind,
@@ -186,7 +186,9 @@ fields.validate();
         config.orElseGet(Json::object),
         approval,
         taint,
-        circuitBreaker, connector, confirm);
+        circuitBreaker,
+        connector,
+        confirm);
   }
 
   /** A credential is the name of one in the settings, or an object that names a secret. */

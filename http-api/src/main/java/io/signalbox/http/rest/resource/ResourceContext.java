@@ -1,9 +1,9 @@
 package io.signalbox.http.rest.resource;
 
-import io.signalbox.http.core.ProblemException;
 import static io.signalbox.protocol.support.concurrent.Blocking.join;
 
 import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.catalog.CatalogCommand;
@@ -26,13 +26,14 @@ public record ResourceContext(ApiCall call, ModuleClients modules) {
   }
 
   /** Refuses a field of chats that is set, unless every node enforces it. */
-public void requireUpgradeFor(String field, boolean isSet) {
-if (isSet && !modules.runs().allNodesHoldChats()) {
-throw ProblemException.conflict("A node of an earlier version would ignore " + field + ". Finish the upgrade first.");
-}
-}
+  public void requireUpgradeFor(String field, boolean isSet) {
+    if (isSet && !modules.runs().allNodesHoldChats()) {
+      throw ProblemException.conflict(
+          "A node of an earlier version would ignore " + field + ". Finish the upgrade first.");
+    }
+  }
 
-/** Sends a command that stores a resource. The catalog applies the rules of ownership to it. */
+  /** Sends a command that stores a resource. The catalog applies the rules of ownership to it. */
   public CatalogReply.Saved save(Function<ActorRef<CatalogReply>, CatalogCommand> command) {
     return join(modules.catalogFor(call).ask(CatalogReply.Saved.class, command));
   }

@@ -1,7 +1,7 @@
 package io.signalbox.runtime.run.effect;
 
-import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
@@ -30,9 +30,9 @@ final class CallBilling {
       return Optional.empty();
     }
     if (call.tool().filter(it -> it.kind().equals(ClientTool.ANSWER_KIND)).isPresent()) {
-return Optional.empty(); // The call was counted when it was handed to the client.
-}
-Map<String, String> path = path(run, state);
+      return Optional.empty(); // The call was counted when it was handed to the client.
+    }
+    Map<String, String> path = path(run, state);
     path.put(Budget.TOOL, target(call));
     TaskExecution execution = state.live().get(call.id());
     String agent = execution == null ? "" : FreezeRules.requestingAgent(execution);

@@ -1,12 +1,13 @@
 package io.signalbox.runtime.run.effect;
 
-import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
-import java.util.Optional;
 import io.signalbox.protocol.run.Outcome;
-import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.RunStartInfo;
+import java.util.Optional;
+
 /**
  * Removes approvers, rules and reasons from the outcomes that an agent gets while it talks to the
  * holder of a browser token, because its model could repeat them. The run's history keeps them. It

@@ -1,9 +1,9 @@
 package io.signalbox.runtime.run.effect;
 
-import io.signalbox.protocol.agent.ClientTool;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Longs;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.recording.ReplayedCall;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.ReplayMode;
@@ -84,7 +84,11 @@ final class ReplayEffects {
         mode.liveReads()
             && isGoverned
             && work.filter(it -> it.cleared().isEmpty()).isPresent()
-            && call.tool().filter(it -> it.risk() == ToolRisk.READ && !it.confirm() && !ClientTool.runsInClient(it)).isPresent();
+            && call.tool()
+                .filter(
+                    it ->
+                        it.risk() == ToolRisk.READ && !it.confirm() && !ClientTool.runsInClient(it))
+                .isPresent();
     return new RunEffect.AnswerFromRecording(
         new RunId(call.run().tenant(), mode.id()),
         call.key(),

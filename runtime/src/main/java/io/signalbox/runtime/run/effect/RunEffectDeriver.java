@@ -203,7 +203,8 @@ public final class RunEffectDeriver {
             asked.session(),
             new SessionCommand.ToolSettled(
                 run.id() + "-" + execution.parent(),
-                asked.callId(), EndUserOutcomes.of(state.startInfo(), returned.outcome()),
+                asked.callId(),
+                EndUserOutcomes.of(state.startInfo(), returned.outcome()),
                 asked.edited())));
   }
 

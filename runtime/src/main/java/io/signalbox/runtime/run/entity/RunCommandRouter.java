@@ -114,7 +114,7 @@ final class RunCommandRouter {
       case RunCommand.Control request -> submit(persisted, toInput(request), request.replyTo());
       case RunCommand.Resolve request -> submit(persisted, toInput(request), request.replyTo());
       case RunCommand.Answer request -> submit(persisted, toInput(request), request.replyTo());
-case RunCommand.Decide request -> submit(persisted, toInput(request), request.replyTo());
+      case RunCommand.Decide request -> submit(persisted, toInput(request), request.replyTo());
       case RunCommand.Handle request -> submit(persisted, toInput(request), request.replyTo());
       case RunCommand.Drive request -> submit(persisted, toInput(request), request.replyTo());
       case RunCommand.Deliver request -> deliver(persisted, request);

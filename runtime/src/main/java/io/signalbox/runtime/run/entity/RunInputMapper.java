@@ -23,10 +23,10 @@ final class RunInputMapper {
   }
 
   static RunInput toInput(RunCommand.Answer request) {
-return new RunInput.Answered(request.waitId(), request.answer(), request.by());
-}
+    return new RunInput.Answered(request.waitId(), request.answer(), request.by());
+  }
 
-static RunInput toInput(RunCommand.Decide request) {
+  static RunInput toInput(RunCommand.Decide request) {
     return new RunInput.Decided(
         request.approvalId(),
         request.decision(),

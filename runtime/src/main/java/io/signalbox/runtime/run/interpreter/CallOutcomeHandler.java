@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.interpreter;
 
-import io.signalbox.runtime.run.interpreter.call.AnswerRequester;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
@@ -8,6 +7,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.runtime.run.interpreter.call.AbandonedCallResumer;
 import io.signalbox.runtime.run.interpreter.call.AmbiguousResponseHandler;
+import io.signalbox.runtime.run.interpreter.call.AnswerRequester;
 import io.signalbox.runtime.run.interpreter.call.CallFinder;
 import io.signalbox.runtime.run.interpreter.call.CallRecorder;
 import io.signalbox.runtime.run.interpreter.call.CallSettler;
@@ -32,7 +32,8 @@ record CallOutcomeHandler(
     AmbiguousResponseHandler errorResponses,
     ChildRunHandler children,
     ReplayHandler replays,
-    GuardrailHoldHandler guards, AnswerRequester answerRequests) {
+    GuardrailHoldHandler guards,
+    AnswerRequester answerRequests) {
   void onOutcome(RunInput.Performed answer) {
     Optional<TaskExecution> found = CallFinder.find(context.state(), answer.key());
     if (found.isEmpty()) {
@@ -88,9 +89,12 @@ record CallOutcomeHandler(
       case Outcome.Unknown unknown
           when current && call.stage() == Stage.PROBING && call.kind() == CallKind.OPENAPI ->
           recorder.referToPerson(execution, call.key(), unknown.detail());
-      case Outcome.Failed failure when current && ClientTool.findHandedOver(failure).isPresent() && call.tool().filter(ClientTool::runsInClient).isPresent() ->
-answerRequests.awaitClient(execution, call, ClientTool.findHandedOver(failure).get());
-case Outcome.Failed failure
+      case Outcome.Failed failure
+          when current
+              && ClientTool.findHandedOver(failure).isPresent()
+              && call.tool().filter(ClientTool::runsInClient).isPresent() ->
+          answerRequests.awaitClient(execution, call, ClientTool.findHandedOver(failure).get());
+      case Outcome.Failed failure
           when current
               && call.stage() == Stage.SENT
               && (recorder.holdIfLimited(execution, call, failure)

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.interpreter;
 
-import io.signalbox.runtime.run.interpreter.agent.SenderTools;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -18,6 +17,7 @@ import io.signalbox.runtime.delegation.FederatedCallResolver;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
 import io.signalbox.runtime.run.interpreter.agent.PeerDescriptions;
+import io.signalbox.runtime.run.interpreter.agent.SenderTools;
 import io.signalbox.runtime.run.interpreter.agent.TaintSources;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
@@ -159,8 +159,12 @@ record CallTaskHandler(
             it -> {
               throw new IllegalArgumentException("The argument attachments " + it + ".");
             });
-    SenderTools.findError(context.rules(), context.state().startInfo()).ifPresent(it -> { throw new IllegalArgumentException(it); });
-String name = with.path("agent").asText();
+    SenderTools.findError(context.rules(), context.state().startInfo())
+        .ifPresent(
+            it -> {
+              throw new IllegalArgumentException(it);
+            });
+    String name = with.path("agent").asText();
     if (with.has("conversation")
         && !with.get("conversation").asText().matches(ConversationId.NAME_PATTERN)) {
       throw new IllegalArgumentException(

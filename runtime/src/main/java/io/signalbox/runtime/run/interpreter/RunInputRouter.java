@@ -1,7 +1,5 @@
 package io.signalbox.runtime.run.interpreter;
 
-import io.signalbox.runtime.run.interpreter.hold.AnswerHandler;
-import io.signalbox.runtime.run.interpreter.call.AnswerRequester;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.runtime.run.interpreter.agent.AgentRetryHandler;
@@ -10,6 +8,7 @@ import io.signalbox.runtime.run.interpreter.authorization.LocalCallHandler;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.call.AbandonedCallResumer;
 import io.signalbox.runtime.run.interpreter.call.AmbiguousResponseHandler;
+import io.signalbox.runtime.run.interpreter.call.AnswerRequester;
 import io.signalbox.runtime.run.interpreter.call.CallRecorder;
 import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.call.CallSender;
@@ -21,6 +20,7 @@ import io.signalbox.runtime.run.interpreter.call.PlanningCallHandler;
 import io.signalbox.runtime.run.interpreter.call.UnknownOutcomeHandler;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.interpreter.hold.AnswerHandler;
 import io.signalbox.runtime.run.interpreter.hold.ApprovalHandler;
 import io.signalbox.runtime.run.interpreter.hold.ApprovalVoteHandler;
 import io.signalbox.runtime.run.interpreter.hold.CallWithdrawer;
@@ -57,7 +57,8 @@ record RunInputRouter(
     JobHandler jobs,
     GuardrailHoldHandler guards,
     CallWithdrawer withdrawals,
-    ApprovalVoteHandler voting, AnswerHandler answers,
+    ApprovalVoteHandler voting,
+    AnswerHandler answers,
     CallOutcomeHandler outcomes,
     TimerHandler timers,
     RunControlHandler controls,
@@ -104,9 +105,17 @@ record RunInputRouter(
     var builtInTools = new BuiltInToolCalls(context, refuser, children, messages);
     var replays = new ReplayHandler(context, completer, calls, settler, builtInTools);
     var answerRequests = new AnswerRequester(context, refuser);
-var toolCalls =
+    var toolCalls =
         new ToolCallHandler(
-            context, policies, approvalRequests, refuser, calls, children, builtInTools, replays, answerRequests);
+            context,
+            policies,
+            approvalRequests,
+            refuser,
+            calls,
+            children,
+            builtInTools,
+            replays,
+            answerRequests);
     var agentToolCalls =
         new AgentToolCallHandler(context, agentRetries, policies, planning, messages, toolCalls);
     var jobToolCalls = new JobToolCallHandler(context, policies, refuser, toolCalls);
@@ -115,7 +124,7 @@ var toolCalls =
             context, canceller, completer, localCalls, modelCalls, children, replays, jobToolCalls);
 
     var answers = new AnswerHandler(context, policies, refuser, settler, toolCalls);
-var heldCalls =
+    var heldCalls =
         new HeldCallHandler(
             context,
             policies,
@@ -123,7 +132,9 @@ var heldCalls =
             refuser,
             settler,
             unknownOutcomes,
-            toolCalls, jobToolCalls, answers);
+            toolCalls,
+            jobToolCalls,
+            answers);
     var guards =
         new GuardrailHoldHandler(
             context,
@@ -161,7 +172,10 @@ var heldCalls =
             settler,
             unknownOutcomes,
             errorResponses,
-            children, replays, guards, answerRequests);
+            children,
+            replays,
+            guards,
+            answerRequests);
     var timers = new TimerHandler(context, faults, completer, settler, unknownOutcomes, jobs);
     var controls = new RunControlHandler(context, canceller, compensations);
     var starts = new RunStartHandler(context, controls);
@@ -189,7 +203,8 @@ var heldCalls =
         jobs,
         guards,
         new CallWithdrawer(context),
-        voting, answers,
+        voting,
+        answers,
         outcomes,
         timers,
         controls,
@@ -219,8 +234,10 @@ var heldCalls =
       case RunInput.Handled it -> {
         return voting.onAction(it);
       }
-      case RunInput.Answered it -> { return answers.onAnswer(it); }
-case RunInput.Resolved it -> {
+      case RunInput.Answered it -> {
+        return answers.onAnswer(it);
+      }
+      case RunInput.Resolved it -> {
         return unknownOutcomes.onResolved(it);
       }
       case RunInput.ToolRequested it -> {

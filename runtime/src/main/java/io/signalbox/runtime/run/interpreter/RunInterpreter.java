@@ -104,7 +104,8 @@ public final class RunInterpreter {
         input instanceof RunInput.Control
             || input instanceof RunInput.Decided
             || input instanceof RunInput.Handled
-            || input instanceof RunInput.Resolved || input instanceof RunInput.Answered
+            || input instanceof RunInput.Resolved
+            || input instanceof RunInput.Answered
             || input instanceof RunInput.JobRequested;
     if (fromCaller || !(context.state().phase() instanceof RunPhase.Running)) {
       return Decision.refused(RefusalException.invalid(reason).refusal());

@@ -75,7 +75,8 @@ public final class CallEventApplier {
                 event.granted(),
                 event.cleared(),
                 previous.map(TaskState.Calling::doubts).orElse(0),
-                previous.flatMap(TaskState.Calling::sentUntil), event.approvals()));
+                previous.flatMap(TaskState.Calling::sentUntil),
+                event.approvals()));
     return UnsettledCall.remove(held, event.id(), Optional.of(event.key()));
   }
 

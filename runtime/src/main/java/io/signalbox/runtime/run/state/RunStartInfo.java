@@ -1,12 +1,12 @@
 package io.signalbox.runtime.run.state;
 
-import io.signalbox.protocol.agent.ChatContext;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.agent.ChatContext;
 import io.signalbox.protocol.encryption.ContentRestorer;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.ReplayMode;
@@ -170,12 +170,12 @@ public record RunStartInfo(
   }
 
   /** Returns whether an end user with a browser token reads what the run's agents say. */
-@JsonIgnore
-public boolean isReadInBrowser() {
-return starter().browser() || ChatContext.ofInput(input).browser();
-}
+  @JsonIgnore
+  public boolean isReadInBrowser() {
+    return starter().browser() || ChatContext.ofInput(input).browser();
+  }
 
-/** Returns the run's owner. */
+  /** Returns the run's owner. */
   public Owner owner() {
     return caller.map(Caller::owner).orElseGet(() -> Owner.of(startedBy));
   }

@@ -184,7 +184,7 @@ public record RunState(
                       CallEventApplier.refusal(refused.why(), refused.task(), refused.rule()))));
       case RunEvent.CallDispatched dispatched -> CallEventApplier.dispatched(this, dispatched);
       case RunEvent.CallAnswered _ -> this;
-case RunEvent.CallHeld held -> CallEventApplier.held(this, held);
+      case RunEvent.CallHeld held -> CallEventApplier.held(this, held);
       case RunEvent.CallUnknown unknown -> CallEventApplier.unknown(this, unknown);
       case RunEvent.CallProbed probed -> CallEventApplier.probed(this, probed);
       case RunEvent.CallSettled settled ->

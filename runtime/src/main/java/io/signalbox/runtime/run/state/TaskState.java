@@ -226,7 +226,7 @@ public sealed interface TaskState {
    * @param granted for a call that was never sent, the rules whose approval it already has
    * @param cleared the approval that let it pass the guardrails, if one was needed
    * @param doubts together with {@code sentUntil}, as in {@link Calling}
- * @param approvals in a wait for confirmation, the approvals that the call needs afterwards
+   * @param approvals in a wait for confirmation, the approvals that the call needs afterwards
    */
   record Held(
       String key,
@@ -242,7 +242,9 @@ public sealed interface TaskState {
       Optional<List<String>> granted,
       Optional<String> cleared,
       int doubts,
-      Optional<Instant> sentUntil, Optional<JsonNode> approvals) implements TaskState {}
+      Optional<Instant> sentUntil,
+      Optional<JsonNode> approvals)
+      implements TaskState {}
 
   /** The stage of a call. */
   enum Stage {

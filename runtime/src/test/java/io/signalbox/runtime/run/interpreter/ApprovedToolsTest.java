@@ -46,7 +46,8 @@ class ApprovedToolsTest {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.of(connector).filter(it -> !it.isEmpty()));
+        Optional.of(connector).filter(it -> !it.isEmpty()),
+        false);
   }
 
   private static RunSimulator waiting() {

@@ -1,24 +1,26 @@
 package io.signalbox.runtime.run.interpreter;
 
-import java.time.Duration;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.signalbox.protocol.Json;
-import java.util.List;
-import io.signalbox.protocol.tool.OnUnknownOutcome;
-import java.util.Optional;
-import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.agent.WaitAnswer;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.protocol.SessionId;
-import io.signalbox.runtime.run.state.TaskExecution;
-import org.junit.jupiter.api.Test;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
-import io.signalbox.protocol.agent.WaitAnswer;
-import static org.assertj.core.api.Assertions.assertThat;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.state.RunWaits;
+import io.signalbox.runtime.run.state.TaskExecution;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 /** A call that needs a confirmation is sent only after its sender has given one. */
 class ConfirmationTest {
@@ -113,7 +115,8 @@ class ConfirmationTest {
   @Test
   void aSuspendedRunTakesNoAnswer() {
     RunSimulator run = request("signalbox", "s");
-    run.give(new RunInput.Control(RunCommand.Verb.SUSPEND, ADA, Optional.empty(), Optional.empty()));
+    run.give(
+        new RunInput.Control(RunCommand.Verb.SUSPEND, ADA, Optional.empty(), Optional.empty()));
 
     assertThat(run.give(confirmation(run, Owner.of(ADA))).refusal).isPresent();
     assertThat(run.sent()).isEmpty();

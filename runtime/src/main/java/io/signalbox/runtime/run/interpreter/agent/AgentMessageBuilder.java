@@ -235,7 +235,11 @@ public final class AgentMessageBuilder {
   }
 
   private static List<ToolDefinition> tools(
-      TenantRules rules, RunStartInfo startInfo, AgentDefinition agent, TaskExecution execution, TaskState.Calling call) {
+      TenantRules rules,
+      RunStartInfo startInfo,
+      AgentDefinition agent,
+      TaskExecution execution,
+      TaskState.Calling call) {
     List<ToolDefinition> tools = new ArrayList<>(rules.toolsOf(agent));
     List<String> receivers = receivers(rules, call);
     for (String name :
@@ -255,11 +259,11 @@ public final class AgentMessageBuilder {
         .ifPresent(tools::add);
     offer(rules, InternalTools.ADD, "scope", agent.abilities().memory()).ifPresent(tools::add);
     if (execution.asked().isEmpty()) {
-List<ToolDefinition> ofClient = SenderTools.offered(rules, startInfo, agent.name());
-tools.removeIf(it -> ofClient.stream().anyMatch(own -> own.name().equals(it.name())));
-tools.addAll(ofClient);
-}
-Caller caller = startInfo.caller().orElseGet(() -> Caller.named(startInfo.startedBy()));
+      List<ToolDefinition> ofClient = SenderTools.offered(rules, startInfo, agent.name());
+      tools.removeIf(it -> ofClient.stream().anyMatch(own -> own.name().equals(it.name())));
+      tools.addAll(ofClient);
+    }
+    Caller caller = startInfo.caller().orElseGet(() -> Caller.named(startInfo.startedBy()));
     List<String> denied =
         DeniedTools.among(
             rules,

@@ -1,24 +1,24 @@
 package io.signalbox.runtime.run.interpreter.agent;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.agent.ChatContext;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.CrewAgent;
-import io.signalbox.protocol.tool.InternalTools;
-import io.signalbox.protocol.Json;
-import io.signalbox.protocol.support.json.JsonFieldReader;
-import java.util.List;
-import java.util.Map;
 import io.signalbox.protocol.agent.MessageOrigin;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.Optional;
-import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.ReservedLabels;
-import io.signalbox.runtime.run.state.RunStartInfo;
-import java.util.stream.Stream;
-import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.run.state.RunStartInfo;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Determines whether a run can ask the sender of its message, and which client tools that sender
@@ -91,7 +91,10 @@ public final class SenderTools {
     return tools.stream()
         .filter(it -> isGatewayTool(rules, it.name()))
         .findFirst()
-        .map(it -> "The client tool %s has the name of a gateway tool. Rename it.".formatted(it.name()));
+        .map(
+            it ->
+                "The client tool %s has the name of a gateway tool. Rename it."
+                    .formatted(it.name()));
   }
 
   private static Stream<ClientTool> all(TenantRules rules, RunStartInfo startInfo, String agent) {

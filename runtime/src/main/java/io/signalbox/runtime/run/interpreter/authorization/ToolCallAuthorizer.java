@@ -1,19 +1,19 @@
 package io.signalbox.runtime.run.interpreter.authorization;
 
-import io.signalbox.protocol.agent.ClientTool;
-import io.signalbox.runtime.run.interpreter.agent.SenderTools;
-import io.signalbox.runtime.catalog.TenantRules;
-import io.signalbox.protocol.tool.ToolDefinition;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.analysis.taint.TaintContext;
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.policy.ChangedEffectCheck;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.run.interpreter.agent.AgentTaskPlans;
+import io.signalbox.runtime.run.interpreter.agent.SenderTools;
 import io.signalbox.runtime.run.interpreter.agent.TaintSources;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunCallers;
@@ -117,11 +117,13 @@ public record ToolCallAuthorizer(DecisionContext context) {
   }
 
   /** Returns the tool that a name means for the agent, which may be a client tool. */
-public Optional<ToolDefinition> findTool(String agent, String name) {
-return agent.isEmpty() ? context.rules().tool(name) : SenderTools.find(context.rules(), context.state().startInfo(), agent, name);
-}
+  public Optional<ToolDefinition> findTool(String agent, String name) {
+    return agent.isEmpty()
+        ? context.rules().tool(name)
+        : SenderTools.find(context.rules(), context.state().startInfo(), agent, name);
+  }
 
-/** Builds the policy engine's request for a call. */
+  /** Builds the policy engine's request for a call. */
   PolicyRequest policyRequest(
       String agent,
       String tool,
@@ -129,8 +131,13 @@ return agent.isEmpty() ? context.rules().tool(name) : SenderTools.find(context.r
       Optional<TaintContext> taintContext,
       Set<String> granted) {
     RunStartInfo startInfo = context.state().begun().orElseThrow();
-    TenantRules rules = findTool(agent, tool).filter(ClientTool::runsInClient).map(context.rules()::withTool).orElse(context.rules());
-return new PolicyRequest(rules,
+    TenantRules rules =
+        findTool(agent, tool)
+            .filter(ClientTool::runsInClient)
+            .map(context.rules()::withTool)
+            .orElse(context.rules());
+    return new PolicyRequest(
+        rules,
         agent.isEmpty()
             ? new PolicyRequest.Requester.Workflow()
             : new PolicyRequest.Requester.Agent(agent),

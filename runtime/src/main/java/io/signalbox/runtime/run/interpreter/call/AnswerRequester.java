@@ -1,21 +1,21 @@
 package io.signalbox.runtime.run.interpreter.call;
 
-import io.signalbox.protocol.definition.CallKind;
-import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
-import java.time.Duration;
-import io.signalbox.runtime.run.interpreter.authorization.HeldArgumentCheck;
-import io.signalbox.protocol.Json;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Optional;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.RunEvent.CallHeld;
+import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.policy.PolicyCheckResult;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.agent.SenderTools;
-import java.util.Set;
+import io.signalbox.runtime.run.interpreter.authorization.HeldArgumentCheck;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
-import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.protocol.run.RunEvent.CallHeld;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Holds a tool call until the sender of the agent's message confirms it or runs it. Such a hold is

@@ -1,9 +1,9 @@
 package io.signalbox.runtime.run.interpreter.call;
 
-import io.signalbox.protocol.agent.ClientTool;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.account.ActingAccount;
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.freeze.Freeze;
@@ -191,7 +191,8 @@ public record CallRecorder(DecisionContext context) {
   Optional<ToolDefinition> unlessRecorded(Optional<ToolDefinition> tool) {
     return tool.filter(
         current ->
-            current.config().has(ActingAccount.FIELD) || ClientTool.runsInClient(current)
+            current.config().has(ActingAccount.FIELD)
+                || ClientTool.runsInClient(current)
                 || !current.equals(context.state().tools().get(current.name())));
   }
 

@@ -260,7 +260,9 @@ public record UnknownOutcomeHandler(
               new Outcome.Failed(
                   "runtime",
                   500,
-                  context.state().startInfo().isReadInBrowser() ? "The call failed." : resolution.by() + " says it failed: " + resolution.reason(),
+                  context.state().startInfo().isReadInBrowser()
+                      ? "The call failed."
+                      : resolution.by() + " says it failed: " + resolution.reason(),
                   Optional.empty()));
       default -> Optional.empty();
     };

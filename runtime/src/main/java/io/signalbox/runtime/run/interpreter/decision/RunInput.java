@@ -1,10 +1,10 @@
 package io.signalbox.runtime.run.interpreter.decision;
 
-import io.signalbox.protocol.access.Owner;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.guardrail.GuardrailReport;
@@ -115,9 +115,9 @@ public sealed interface RunInput {
       implements RunInput {}
 
   /** A caller answers a call that waits for a confirmation or for a client tool's result. */
-record Answered(String waitId, JsonNode answer, Owner by) implements RunInput {}
+  record Answered(String waitId, JsonNode answer, Owner by) implements RunInput {}
 
-record ToolRequested(
+  record ToolRequested(
       SessionId session,
       String agentKey,
       String callId,

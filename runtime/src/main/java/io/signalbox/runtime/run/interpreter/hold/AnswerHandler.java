@@ -1,40 +1,41 @@
 package io.signalbox.runtime.run.interpreter.hold;
 
-import io.signalbox.runtime.run.state.RunPhase;
-import io.signalbox.runtime.run.state.RunViews;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.access.OwnedNames;
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.SessionWait;
+import io.signalbox.protocol.agent.WaitAnswer;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEvent.CallHeld;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.agent.GuardrailSelector;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
-import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.call.CallRecorder;
 import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.call.CallSettler;
-import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
-import io.signalbox.protocol.ErrorCode;
-import io.signalbox.runtime.run.interpreter.agent.GuardrailSelector;
-import io.signalbox.protocol.Json;
-import io.signalbox.protocol.JsonDigest;
-import io.signalbox.protocol.support.json.JsonFieldReader;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Optional;
-import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.access.OwnedNames;
-import io.signalbox.runtime.policy.PolicyDecision;
-import io.signalbox.protocol.Refusal;
-import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import java.util.Set;
-import java.util.stream.Stream;
+import io.signalbox.runtime.run.interpreter.tool.ToolCallHandler;
+import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.RunViews;
+import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
-import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
-import io.signalbox.runtime.run.interpreter.tool.ToolCallHandler;
-import io.signalbox.protocol.tool.ToolDefinition;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
-import io.signalbox.protocol.agent.WaitAnswer;
-import io.signalbox.protocol.run.RunEvent.CallHeld;
-import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
+import java.util.stream.Stream;
 
 /**
  * Continues a call that waits for the sender of the agent's message. No other principal can answer,
@@ -55,15 +56,21 @@ public record AnswerHandler(
               "wait-sender"));
     }
     WaitAnswer answer = WaitAnswer.parse(JsonFieldReader.of(input.answer()));
-    Optional<TaskExecution> found = RunWaits.find(context.run(), context.state(), input.waitId())
-.filter(it -> RunWaits.of(context.run(), it).map(SessionWait::waitId).equals(Optional.of(input.waitId())));
-if (found.isEmpty() || RunViews.status(context.state()).ended()) {
+    Optional<TaskExecution> found =
+        RunWaits.find(context.run(), context.state(), input.waitId())
+            .filter(
+                it ->
+                    RunWaits.of(context.run(), it)
+                        .map(SessionWait::waitId)
+                        .equals(Optional.of(input.waitId())));
+    if (found.isEmpty() || RunViews.status(context.state()).ended()) {
       return hasEnded();
     }
     TaskExecution execution = found.get();
     boolean isConfirmation = answer instanceof WaitAnswer.Confirmation;
     if (!(execution.work() instanceof TaskState.Held call)
-        || !call.rule().equals(isConfirmation ? CallHeld.CONFIRMATION_RULE : CallHeld.CLIENT_RULE)) {
+        || !call.rule()
+            .equals(isConfirmation ? CallHeld.CONFIRMATION_RULE : CallHeld.CLIENT_RULE)) {
       return Optional.of(
           new Refusal.Conflict(
               "This wait does not take such an answer. A confirmation takes confirmed, a client tool takes result or error, and no other wait can be answered."));
@@ -72,16 +79,19 @@ if (found.isEmpty() || RunViews.status(context.state()).ended()) {
       return hasEnded();
     }
     if (!(context.state().phase() instanceof RunPhase.Running)) {
-return Optional.of(new Refusal.Conflict("The run is suspended or frozen. Answer again once it continues.").withCode(ErrorCode.RUN_STATE_CONFLICT));
-}
-context.record(
+      return Optional.of(
+          new Refusal.Conflict("The run is suspended or frozen. Answer again once it continues.")
+              .withCode(ErrorCode.RUN_STATE_CONFLICT));
+    }
+    context.record(
         new RunEvent.CallAnswered(
             execution.id(),
             execution.task(),
             input.waitId(),
             describe(answer),
             JsonDigest.of(input.answer()),
-            input.by()));
+            input.by().principal(),
+            input.by().endUser()));
     Optional<Outcome> outcome = answer.outcome();
     if (outcome.isEmpty()) {
       continueConfirmed(execution, call);

@@ -1,10 +1,10 @@
 package io.signalbox.runtime.run.interpreter.hold;
 
-import io.signalbox.protocol.agent.ClientTool;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
@@ -216,11 +216,21 @@ public record ApprovalVoteHandler(
           new Refusal.Conflict("There is no tool " + name + " any more.")
               .withCode(ErrorCode.TOOL_NOT_FOUND));
     }
-    boolean isSeenBySender = tool.confirm() || ClientTool.runsInClient(tool) || open.approval().termsOrDefault().granted().contains(RunEvent.CallHeld.CONFIRMATION_RULE);
-if (isSeenBySender && !vote.arguments().equals(open.approval().arguments())) {
-return Optional.of(invalid("The end user confirms or runs this call with exactly these arguments. Approve it as it is, or reject it.", "/arguments", "cannot be changed for this tool"));
-}
-List<ValidationError> errors =
+    boolean isSeenBySender =
+        tool.confirm()
+            || ClientTool.runsInClient(tool)
+            || open.approval()
+                .termsOrDefault()
+                .granted()
+                .contains(RunEvent.CallHeld.CONFIRMATION_RULE);
+    if (isSeenBySender && !vote.arguments().equals(open.approval().arguments())) {
+      return Optional.of(
+          invalid(
+              "The end user confirms or runs this call with exactly these arguments. Approve it as it is, or reject it.",
+              "/arguments",
+              "cannot be changed for this tool"));
+    }
+    List<ValidationError> errors =
         ArgumentSchemaValidator.validate(tool.parameters(), vote.arguments().get(), "/arguments");
     if (!errors.isEmpty()) {
       return Optional.of(

@@ -125,7 +125,9 @@ public record GuardrailHoldHandler(
     CallKind kind = held.kind();
     String target = held.target();
     Optional<ToolDefinition> tool =
-        kind == CallKind.TOOL ? policies.findTool(policies.agent(execution), target) : Optional.empty();
+        kind == CallKind.TOOL
+            ? policies.findTool(policies.agent(execution), target)
+            : Optional.empty();
     if (kind == CallKind.TOOL && tool.isEmpty()) {
       refuser.refuse(
           execution,

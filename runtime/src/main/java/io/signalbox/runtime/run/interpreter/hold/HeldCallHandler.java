@@ -1,13 +1,13 @@
 package io.signalbox.runtime.run.interpreter.hold;
 
-import io.signalbox.protocol.agent.ClientTool;
-import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.account.ConsentWait;
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.policy.PolicyDecision;
@@ -41,7 +41,8 @@ public record HeldCallHandler(
     CallSettler settler,
     UnknownOutcomeHandler unknownOutcomes,
     ToolCallHandler toolCalls,
-    JobToolCallHandler jobToolCalls, AnswerHandler answers) {
+    JobToolCallHandler jobToolCalls,
+    AnswerHandler answers) {
   /**
    * Checks the call again, because the rules may have changed while it was held. It may be refused
    * or need approval.
@@ -55,8 +56,10 @@ public record HeldCallHandler(
     }
     return switch (decision) {
       case PolicyDecision.Allowed allowed when call.granted().isPresent() && call.doubts() == 0 ->
-!toolCalls.answerRequests().stopIfUnconfirmed(execution, allowed.tool(), call.arguments(), granted, List.of());
-case PolicyDecision.Allowed _ -> true;
+          !toolCalls
+              .answerRequests()
+              .stopIfUnconfirmed(execution, allowed.tool(), call.arguments(), granted, List.of());
+      case PolicyDecision.Allowed _ -> true;
       case PolicyDecision.Refused refusal when call.doubts() > 0 -> {
         recorder.referToPerson(
             execution, call.key(), CallRecorder.EARLIER_ATTEMPT_PREFIX + refusal.reason());
@@ -109,8 +112,11 @@ case PolicyDecision.Allowed _ -> true;
       jobToolCalls.review(execution);
       return;
     }
-    if (RunEvent.CallHeld.awaitsAnswer(call.rule())) { answers.expireIfDue(execution, call); return; }
-boolean early = call.until().map(at -> at.isAfter(context.now())).orElse(false);
+    if (RunEvent.CallHeld.awaitsAnswer(call.rule())) {
+      answers.expireIfDue(execution, call);
+      return;
+    }
+    boolean early = call.until().map(at -> at.isAfter(context.now())).orElse(false);
     String agent = FreezeRules.requestingAgent(execution);
     boolean awaitedConsent = ConsentWait.parse(call.rule()).isPresent();
     if (awaitedConsent && stillAwaitsConsent(execution, call)) {
@@ -152,7 +158,8 @@ boolean early = call.until().map(at -> at.isAfter(context.now())).orElse(false);
 
   /** A changed tool is called with its new definition, unless the old one may have taken effect. */
   private Optional<ToolDefinition> toolToSend(TaskState.Held call) {
-    return call.doubts() > 0 || call.tool().filter(ClientTool::runsInClient).isPresent() ? call.tool()
+    return call.doubts() > 0 || call.tool().filter(ClientTool::runsInClient).isPresent()
+        ? call.tool()
         : call.tool().map(it -> context.rules().tools().getOrDefault(it.name(), it));
   }
 

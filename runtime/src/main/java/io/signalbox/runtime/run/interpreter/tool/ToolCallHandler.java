@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.interpreter.tool;
 
-import io.signalbox.runtime.run.interpreter.call.AnswerRequester;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -16,6 +15,7 @@ import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import io.signalbox.runtime.run.interpreter.authorization.HeldArgumentCheck;
 import io.signalbox.runtime.run.interpreter.authorization.StandingGrantMatcher;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
+import io.signalbox.runtime.run.interpreter.call.AnswerRequester;
 import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.call.CallSender;
 import io.signalbox.runtime.run.interpreter.call.ChildRunHandler;
@@ -41,7 +41,8 @@ public record ToolCallHandler(
     CallSender calls,
     ChildRunHandler children,
     BuiltInToolCalls builtInTools,
-    ReplayHandler replays, AnswerRequester answerRequests) {
+    ReplayHandler replays,
+    AnswerRequester answerRequests) {
   public void applyPolicy(TaskExecution execution, PolicyDecision decision, JsonNode arguments) {
     switch (decision) {
       case PolicyDecision.Allowed allowed ->
@@ -57,7 +58,8 @@ public record ToolCallHandler(
 
   public void dispatch(
       TaskExecution execution, ToolDefinition tool, JsonNode arguments, Set<String> granted) {
-    if (answerRequests.stopIfUnconfirmed(execution, tool, arguments, granted, List.of()) || startsChild(execution, arguments)) {
+    if (answerRequests.stopIfUnconfirmed(execution, tool, arguments, granted, List.of())
+        || startsChild(execution, arguments)) {
       return;
     }
     (InternalTools.isInternal(tool)
@@ -75,8 +77,11 @@ public record ToolCallHandler(
    */
   public void hold(
       TaskExecution execution, PolicyDecision.Held held, JsonNode arguments, Set<String> granted) {
-    if (answerRequests.stopIfUnconfirmed(execution, held.tool(), arguments, granted, held.approvals())) { return; }
-Optional<String> invalid =
+    if (answerRequests.stopIfUnconfirmed(
+        execution, held.tool(), arguments, granted, held.approvals())) {
+      return;
+    }
+    Optional<String> invalid =
         HeldArgumentCheck.findRefusal(held.tool().parameters(), held.tool().approval(), arguments);
     if (invalid.isPresent()) {
       refuser.failInvalidArguments(execution, invalid.get());
