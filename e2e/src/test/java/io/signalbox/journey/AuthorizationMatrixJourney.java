@@ -65,6 +65,7 @@ class AuthorizationMatrixJourney {
           "GET /v1/references",
           "POST /v1/tools/{name}/call",
           "POST /v1/agents/{name}/sessions/{session}/messages",
+          "POST /v1/agents/{name}/tokens",
           "GET /v1/grants",
           "GET /v1/grants/{name}",
           "GET /v1/blobs/{digest}",
