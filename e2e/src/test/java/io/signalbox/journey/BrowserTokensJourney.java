@@ -123,7 +123,7 @@ class BrowserTokensJourney {
     kim.post(CHAT + "/messages", "{content: hello, data: {name: Jo}}").expect(403);
     kim.post(CHAT + "/messages", "{content: hello, attachments: [{url: '%s/a.png'}]}".formatted(MODEL.outside().url()))
         .expect(403);
-    kim.as("").get(CHAT + "/events", "Cookie", "signalbox_session=" + kim.key()).expect(403);
+    kim.as("").get(CHAT + "/events", "Cookie", "signalbox-session=" + kim.key()).expect(403);
   }
 
   @Test
@@ -181,7 +181,7 @@ class BrowserTokensJourney {
 
     admin.send("DELETE", "/v1/keys/" + key.path("id").asText(), "").expect(204);
     admin.put("/v1/roles/chatter", "{permissions: ['agent:other:message']}").expect(200);
-    admin.post("/v1/people/user:lee/offboard", "{}").expect(200);
+    admin.send("DELETE", "/v1/people/user:lee", "").expect(200);
 
     ofOld.get(CHAT + "/events").expect(401);
     ofLeaver.get(CHAT + "/events").expect(401);
