@@ -54,7 +54,8 @@ class BrowserTokensJourney {
   @BeforeAll
   static void defineAgents() throws Exception {
     Client admin = GATEWAY.client();
-    String scripted = "{model: scripted/x, script: [{reply: 'Hi {{data.name}}'}], browser: {origins: ['%s']}}";
+    String scripted =
+        "{model: scripted/x, script: [{reply: 'Hi {{data.name}}'}], browser: {origins: ['%s']}}";
     admin.put(AGENT, scripted.formatted(SHOP)).expect(201);
     admin.put("/v1/agents/other", scripted.formatted("https://other.example")).expect(201);
   }
@@ -101,7 +102,10 @@ class BrowserTokensJourney {
       }
     }
     assertThat(walked).isGreaterThan(200);
-    admin.as("").post("/v1/session", "{key: " + token.key() + "}", "Origin", admin.gateway().toString()).expect(401);
+    admin
+        .as("")
+        .post("/v1/session", "{key: " + token.key() + "}", "Origin", admin.gateway().toString())
+        .expect(401);
   }
 
   @Test
@@ -111,7 +115,8 @@ class BrowserTokensJourney {
 
     assertThat(kim.post(CHAT + "/messages", HELLO).expect(200).json().at("/reply/message").asText())
         .isEqualTo("Hi Kim");
-    assertThat(backend.get(CHAT + "?onBehalfOf=kim").expect(200).response().body()).contains("hello");
+    assertThat(backend.get(CHAT + "?onBehalfOf=kim").expect(200).response().body())
+        .contains("hello");
     assertThat(kim.get(CHAT + "/events").expect(200).response().body())
         .contains("hello")
         .doesNotContain("zqjo");
@@ -121,7 +126,9 @@ class BrowserTokensJourney {
     kim.get(CHAT + "/events?owner=user:admin").expect(403);
     kim.get(CHAT + "/events", "Signalbox-Team", "shop").expect(403);
     kim.post(CHAT + "/messages", "{content: hello, data: {name: Jo}}").expect(403);
-    kim.post(CHAT + "/messages", "{content: hello, attachments: [{url: '%s/a.png'}]}".formatted(MODEL.outside().url()))
+    kim.post(
+            CHAT + "/messages",
+            "{content: hello, attachments: [{url: '%s/a.png'}]}".formatted(MODEL.outside().url()))
         .expect(403);
     kim.as("").get(CHAT + "/events", "Cookie", "signalbox-session=" + kim.key()).expect(403);
   }
@@ -134,9 +141,12 @@ class BrowserTokensJourney {
     Client.Reply allowed = preflight(messages, SHOP).expect(204);
     assertThat(allowed.header(ALLOW_ORIGIN)).isEqualTo(SHOP);
     assertThat(allowed.header("Access-Control-Allow-Headers")).contains("authorization");
-    assertThat(allowed.response().headers().map()).doesNotContainKey("access-control-allow-credentials");
-    assertThat(ada.post(messages, HELLO, "Origin", SHOP).expect(200).header(ALLOW_ORIGIN)).isEqualTo(SHOP);
-    assertThat(ada.post(messages, "{}", "Origin", SHOP).expect(422).header(ALLOW_ORIGIN)).isEqualTo(SHOP);
+    assertThat(allowed.response().headers().map())
+        .doesNotContainKey("access-control-allow-credentials");
+    assertThat(ada.post(messages, HELLO, "Origin", SHOP).expect(200).header(ALLOW_ORIGIN))
+        .isEqualTo(SHOP);
+    assertThat(ada.post(messages, "{}", "Origin", SHOP).expect(422).header(ALLOW_ORIGIN))
+        .isEqualTo(SHOP);
     for (String origin : List.of("https://other.example", SHOP + ":8443", SHOP + ".test", "null")) {
       assertUnreadable(preflight(messages, origin).expect(403));
       Client.Reply refused = ada.post(messages, "{content: zqforeign}", "Origin", origin);
@@ -146,14 +156,28 @@ class BrowserTokensJourney {
     assertThat(ada.get(CHAT + "/events").response().body()).doesNotContain("zqforeign");
     assertUnreadable(preflight(AGENT + "/tokens", SHOP).expect(405));
     assertUnreadable(backend.post(messages, HELLO, "Origin", SHOP).expect(200));
-    for (String origin : List.of("*", "null", SHOP + "/", "https://*.example", "shop.example", SHOP + ":443")) {
-      admin.put("/v1/agents/bad", "{model: scripted/x, browser: {origins: ['%s']}}".formatted(origin)).expect(422);
+    for (String origin :
+        List.of("*", "null", SHOP + "/", "https://*.example", "shop.example", SHOP + ":443")) {
+      admin
+          .put(
+              "/v1/agents/bad", "{model: scripted/x, browser: {origins: ['%s']}}".formatted(origin))
+          .expect(422);
     }
   }
 
   private Client.Reply preflight(String path, String origin) throws Exception {
-    return admin.as("").send("OPTIONS", path, "", "Origin", origin, "Access-Control-Request-Method", "POST",
-        "Access-Control-Request-Headers", "authorization,content-type");
+    return admin
+        .as("")
+        .send(
+            "OPTIONS",
+            path,
+            "",
+            "Origin",
+            origin,
+            "Access-Control-Request-Method",
+            "POST",
+            "Access-Control-Request-Headers",
+            "authorization,content-type");
   }
 
   private static void assertUnreadable(Client.Reply reply) {
@@ -164,9 +188,14 @@ class BrowserTokensJourney {
   void aTokenEndsWithItsLifetimeItsKeyItsPermissionAndItsOwner() throws Exception {
     Client brief = customer(backend, AGENT, "{onBehalfOf: eve, expiresIn: 1}");
     Instant soon = Instant.now().plusSeconds(300);
-    JsonNode key = admin.post("/v1/keys", "{principal: 'service:shop/old', expires: '%s'}".formatted(soon)).expect(201).json();
+    JsonNode key =
+        admin
+            .post("/v1/keys", "{principal: 'service:shop/old', expires: '%s'}".formatted(soon))
+            .expect(201)
+            .json();
     Client old = admin.as(key.path("secret").asText());
-    JsonNode issued = old.post(AGENT + "/tokens", "{onBehalfOf: eve, expiresIn: 3600}").expect(201).json();
+    JsonNode issued =
+        old.post(AGENT + "/tokens", "{onBehalfOf: eve, expiresIn: 3600}").expect(201).json();
     assertThat(Instant.parse(issued.path("expiresAt").asText())).isBeforeOrEqualTo(soon);
     admin.put("/v1/roles/chatter", "{permissions: ['agent:clerk:message']}").expect(201);
     Client narrow = admin.keyFor("user:nat", "chatter");
@@ -187,22 +216,35 @@ class BrowserTokensJourney {
     ofLeaver.get(CHAT + "/events").expect(401);
     Eventually.get("the refusal", () -> ofNarrow.get(CHAT + "/events").status(), it -> it == 403);
     Client.Reply expired =
-        Eventually.get("the expiry", () -> brief.get(CHAT + "/events", "Origin", SHOP), it -> it.status() == 401);
+        Eventually.get(
+            "the expiry",
+            () -> brief.get(CHAT + "/events", "Origin", SHOP),
+            it -> it.status() == 401);
     assertThat(expired.header(ALLOW_ORIGIN)).isEqualTo(SHOP);
   }
 
   @Test
   void aTokenIsAuditedAndNeverStored() throws Exception {
     Callable<String> issue =
-        () -> backend.post(AGENT + "/tokens", "{onBehalfOf: zqaudited}", "Idempotency-Key", "once")
-                .expect(201).json().path("token").asText();
+        () ->
+            backend
+                .post(AGENT + "/tokens", "{onBehalfOf: zqaudited}", "Idempotency-Key", "once")
+                .expect(201)
+                .json()
+                .path("token")
+                .asText();
     String token = issue.call();
 
     assertThat(issue.call()).startsWith("sbb_").isNotEqualTo(token);
     String trail =
         Eventually.get(
             "the audit entry",
-            () -> admin.get("/v1/audit?action=browser-token.create&limit=200").expect(200).response().body(),
+            () ->
+                admin
+                    .get("/v1/audit?action=browser-token.create&limit=200")
+                    .expect(200)
+                    .response()
+                    .body(),
             it -> it.contains("zqaudited"));
     assertThat(trail).doesNotContain("sbb_");
     backend.post(AGENT + "/tokens", "{}").expect(422);
@@ -213,11 +255,13 @@ class BrowserTokensJourney {
   @Test
   void anErrorTellsATokenNothingAboutTheGateway() throws Exception {
     admin.put("/v1/agents/broken", "{model: openai/m}").expect(201);
-    MODEL.answers(_ -> RecordingService.Said.json(400, "{\"error\": {\"message\": \"zqinternal\"}}"));
+    MODEL.answers(
+        _ -> RecordingService.Said.json(400, "{\"error\": {\"message\": \"zqinternal\"}}"));
     String messages = "/v1/agents/broken/sessions/s/messages";
 
     Client.Reply told = backend.post(messages, HELLO);
-    Client.Reply concealed = customer(backend, "/v1/agents/broken", "{onBehalfOf: kim}").post(messages, HELLO);
+    Client.Reply concealed =
+        customer(backend, "/v1/agents/broken", "{onBehalfOf: kim}").post(messages, HELLO);
 
     assertThat(told.json().toString()).contains("zqinternal", "\"run\"");
     assertThat(concealed.problem(told.status()).toString()).doesNotContain("zqinternal", "\"run\"");
@@ -254,11 +298,24 @@ class BrowserTokensJourney {
   @Test
   void twoCustomersWhoChatAtOnceNeverSeeEachOthersWordsOrMemories() throws Exception {
     admin.put("/v1/knowledge/faq", "{}").expect(201);
-    admin.send("PUT", "/v1/knowledge/faq/documents/faq.md", "Every parcel takes zqthree days.", "Content-Type", "text/markdown");
-    String shared = "model: openai/m, memory: [agent, namespace, 'agent:pool'], record: agent, recall: 10, knowledge: [faq]";
+    admin.send(
+        "PUT",
+        "/v1/knowledge/faq/documents/faq.md",
+        "Every parcel takes zqthree days.",
+        "Content-Type",
+        "text/markdown");
+    String shared =
+        "model: openai/m, memory: [agent, namespace, 'agent:pool'], record: agent, recall: 10, knowledge: [faq]";
     admin.put("/v1/agents/expert", "{%s, instructions: zqexpert}".formatted(shared)).expect(201);
-    admin.put("/v1/agents/front", "{%s, instructions: zqfront, handoffs: [expert]}".formatted(shared)).expect(201);
-    admin.put("/v1/crews/desk", "{process: sequential, members: [expert], tasks: [{name: t, member: expert, description: Answer.}]}").expect(201);
+    admin
+        .put(
+            "/v1/agents/front", "{%s, instructions: zqfront, handoffs: [expert]}".formatted(shared))
+        .expect(201);
+    admin
+        .put(
+            "/v1/crews/desk",
+            "{process: sequential, members: [expert], tasks: [{name: t, member: expert, description: Answer.}]}")
+        .expect(201);
     admin.put("/v1/roles/web", "{permissions: ['agent:front:message', 'run:start']}").expect(201);
     Client web = admin.keyFor("service:shop/front", "web");
     CyclicBarrier both = new CyclicBarrier(2);
@@ -266,13 +323,23 @@ class BrowserTokensJourney {
     MODEL.answers(
         request -> {
           both.await(60, TimeUnit.SECONDS);
-          JsonNode last = Json.MAPPER.readTree(request.body()).path("messages").valueStream().toList().getLast();
+          JsonNode last =
+              Json.MAPPER
+                  .readTree(request.body())
+                  .path("messages")
+                  .valueStream()
+                  .toList()
+                  .getLast();
           String secret = request.body().contains("zqoak") ? "zqoak" : "zqelm";
           if (!last.path("role").asText().equals("tool")) {
-            return StubOpenAiModel.calls("memory_add", "{scope: \"agent:pool\", text: My parcel note is %s.}".formatted(secret));
+            return StubOpenAiModel.calls(
+                "memory_add",
+                "{scope: \"agent:pool\", text: My parcel note is %s.}".formatted(secret));
           }
           return request.body().contains("zqfront")
-              ? StubOpenAiModel.calls("message_handoff", "{to: expert, message: About the parcel %s.}".formatted(secret))
+              ? StubOpenAiModel.calls(
+                  "message_handoff",
+                  "{to: expert, message: About the parcel %s.}".formatted(secret))
               : StubOpenAiModel.says("The parcel of " + secret);
         });
 
@@ -284,7 +351,10 @@ class BrowserTokensJourney {
     }
 
     List<String> prompts =
-        MODEL.outside().received("/chat").stream().skip(earlier).map(RecordingService.Received::body).toList();
+        MODEL.outside().received("/chat").stream()
+            .skip(earlier)
+            .map(RecordingService.Received::body)
+            .toList();
     assertThat(prompts).noneMatch(it -> it.contains("zqoak") && it.contains("zqelm"));
     assertThat(prompts.getLast()).as("the recall").contains("My parcel note is", "zqthree");
     assertThat(admin.get("/v1/memory").expect(200).json().path("items").findValuesAsText("scope"))
@@ -293,11 +363,16 @@ class BrowserTokensJourney {
   }
 
   /** Returns all that a customer is shown in two sessions of an agent and one of a crew. */
-  private static String chatEverywhere(Client backend, String name, String secret) throws Exception {
+  private static String chatEverywhere(Client backend, String name, String secret)
+      throws Exception {
     StringBuilder seen = new StringBuilder();
-    for (String session : List.of("agents/front/sessions/a", "agents/front/sessions/b", "crews/desk/sessions/a")) {
-      Client page = customer(backend, "/v1/" + session.split("/sessions", -1)[0], "{onBehalfOf: " + name + "}");
-      page.post("/v1/" + session + "/messages", "{content: Where is my parcel " + secret + "}").expect(200);
+    for (String session :
+        List.of("agents/front/sessions/a", "agents/front/sessions/b", "crews/desk/sessions/a")) {
+      Client page =
+          customer(
+              backend, "/v1/" + session.split("/sessions", -1)[0], "{onBehalfOf: " + name + "}");
+      page.post("/v1/" + session + "/messages", "{content: Where is my parcel " + secret + "}")
+          .expect(200);
       seen.append(page.get("/v1/" + session + "/events").expect(200).response().body());
     }
     return seen.toString();

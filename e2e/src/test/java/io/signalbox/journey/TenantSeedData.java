@@ -483,7 +483,8 @@ final class TenantSeedData {
               "{process: swarm, members: [" + values.get("agents/name") + "]}";
           case "PUT /v1/agents/{name}", "PUT /v1/agents/{name}/draft" ->
               "{model: scripted/x, script: [{reply: x}]}";
-          case "POST /v1/agents/{name}/tokens", "POST /v1/crews/{name}/tokens" -> "{onBehalfOf: kim}";
+          case "POST /v1/agents/{name}/tokens", "POST /v1/crews/{name}/tokens" ->
+              "{onBehalfOf: kim}";
           case "POST /v1/agents/{name}/rollback" -> "{version: 1}";
           case "POST /v1/agents/{name}/sessions/{session}/messages" -> "{content: hello}";
           case "POST /v1/agents/{name}/sessions/{session}/fork" -> "{session: own, through: none}";

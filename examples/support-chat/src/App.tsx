@@ -1,0 +1,45 @@
+import { Conversation } from "./Conversation";
+import { type Connection, signIn, type Site, startChat } from "./session";
+
+export function App({ site, connection }: { site: Site; connection?: Connection }) {
+  const { customer } = site;
+  const logins = site.customers
+    .filter((it) => it !== customer)
+    .map((it) => (
+      <button key={it} className={customer ? "" : "primary"} onClick={() => void signIn(it)}>
+        {customer ? "Switch to" : "Sign in as"} {it}
+      </button>
+    ));
+
+  function restart(name: string) {
+    startChat(name);
+    location.reload();
+  }
+
+  return (
+    <>
+      <header className="row">
+        <h1>Kitchen shop support</h1>
+        {customer && <button onClick={() => restart(customer)}>New chat</button>}
+        {customer && logins}
+      </header>
+      {connection ? (
+        <Conversation {...connection} />
+      ) : (
+        <main className="login">
+          <p>Choose a customer. Each has their own orders, chats and memories.</p>
+          <div className="row">{logins}</div>
+        </main>
+      )}
+      <footer>
+        {customer && `You are ${customer}. `}
+        {site.model.startsWith("stand-in/") ? "A stand-in with fixed rules answers, not a language model." : `The model is ${site.model}.`} Staff approve
+        refunds in the{" "}
+        <a href={`${site.gateway}/approvals`} target="_blank" rel="noreferrer">
+          console
+        </a>
+        .
+      </footer>
+    </>
+  );
+}

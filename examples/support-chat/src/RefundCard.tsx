@@ -1,0 +1,41 @@
+import type { DynamicToolUIPart, ToolUIPart } from "ai";
+
+/** The data of a part "data-wait": a tool call that waits for somebody other than the customer. */
+export interface Wait {
+  waitId: string;
+  toolCallId: string;
+  open: boolean;
+}
+
+interface Props {
+  part: ToolUIPart | DynamicToolUIPart;
+  wait?: Wait;
+  onConfirm: (waitId: string, confirmed: boolean) => void;
+  onWithdraw: (waitId: string) => void;
+}
+
+export function RefundCard({ part, wait, onConfirm, onWithdraw }: Props) {
+  const title = `Refund of order ${(part.input as { order?: string } | undefined)?.order ?? ""}`;
+  const card = (state: string, text: string, actions?: React.ReactNode) => (
+    <div className={`request ${state}`} role="group" aria-label={title}>
+      <strong>{title}</strong>
+      <p>{text}</p>
+      {actions && <div className="row">{actions}</div>}
+    </div>
+  );
+
+  if (part.state === "output-available") return card("done", "The refund has been made.");
+  if (part.state === "output-error" || part.state === "output-denied") return card("", "The refund was not made.");
+  if (wait) {
+    return card("waiting", "Waiting for our staff. You can keep chatting.", <button onClick={() => onWithdraw(wait.waitId)}>Withdraw request</button>);
+  }
+  if (part.state !== "approval-requested") return card("", "In progress…");
+  return card(
+    "waiting",
+    "Do you want to request this refund?",
+    <>
+      <button className="primary" onClick={() => onConfirm(part.approval.id, true)}>Confirm</button>
+      <button onClick={() => onConfirm(part.approval.id, false)}>Decline</button>
+    </>,
+  );
+}
