@@ -71,6 +71,7 @@ public record HttpSettings(
           "hooks",
           "mcp",
           "connectors",
+          "browser",
           "admission",
           "home-clusters");
 
