@@ -1,14 +1,17 @@
 package io.signalbox.agents.session;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.agent.ContextCompaction;
 import io.signalbox.protocol.agent.EarlierCall;
 import io.signalbox.protocol.agent.MessageContext;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEvent.MessageReceived;
 import io.signalbox.protocol.agent.SessionEvent.ModelReplied;
 import io.signalbox.protocol.agent.SessionEvent.ToolSettled;
+import io.signalbox.protocol.agent.SessionOwners;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
@@ -24,8 +27,13 @@ import java.util.stream.Stream;
  *
  * @param asked the number of model calls started
  * @param steps the exchange's events in order, except ordinary {@code ModelAsked} events
+ * @param setAsideAt the model call after which another turn last overtook this one; 0 if none has
  */
-record AgentExchange(MessageReceived received, int asked, List<SessionEvent> steps) {
+record AgentExchange(
+    MessageReceived received,
+    int asked,
+    List<SessionEvent> steps,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) int setAsideAt) {
   /** Marks a reply to another agent that may repeat sensitive data. */
   static final String SENSITIVE = "sensitive";
 
@@ -34,7 +42,7 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
   }
 
   static AgentExchange of(MessageReceived received) {
-    return new AgentExchange(received, 0, List.of());
+    return new AgentExchange(received, 0, List.of(), 0);
   }
 
   String key() {
@@ -43,17 +51,48 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
 
   /** Returns the exchange with its message text filled in from the loaded blob. */
   AgentExchange withResolvedMessage() {
-    return new AgentExchange(received.withResolvedMessage(), asked, steps);
+    return new AgentExchange(received.withResolvedMessage(), asked, steps, setAsideAt);
   }
 
   AgentExchange withModelCall(int call) {
-    return new AgentExchange(received, call, steps);
+    return new AgentExchange(received, call, steps, setAsideAt);
   }
 
   AgentExchange with(SessionEvent step) {
     List<SessionEvent> extended = new ArrayList<>(steps);
     extended.add(step);
-    return new AgentExchange(received, asked, extended);
+    return new AgentExchange(received, asked, extended, setAsideAt);
+  }
+
+  AgentExchange setAside() {
+    return new AgentExchange(received, asked, steps, asked);
+  }
+
+  /** Returns whether the turn was overtaken and has not asked the model since. */
+  boolean isSetAside() {
+    return asked > 0 && setAsideAt == asked;
+  }
+
+  <T extends SessionEvent> Stream<T> steps(Class<T> kind) {
+    return steps.stream().filter(kind::isInstance).map(kind::cast);
+  }
+
+  TurnWaits waits() {
+    return new TurnWaits(this);
+  }
+
+  /** Returns whether a caller sent the message itself, and no workflow, crew or agent did. */
+  boolean isDirect() {
+    return sender().isEmpty()
+        && received.origin().filter(it -> SessionOwners.isDirect(it.namespaces())).isPresent();
+  }
+
+  String caller() {
+    return received.origin().map(MessageOrigin::startedBy).orElse("unknown");
+  }
+
+  boolean interrupts() {
+    return SessionStepPlanner.whenBusy(received.agent(), received.brief()).equals("interrupt");
   }
 
   boolean awaitsModel() {
@@ -83,10 +122,10 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
     return messageContext().conversationAccess().isPresent() && messageContext().hop().isEmpty();
   }
 
-  /** Returns the latest step, apart from a recall, if it has this type. */
+  /** Returns the latest step, apart from a recall or an interruption, if it has this type. */
   <T extends SessionEvent> Optional<T> lastStep(Class<T> kind) {
     return steps.reversed().stream()
-        .filter(it -> !MemoryRecall.isResult(it))
+        .filter(it -> !MemoryRecall.isResult(it) && !(it instanceof SessionEvent.Interrupted))
         .findFirst()
         .filter(kind::isInstance)
         .map(kind::cast);
@@ -197,9 +236,7 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
   }
 
   private Stream<SessionEvent.ModelAsked> modelRequests() {
-    return steps.stream()
-        .filter(SessionEvent.ModelAsked.class::isInstance)
-        .map(SessionEvent.ModelAsked.class::cast);
+    return steps(SessionEvent.ModelAsked.class);
   }
 
   /** Returns the memories that were recalled for the message. */
@@ -288,7 +325,16 @@ record AgentExchange(MessageReceived received, int asked, List<SessionEvent> ste
   }
 
   Stream<ModelReplied> modelReplies() {
-    return steps.stream().filter(ModelReplied.class::isInstance).map(ModelReplied.class::cast);
+    return steps(ModelReplied.class);
+  }
+
+  Optional<ModelAnswer> lastAnswer() {
+    return modelReplies().reduce((_, last) -> last).map(ModelReplied::answer);
+  }
+
+  /** Returns the tool calls of the model's latest answer. */
+  List<ModelAnswer.Call> lastCalls() {
+    return lastAnswer().orElse(null) instanceof ModelAnswer.ToolCalls it ? it.calls() : List.of();
   }
 
   /** Returns every tool call that the model requested, in order. */

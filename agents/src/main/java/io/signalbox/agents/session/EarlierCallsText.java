@@ -34,7 +34,7 @@ final class EarlierCallsText {
   static Optional<String> toRemember(AgentExchange exchange, Outcome outcome) {
     // An interrupt comes before the pending calls have started.
     Outcome unsettled =
-        outcome.equals(SessionStepPlanner.INTERRUPTED)
+        SessionStepPlanner.isInterruption(outcome)
             ? new Outcome.Absent()
             : new Outcome.Unknown("the turn ended before the call did");
     List<EarlierCall> calls =

@@ -182,7 +182,8 @@ record HandoffLoader(
               filter.tools() && own.tools(),
               Stream.concat(filter.turns().stream(), own.turns().stream()).min(Integer::compare));
       links.addFirst(
-          new Link(session, new AgentExchange(received.withResolvedMessage(), 0, events), filter));
+          new Link(
+              session, new AgentExchange(received.withResolvedMessage(), 0, events, 0), filter));
       next = source(links.getFirst().exchange());
     }
     return links;

@@ -62,7 +62,9 @@ record PromptBuilder(
             .filter(it -> !handoffFailed || !it.name().equals(InternalTools.HANDOFF))
             .toList();
     List<ToolDefinition> tools =
-        purpose.isPresent() ? List.of() : isLast && !ending.isEmpty() ? ending : received.tools();
+        purpose.isPresent()
+            ? List.of()
+            : isLast && !ending.isEmpty() ? ending : new WaitWithdrawals(state).tools(exchange);
     ModelRequest.ToolUse toolUse =
         isLast && ending.isEmpty()
             ? ModelRequest.ToolUse.FORBIDDEN
@@ -98,7 +100,7 @@ record PromptBuilder(
     prompt.addWork(
         (waits && exchange.messageContext().conversationAccess().isEmpty()
                 ? answerText(message)
-                : conversationText(shown) + message)
+                : conversationText(shown) + (exchange.isRemote() ? message : withWaits(message)))
             + earlierAttemptsText(),
         turn.withFiles(answers ? List.of() : turn.input().files(), shown.files()),
         true);
@@ -125,6 +127,12 @@ record PromptBuilder(
     return request.isEmpty() || request.equals(message.strip())
         ? message
         : request + "\n\nFrom " + exchange.sender().orElseThrow() + ": " + message;
+  }
+
+  private String withWaits(String message) {
+    return WaitingTurnText.continuation(exchange)
+        + message
+        + WaitingTurnText.unnamedWaits(state, exchange);
   }
 
   private String originAgent() {

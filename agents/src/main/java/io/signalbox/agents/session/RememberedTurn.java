@@ -2,6 +2,7 @@ package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.run.Outcome;
 import java.time.LocalDate;
@@ -37,7 +38,7 @@ record RememberedTurn(
   static Optional<RememberedTurn> of(
       AgentExchange exchange, Outcome outcome, boolean keepsFailure) {
     boolean succeeded = outcome instanceof Outcome.Succeeded;
-    boolean interrupted = outcome.equals(SessionStepPlanner.INTERRUPTED);
+    boolean interrupted = SessionStepPlanner.isInterruption(outcome);
     boolean overflowed =
         outcome instanceof Outcome.Failed it && it.errorCode() == ErrorCode.CONTEXT_LENGTH_EXCEEDED;
     Optional<CallsText> calls =
@@ -50,16 +51,14 @@ record RememberedTurn(
     boolean kept = succeeded || (keepsFailure ? exchange.asked() > 0 : interrupted);
     // A conversation stores its turns, but not their calls.
     if (!kept
+        || addsNothing(exchange)
         || (exchange.inConversation()
             && calls.isEmpty()
             && work.calls().allMatch(RecordedCall::endsTurn))) {
       return Optional.empty();
     }
     var received = exchange.received();
-    String message =
-        received.claimed().isPresent()
-            ? "[a long message, left out here]"
-            : exchange.sender().map(it -> "From " + it + ": ").orElse("") + received.message();
+    String message = messageOf(exchange);
     return Optional.of(
         new RememberedTurn(
             overflowed ? PromptTokens.shorten(message, OVERSIZED_EXCERPT_TOKENS) : message,
@@ -67,6 +66,24 @@ record RememberedTurn(
             received.vouched(),
             calls,
             Optional.of(work)));
+  }
+
+  static String messageOf(AgentExchange exchange) {
+    var received = exchange.received();
+    return WaitingTurnText.continuation(exchange)
+        + (received.claimed().isPresent()
+            ? "[a long message, left out here]"
+            : exchange.sender().map(it -> "From " + it + ": ").orElse("") + received.message());
+  }
+
+  /** The history already has the turn's beginning, and the later turn that withdrew its calls. */
+  private static boolean addsNothing(AgentExchange exchange) {
+    return exchange.isSetAside()
+        && exchange.waits().wereWithdrawnByAgent()
+        && exchange.pending().isEmpty()
+        && exchange.settled().stream()
+            .filter(it -> exchange.lastCalls().contains(it.call()))
+            .allMatch(it -> WaitDecider.wasWithdrawn(it.outcome()));
   }
 
   /** The reason for a failure is left out, because it may quote content that was rejected. */
@@ -80,8 +97,13 @@ record RememberedTurn(
           "[interrupted after this]\n" + exchange.toolResultsText(),
           SessionTranscript.MAX_ENTRY_LENGTH);
     }
-    return outcome.equals(SessionStepPlanner.INTERRUPTED)
-        ? "[interrupted after this]"
+    String written =
+        exchange.lastAnswer().orElse(null) instanceof ModelAnswer.Text it
+                && it.metadata().has(SessionStepPlanner.CUT_OFF)
+            ? it.content()
+            : "";
+    return SessionStepPlanner.isInterruption(outcome)
+        ? (written + "\n[interrupted after this]").strip()
         : "[this turn failed before its reply]";
   }
 

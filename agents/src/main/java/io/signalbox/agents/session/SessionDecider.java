@@ -148,11 +148,7 @@ record SessionDecider(int maxQueue) {
     // This is a safe point to interrupt: the answer is recorded, and none of its tool calls has
     // started.
     if (new SessionStepPlanner(state, exchange).isInterrupted()) {
-      return advance(
-          state,
-          at,
-          replied,
-          new SessionEvent.Replied(reply.key(), SessionStepPlanner.INTERRUPTED));
+      return advance(state, at, replied, new SessionStepPlanner(state, exchange).interruption());
     }
     // No model would read the results of the last call, so its tools run only beside a reply.
     boolean unread =
@@ -205,7 +201,7 @@ record SessionDecider(int maxQueue) {
 
   Decision toolSettled(SessionState state, SessionCommand.ToolSettled settled, Instant at) {
     boolean awaited =
-        state.active().filter(exchange -> exchange.key().equals(settled.key())).stream()
+        state.open(settled.key()).stream()
             .anyMatch(
                 exchange ->
                     MemoryRecall.isCall(settled.callId())
@@ -241,17 +237,27 @@ record SessionDecider(int maxQueue) {
 
   /** Returns a decision with these events and all events that follow from them. */
   static Decision advance(SessionState state, Instant at, SessionEvent... initial) {
-    List<SessionEvent> events = new ArrayList<>(List.of(initial));
+    List<SessionEvent> events = new ArrayList<>();
     SessionState current = state;
     for (SessionEvent event : initial) {
-      current = current.after(event, at);
+      current = append(events, current, event, at);
     }
     for (Optional<SessionEvent> next = SessionStepPlanner.next(current);
         next.isPresent();
         next = SessionStepPlanner.next(current)) {
-      events.add(next.get());
-      current = current.after(next.get(), at);
+      current = append(events, current, next.get(), at);
     }
     return new Decision(List.copyOf(events), SessionEffectPlanner.of(current, events));
+  }
+
+  private static SessionState append(
+      List<SessionEvent> events, SessionState state, SessionEvent event, Instant at) {
+    SessionState current = state;
+    for (SessionEvent end : new WaitDecider(state).endsBefore(event)) {
+      events.add(end);
+      current = current.after(end, at);
+    }
+    events.add(event);
+    return current.after(event, at);
   }
 }

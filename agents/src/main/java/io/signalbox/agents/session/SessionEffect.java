@@ -17,6 +17,12 @@ sealed interface SessionEffect {
   /** Cancels a model call whose result is no longer needed. */
   record CancelModelCall(String key) implements SessionEffect {}
 
+  /** Ends a model call at once. What the model has written so far becomes its answer. */
+  record StopModelCall(String key, int call) implements SessionEffect {}
+
+  /** Asks the run that holds a call to withdraw it. */
+  record Withdraw(RunId run, String waitId, String by) implements SessionEffect {}
+
   /** Stores the reply in its conversation and in memory. */
   record StoreReply(String key) implements SessionEffect {}
 }

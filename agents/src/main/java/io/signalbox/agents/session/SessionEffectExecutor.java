@@ -17,7 +17,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 record SessionEffectExecutor(
     ActorContext<SessionCommand> context,
     SessionDependencies dependencies,
-    SessionModelCaller models) {
+    SessionModelCaller models,
+    PendingWithdrawals withdrawals) {
 
   /** An attempt to store a reply has ended. {@code outcome} is empty if it must be retried. */
   record ReplyStored(String key, Optional<Outcome> outcome) implements SessionCommand {}
@@ -30,7 +31,24 @@ record SessionEffectExecutor(
       case SessionEffect.SendReply it ->
           dependencies.runs().tell(it.run(), SessionGuardrails.toPerformed(it));
       case SessionEffect.CancelModelCall it -> models.cancel(it.key());
+      case SessionEffect.StopModelCall it -> models.interrupt(it.key(), it.call());
+      case SessionEffect.Withdraw it ->
+          dependencies.runs().tell(it.run(), new RunCommand.Withdraw(it.waitId(), it.by()));
     }
+  }
+
+  /** Starts the effects of a decision that is in the journal. */
+  void onStored(SessionState state, List<SessionEffect> effects) {
+    effects.forEach(it -> execute(state, it));
+    withdrawals.answer(state);
+  }
+
+  /** Passes a caller's request on to the run. The caller is answered when the wait has ended. */
+  void withdraw(SessionState state, SessionCommand.Withdraw request) {
+    withdrawals.add(request);
+    onStored(
+        state,
+        new WaitWithdrawals(state).request(request.waitId(), request.by()).stream().toList());
   }
 
   private void storeReply(SessionState state, String key) {

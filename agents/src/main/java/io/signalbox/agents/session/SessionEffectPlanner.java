@@ -9,28 +9,33 @@ final class SessionEffectPlanner {
   private SessionEffectPlanner() {}
 
   static List<SessionEffect> of(SessionState state, List<SessionEvent> events) {
-    Stream<SessionEffect> immediate =
-        events.stream().flatMap(event -> immediateEffects(state, event));
-    boolean modelRequested = events.stream().anyMatch(SessionEvent.ModelAsked.class::isInstance);
-    boolean modelReplied =
-        events.stream()
+    return Stream.of(
+            events.stream().flatMap(event -> immediateEffects(state, event)),
+            state.inProgress().flatMap(turn -> startedBy(events, state, turn)),
+            state.inProgress().flatMap(turn -> stops(state, turn)))
+        .flatMap(it -> it)
+        .toList();
+  }
+
+  private static Stream<SessionEffect> startedBy(
+      List<SessionEvent> events, SessionState state, AgentExchange turn) {
+    List<SessionEvent> own = events.stream().filter(it -> it.key().equals(turn.key())).toList();
+    boolean isNewStep =
+        own.stream()
             .anyMatch(
                 it ->
-                    it instanceof SessionEvent.ModelReplied
+                    it instanceof SessionEvent.ModelAsked
+                        || it instanceof SessionEvent.ModelReplied
                         || it instanceof SessionEvent.Concluded);
-    boolean toolSettled = events.stream().anyMatch(SessionEvent.ToolSettled.class::isInstance);
-    return Stream.concat(
-            immediate,
-            inFlight(state).stream()
-                .filter(
-                    it ->
-                        modelRequested
-                            || modelReplied
-                            || state.active().filter(MemoryRecall::isPending).isPresent()
-                            || (toolSettled
-                                && it instanceof SessionEffect.RequestTool next
-                                && AgentExchange.sendsMessage(next.call()))))
-        .toList();
+    boolean toolSettled = own.stream().anyMatch(SessionEvent.ToolSettled.class::isInstance);
+    return work(state, turn)
+        .filter(
+            it ->
+                isNewStep
+                    || MemoryRecall.isPending(turn)
+                    || (toolSettled
+                        && it instanceof SessionEffect.RequestTool next
+                        && AgentExchange.sendsMessage(next.call())));
   }
 
   private static Stream<SessionEffect> immediateEffects(SessionState state, SessionEvent event) {
@@ -60,26 +65,49 @@ final class SessionEffectPlanner {
     };
   }
 
-  /** Returns the model call or tool calls for which the session is waiting. */
+  /** Returns everything for which the session is waiting. */
   static List<SessionEffect> inFlight(SessionState state) {
-    return state.active().stream().flatMap(SessionEffectPlanner::inFlight).toList();
+    return state
+        .inProgress()
+        .flatMap(it -> Stream.concat(work(state, it), stops(state, it)))
+        .toList();
   }
 
-  private static Stream<SessionEffect> inFlight(AgentExchange exchange) {
-    if (exchange.lastStep(SessionEvent.Concluded.class).isPresent()) {
-      return Stream.of(new SessionEffect.StoreReply(exchange.key()));
+  private static Stream<SessionEffect> work(SessionState state, AgentExchange turn) {
+    var received = turn.received();
+    if (turn.lastStep(SessionEvent.Concluded.class).isPresent()) {
+      return Stream.of(new SessionEffect.StoreReply(turn.key()));
     }
-    if (MemoryRecall.isPending(exchange)) {
-      var received = exchange.received();
+    if (MemoryRecall.isPending(turn)) {
       return Stream.of(
-          new SessionEffect.RequestTool(
-              received.run(), exchange.key(), MemoryRecall.call(received)));
+          new SessionEffect.RequestTool(received.run(), turn.key(), MemoryRecall.call(received)));
     }
-    return exchange.awaitsModel()
-        ? Stream.of(new SessionEffect.CallModel(exchange.key(), exchange.asked()))
-        : exchange.readyCalls().stream()
-            .map(
-                call ->
-                    new SessionEffect.RequestTool(exchange.received().run(), exchange.key(), call));
+    if (turn.awaitsModel()) {
+      return new TurnScheduler(state).interruptedBy(turn).isPresent()
+          ? Stream.empty()
+          : Stream.of(new SessionEffect.CallModel(turn.key(), turn.asked()));
+    }
+    return turn.readyCalls().stream()
+        .flatMap(
+            call ->
+                WaitWithdrawals.isCall(turn, call)
+                    ? new WaitWithdrawals(state)
+                            .request(WaitWithdrawals.waitId(call), "agent:" + state.id().agent())
+                            .stream()
+                    : Stream.of(new SessionEffect.RequestTool(received.run(), turn.key(), call)));
+  }
+
+  /** An interrupted turn stops its model and withdraws its waiting calls. Other calls finish. */
+  private static Stream<SessionEffect> stops(SessionState state, AgentExchange turn) {
+    return new TurnScheduler(state)
+        .interruptedBy(turn).stream()
+            .flatMap(
+                by ->
+                    turn.awaitsModel()
+                        ? Stream.of(new SessionEffect.StopModelCall(turn.key(), turn.asked()))
+                        : turn.waits().open().stream()
+                            .flatMap(
+                                it ->
+                                    new WaitWithdrawals(state).request(it.waitId(), by).stream()));
   }
 }

@@ -98,7 +98,7 @@ public final class SessionEntity
         new SessionJournalWriter(
             new EffectFactories<>(),
             cipher,
-            new SessionEffectExecutor(context, dependencies, models));
+            new SessionEffectExecutor(context, dependencies, models, new PendingWithdrawals()));
     this.inputs = new SessionInputHandler(context, dependencies, writer);
     this.recovery =
         new RecoveryGuard<>(
@@ -191,6 +191,19 @@ public final class SessionEntity
           writer.persistDecision(state, decider.toolSettled(state, it, now), now);
       case SessionCommand.Abandon it ->
           writer.persistDecision(state, decider.abandon(state, it, now), now);
+      case SessionCommand.Waiting it ->
+          writer.persistDecision(state, new WaitDecider(state).onNotice(it, now), now);
+      case SessionCommand.Withdraw it -> {
+        writer.executor().withdraw(state, it);
+        yield Effect().noReply();
+      }
+      case SessionCommand.Interrupt it ->
+          writer.applyOperatorCommand(
+              state,
+              Optional.empty(),
+              () -> new WaitDecider(state).interrupt(it.by(), now),
+              it.replyTo(),
+              now);
       case SessionCommand.Get it -> Effect().reply(it.replyTo(), view(state));
       case SessionCommand.Wake it -> wake(state, it, now);
       case SessionCommand.Erase it -> erase(state, it, now);
@@ -217,7 +230,8 @@ public final class SessionEntity
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> onModelCallCompleted(
       SessionState state, SessionModelCaller.ModelCallCompleted completed, Instant now) {
-    if (!models.accept(completed)) {
+    Optional<ModelAnswer> answer = models.accept(completed);
+    if (answer.isEmpty()) {
       return Effect().noReply();
     }
     state
@@ -226,8 +240,7 @@ public final class SessionEntity
             it ->
                 SessionGuardrails.findingsCommand(completed.key(), completed.answer())
                     .ifPresent(runCommand -> runs.tell(it.received().run(), runCommand)));
-    var reply =
-        new SessionCommand.ModelReplied(completed.key(), completed.call(), completed.answer());
+    var reply = new SessionCommand.ModelReplied(completed.key(), completed.call(), answer.get());
     return writer.persistDecision(state, decider.modelReplied(state, reply, now), now);
   }
 
@@ -297,7 +310,7 @@ public final class SessionEntity
         state.usage(),
         models.limitingRule(),
         ReplaySessionGuard.ownerOf(state),
-        List.of());
+        state.waits());
   }
 
   @Override
@@ -334,7 +347,7 @@ public final class SessionEntity
     recovery.onRecovered(() -> shard.tell(new Passivate<>(self)));
     context.setReceiveTimeout(settings.passivateAfter(), Idle.IDLE);
     models.onRecovered(state);
-    if (state.active().isPresent()) {
+    if (state.inProgress().findAny().isPresent()) {
       context.getSelf().tell(WAKE);
     }
   }

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 
 /** Applies the events of a session to its state. All methods are pure. */
 final class SessionEventApplier {
+  private static final int MAX_ENDED_WAITS = 32;
   private static final Outcome ABANDONED =
       SessionStepPlanner.failed("runtime", 409, "The run abandoned this message.")
           .withCode(ErrorCode.RUN_CANCELLED);
@@ -22,6 +23,10 @@ final class SessionEventApplier {
   private SessionEventApplier() {}
 
   static SessionState apply(SessionState before, SessionEvent event, Instant at) {
+    return new TurnScheduler(applyToTurn(before, event, at)).withOvertakenTurnsSetAside();
+  }
+
+  private static SessionState applyToTurn(SessionState before, SessionEvent event, Instant at) {
     SessionState state =
         (event instanceof SessionEvent.MessageReceived it
                 ? Optional.of(AgentExchange.of(it))
@@ -36,7 +41,8 @@ final class SessionEventApplier {
           withoutExpiredLimit(state, it.agent(), at)
               .withOpen(Stream.concat(state.open().stream(), Stream.of(AgentExchange.of(it))))
               .withOwnerNamespaces(it.origin());
-      case SessionEvent.ModelAsked it -> withLearnedLimit(modelAsked(state, it), it, at);
+      case SessionEvent.ModelAsked it ->
+          new TurnScheduler(withLearnedLimit(modelAsked(state, it), it, at)).withLatest(it.key());
       case SessionEvent.ModelReplied it ->
           withSummary(withStep(state, it).plusUsage(it.consumedUsage()), it);
       case SessionEvent.ToolSettled it -> withPinned(withStep(state, it), it);
@@ -143,6 +149,7 @@ final class SessionEventApplier {
       return state;
     }
     var received = exchange.get().received();
+    List<SessionEvent.WaitEnded> waits = exchange.get().waits().ended().toList();
     SessionState closed =
         state.withAnswered(
             new SessionState.Answered(
@@ -150,7 +157,10 @@ final class SessionEventApplier {
                 received.run(),
                 received.attempt(),
                 withUsage(outcome, exchange.get().usage()),
-                ReplaySessionGuard.replayOf(received.origin())));
+                ReplaySessionGuard.replayOf(received.origin()),
+                Optional.of(
+                        waits.subList(Math.max(0, waits.size() - MAX_ENDED_WAITS), waits.size()))
+                    .filter(it -> !it.isEmpty())));
     return RememberedTurn.of(exchange.get(), outcome, keepsFailure)
         .map(it -> closed.withHistory(closed.shownHistory().with(it, received.agent())))
         .orElse(closed);
@@ -175,7 +185,8 @@ final class SessionEventApplier {
                   new AgentExchange(
                       it.received().withMessage(action.message().orElse("")),
                       it.asked(),
-                      it.steps()));
+                      it.steps(),
+                      it.setAsideAt()));
       case DROP -> state; // The reply event that follows ends the exchange.
     };
   }

@@ -44,9 +44,7 @@ record SessionJournalWriter(
       String previous = rows.isEmpty() ? state.digest() : rows.getLast().digest();
       rows.add(cipher.encrypt(batch(events, previous, after, now), previous.isEmpty()));
     }
-    return effects
-        .persist(rows)
-        .thenRun(stored -> decision.effects().forEach(effect -> executor.execute(stored, effect)));
+    return effects.persist(rows).thenRun(stored -> executor.onStored(stored, decision.effects()));
   }
 
   ReplyEffect<JournalRow<SessionEventBatch>, SessionState> applyOperatorCommand(
@@ -83,7 +81,7 @@ record SessionJournalWriter(
         now,
         previous,
         events,
-        after.active().isPresent(),
+        after.inProgress().findAny().isPresent(),
         Optional.of(blobs).filter(it -> !it.isEmpty()),
         after.haltReason());
   }

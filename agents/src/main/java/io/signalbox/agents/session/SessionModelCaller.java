@@ -1,15 +1,19 @@
 package io.signalbox.agents.session;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.model.provider.StreamedOutput;
 import io.signalbox.agents.trace.SpanContentGate;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.quota.LimitExceeded;
+import io.signalbox.protocol.run.Usage;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
@@ -31,9 +35,16 @@ final class SessionModelCaller {
   /** Whether the journal contains a model call that an earlier incarnation started. */
   private boolean hasInheritedCall;
 
-  /** The model call that this incarnation has in flight or is waiting to retry. */
+  /**
+   * The model call that this incarnation has in flight or is waiting to retry. Completing {@code
+   * stop} ends it early.
+   */
   private record PendingCall(
-      String key, int call, int attempt, CompletableFuture<ModelAnswer> answer) {
+      String key,
+      int call,
+      int attempt,
+      CompletableFuture<ModelAnswer> answer,
+      CompletableFuture<Done> stop) {
     boolean matches(String otherKey, int otherCall) {
       return key.equals(otherKey) && call == otherCall;
     }
@@ -67,7 +78,7 @@ final class SessionModelCaller {
   }
 
   void retry(SessionState state, RetryModelCall retry) {
-    if (isPending(retry.key(), retry.call())) {
+    if (isPending(retry.key(), retry.call()) && !isStopping()) {
       attempt(state, retry.key(), retry.call(), retry.attempt());
     }
   }
@@ -92,14 +103,15 @@ final class SessionModelCaller {
         new PromptLoader(
             dependencies, state, exchange, Optional.of(streamedOutput).filter(_ -> streams));
     SpanContentGate spans = new SpanContentGate();
+    CompletableFuture<Done> stop = new CompletableFuture<>();
     String billKey =
         "%s/%d/%d/%s".formatted(exchange.key(), exchange.asked(), attempt, incarnationId);
     CompletableFuture<ModelAnswer> answer =
         guardrails.checkOutputAsync(
             exchange,
             spans,
-            modelService.callAsync(billKey, received, spans, prompt::load, prompt::complete));
-    pending = Optional.of(new PendingCall(key, call, attempt, answer));
+            modelService.callAsync(billKey, received, spans, stop, prompt::load, prompt::complete));
+    pending = Optional.of(new PendingCall(key, call, attempt, answer, stop));
     context.pipeToSelf(
         answer,
         (completed, failure) ->
@@ -108,23 +120,28 @@ final class SessionModelCaller {
   }
 
   /**
-   * Returns whether the answer is final and must be journalled. Otherwise the call is retried, or
-   * it was cancelled, or an earlier incarnation made it.
+   * Returns the answer if it is final and must be journalled. Otherwise the call is retried, or it
+   * was cancelled, or an earlier incarnation made it.
    */
-  boolean accept(ModelCallCompleted completed) {
+  Optional<ModelAnswer> accept(ModelCallCompleted completed) {
     String key = completed.key();
     if (pending
         .filter(it -> it.matches(key, completed.call()) && it.attempt() == completed.attempt())
         .isEmpty()) {
-      return false;
+      return Optional.empty();
     }
     limitingRule = Optional.empty();
+    if (isStopping() && completed.answer() instanceof ModelAnswer.Failed) {
+      pending = Optional.empty();
+      return Optional.of(
+          cutOff(streamedOutput.text(), streamedOutput.reasoning(), completed.answer().usage()));
+    }
     Optional<Duration> limitDelay = SessionModelService.limitDelay(completed.answer());
     if (limitDelay.isPresent()) {
       limitingRule = ((ModelAnswer.Failed) completed.answer()).limited().map(LimitExceeded::rule);
       timers.startSingleTimer(
           key, new RetryModelCall(key, completed.call(), completed.attempt()), limitDelay.get());
-      return false;
+      return Optional.empty();
     }
     if (modelService.shouldRetry(completed.answer(), completed.attempt())) {
       context
@@ -138,10 +155,38 @@ final class SessionModelCaller {
           key,
           new RetryModelCall(key, completed.call(), completed.attempt() + 1),
           modelService.retryDelay(completed.answer(), completed.attempt()));
-      return false;
+      return Optional.empty();
     }
     pending = Optional.empty();
-    return true;
+    return Optional.of(completed.answer());
+  }
+
+  /** Ends the call at once. Its attempt is still settled and recorded before the answer arrives. */
+  void interrupt(String key, int call) {
+    if (!isPending(key, call)) {
+      context
+          .getSelf()
+          .tell(new SessionCommand.ModelReplied(key, call, cutOff("", "", Usage.NONE)));
+      return;
+    }
+    PendingCall stopped = pending.orElseThrow();
+    stopped.stop().complete(Done.getInstance());
+    if (timers.isTimerActive(key)) {
+      timers.cancel(key);
+      var unsent = new ModelAnswer.Failed(409, "The turn was interrupted.");
+      context.getSelf().tell(new ModelCallCompleted(key, call, stopped.attempt(), unsent));
+    }
+  }
+
+  private boolean isStopping() {
+    return pending.filter(it -> it.stop().isDone()).isPresent();
+  }
+
+  /** Only streamed text is kept, and text that a guardrail must check first is never streamed. */
+  private static ModelAnswer cutOff(String text, String reasoning, Usage usage) {
+    ObjectNode metadata = Json.object().put(SessionStepPlanner.CUT_OFF, true);
+    return new ModelAnswer.Text(
+        text, reasoning.isEmpty() ? metadata : metadata.put("thoughts", reasoning), usage);
   }
 
   void cancel(String key) {

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
@@ -28,6 +29,7 @@ import java.util.function.Supplier;
 import kamon.Kamon;
 import kamon.context.Context;
 import kamon.trace.Span;
+import org.apache.pekko.Done;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,12 +50,14 @@ record SessionModelService(
    * thread.
    *
    * @param key the unique key under which the call is counted
+   * @param stop ends the request to the provider, so that the call fails with its usage so far
    * @param finish changes the answer on the same thread
    */
   CompletableFuture<ModelAnswer> callAsync(
       String key,
       MessageReceived message,
       SpanContentGate spans,
+      CompletionStage<Done> stop,
       Supplier<ModelRequest> prompt,
       BiFunction<ModelRequest, ModelAnswer, ModelAnswer> finish) {
     CompletableFuture<ModelAnswer> result = new CompletableFuture<>();
@@ -69,7 +73,7 @@ record SessionModelService(
             .start(
                 () -> {
                   try (var _ = Kamon.storeContext(Context.of(Span.Key(), parent))) {
-                    call(key, message, spans, prompt, finish, result);
+                    call(key, message, spans, stop, prompt, finish, result);
                   }
                 });
     var _ =
@@ -83,12 +87,14 @@ record SessionModelService(
       String key,
       MessageReceived message,
       SpanContentGate spans,
+      CompletionStage<Done> stop,
       Supplier<ModelRequest> prompt,
       BiFunction<ModelRequest, ModelAnswer, ModelAnswer> finish,
       CompletableFuture<ModelAnswer> result) {
     try {
       ModelRequest request = prompt.get();
-      HostedModelCall call = new HostedModelCall(modelCalls, model, key, message, request);
+      HostedModelCall call =
+          new HostedModelCall(modelCalls, model, key, message, request).stoppedBy(stop);
       ModelAnswer answer = spans.apply(call::execute);
       result.complete(finish.apply(request, answer));
     } catch (CancellationException e) {

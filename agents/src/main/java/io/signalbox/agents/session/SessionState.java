@@ -8,6 +8,7 @@ import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionOwners;
 import io.signalbox.protocol.agent.SessionView;
+import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
  * The state of an agent's session, derived from its journal. Every part of it is bounded.
  *
  * @param digest the digest of the last journal row; empty before the first row
- * @param open the unanswered messages, beginning with the one in progress
+ * @param open the unanswered messages; of the started ones, the last has asked the model last
  * @param answered the newest answers, so that a repeated message gets the same answer
  * @param memory the earlier turns that the model is shown
  * @param erased whether the content was erased, after which the session accepts no messages
@@ -55,8 +56,14 @@ record SessionState(
     transcript = List.copyOf(transcript);
   }
 
-  /** An outcome that was or will be reported to a run. */
-  record Answered(String key, RunId run, int attempt, Outcome outcome, Optional<String> replay) {}
+  /** An outcome that was or will be reported to a run, and how the last waits of its turn ended. */
+  record Answered(
+      String key,
+      RunId run,
+      int attempt,
+      Outcome outcome,
+      Optional<String> replay,
+      Optional<List<SessionEvent.WaitEnded>> waits) {}
 
   CompactedHistory history() {
     return earlier.orElse(CompactedHistory.EMPTY);
@@ -89,12 +96,22 @@ record SessionState(
         Optional.empty());
   }
 
+  /** Returns the turn that may use the model. There is none while all started turns only wait. */
   Optional<AgentExchange> active() {
-    return open.stream()
-        .filter(AgentExchange::working)
-        .findFirst()
-        .or(() -> open.stream().filter(AgentExchange::resumedByOperator).findFirst())
-        .or(() -> startable().findFirst());
+    return new TurnScheduler(this).active();
+  }
+
+  List<AgentExchange> started() {
+    return open.stream().filter(AgentExchange::working).toList();
+  }
+
+  /** Returns the started turns, and the one that is about to start. */
+  Stream<AgentExchange> inProgress() {
+    return Stream.concat(started().stream(), active().filter(it -> !it.working()).stream());
+  }
+
+  List<SessionWait> waits() {
+    return open.stream().flatMap(it -> it.waits().open().stream()).toList();
   }
 
   /**

@@ -26,7 +26,12 @@ import java.util.stream.Stream;
 record SessionStepPlanner(SessionState state, AgentExchange exchange) {
   static final String PLAN = "plan";
   static final String SUMMARY = "summary";
-  static final Outcome INTERRUPTED =
+
+  /** Marks the metadata of an answer that was stopped while the model wrote it. */
+  static final String CUT_OFF = "interrupted";
+
+  /** Earlier versions stored this outcome without its code. */
+  private static final Outcome.Failed SUPERSEDED =
       failed("runtime", 409, "a newer message has interrupted this one");
 
   /** Returns the next event, or empty while the session waits for the model, a tool or storage. */
@@ -69,11 +74,14 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
     }
     return Optional.of(
         switch (answers.getLast().answer()) {
+          case ModelAnswer.ToolCalls requested when exchange.waits().wereWithdrawnByAgent() ->
+              concludeWithdrawn(requested);
           case ModelAnswer.ToolCalls requested ->
               concludeByTool(requested)
                   .or(() -> concludeAtLimit(requested))
                   .orElseGet(this::nextModelCall);
           case ModelAnswer.Failed it -> afterFailure(it);
+          case ModelAnswer.Text text when text.metadata().has(CUT_OFF) -> interruption();
           case ModelAnswer.Text text -> concludeAtWrittenCall(text).orElseGet(() -> conclude(text));
         });
   }
@@ -86,7 +94,7 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
             : Optional.empty();
     if (compaction.isPresent()) {
       return isInterrupted()
-          ? new SessionEvent.Replied(exchange.key(), INTERRUPTED)
+          ? interruption()
           : limits().exceededSpending().map(this::fail).orElseGet(() -> modelCall(compaction));
     }
     if (it.limited().isEmpty() && exchange.model().isPresent()) {
@@ -103,18 +111,35 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
             .withCode(it.errorCode()));
   }
 
-  /** Returns whether a waiting message interrupts the current one. */
   boolean isInterrupted() {
-    return exchange.asked() > 0
-        && state
-            .startable()
-            .anyMatch(
-                it -> whenBusy(it.received().agent(), it.received().brief()).equals("interrupt"));
+    return new TurnScheduler(state).interruptedBy(exchange).isPresent();
+  }
+
+  SessionEvent interruption() {
+    Outcome.Failed failure =
+        exchange.steps(SessionEvent.Interrupted.class).findAny().isPresent()
+            ? failed("runtime", 409, "The caller has stopped this turn.")
+            : SUPERSEDED;
+    return new SessionEvent.Replied(exchange.key(), failure.withCode(ErrorCode.INTERRUPTED));
+  }
+
+  static boolean isInterruption(Outcome outcome) {
+    return outcome.equals(SUPERSEDED)
+        || (outcome instanceof Outcome.Failed it && it.errorCode() == ErrorCode.INTERRUPTED);
+  }
+
+  /** The later turn has told the user of the withdrawal, so this one needs no reply of its own. */
+  private SessionEvent concludeWithdrawn(ModelAnswer.ToolCalls requested) {
+    ObjectNode result = result("", Optional.empty(), requested.metadata()).put("withdrawn", true);
+    return new SessionEvent.Replied(
+        exchange.key(),
+        new Outcome.Succeeded(
+            EarlierTextCollector.addTo(result, exchange, Json.object()), exchange.usage()));
   }
 
   private SessionEvent nextModelCall() {
     if (isInterrupted()) {
-      return new SessionEvent.Replied(exchange.key(), INTERRUPTED);
+      return interruption();
     }
     return limits()
         .exceededLimit()

@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -41,9 +43,23 @@ record TurnRecord(
 
   /** Returns the record of an exchange, after the compactions that it has had. */
   static TurnRecord of(AgentExchange exchange) {
+    return of(exchange, _ -> new Outcome.Unknown("the turn ended before the call did"));
+  }
+
+  /**
+   * Returns the record with these results for the open calls. Of the rounds that the history got
+   * when the turn was overtaken, only the last is repeated.
+   */
+  static TurnRecord of(AgentExchange exchange, Function<ModelAnswer.Call, Outcome> open) {
     int maxTokens = ContextWindow.maxValueTokens(exchange.received().agent());
     Map<String, AgentExchange.Settled> settled = new HashMap<>();
     exchange.settled().forEach(it -> settled.put(it.call().id(), it));
+    exchange
+        .pending()
+        .forEach(
+            it ->
+                settled.put(
+                    it.id(), new AgentExchange.Settled(it, open.apply(it), Optional.empty())));
     TurnRecord turn =
         new TurnRecord(
             exchange.key(),
@@ -76,7 +92,9 @@ record TurnRecord(
       } else if (step instanceof SessionEvent.ModelReplied it) {
         turn =
             turn.withRounds(
-                Stream.concat(turn.rounds.stream(), round(exchange, it, settled, maxTokens)));
+                Stream.concat(
+                    turn.rounds.stream().filter(_ -> it.call() != exchange.setAsideAt()),
+                    round(exchange, it, settled, maxTokens)));
       }
     }
     return turn;
@@ -113,15 +131,9 @@ record TurnRecord(
 
   private static RecordedCall recorded(
       ModelAnswer.Call call, Map<String, AgentExchange.Settled> settled) {
-    Optional<AgentExchange.Settled> end = Optional.ofNullable(settled.get(call.id()));
+    AgentExchange.Settled end = Objects.requireNonNull(settled.get(call.id()));
     return new RecordedCall(
-        call.id(),
-        call.tool(),
-        call.arguments(),
-        end.flatMap(AgentExchange.Settled::edited),
-        end.map(AgentExchange.Settled::outcome)
-            .orElseGet(() -> new Outcome.Unknown("the turn ended before the call did")),
-        false);
+        call.id(), call.tool(), call.arguments(), end.edited(), end.outcome(), false);
   }
 
   /** Returns the turn in progress after a compaction. */

@@ -25,6 +25,8 @@ final class UnreadableSessionCommands {
                   new Outcome.Failed("runtime", 409, refusal.detail(), Optional.empty())
                       .withCode(ErrorCode.ENTITY_UNREADABLE)));
       case SessionCommand.Steer it -> it.replyTo().tell(heeded(refusal));
+      case SessionCommand.Withdraw it -> it.replyTo().tell(heeded(refusal));
+      case SessionCommand.Interrupt it -> it.replyTo().tell(heeded(refusal));
       case SessionCommand.Continue it -> it.replyTo().tell(heeded(refusal));
       case SessionCommand.Erase it ->
           it.replyTo().tell(new SessionCommand.Erased(Optional.of(refusal.detail())));

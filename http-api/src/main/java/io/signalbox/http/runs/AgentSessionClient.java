@@ -5,6 +5,7 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionView;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -17,6 +18,30 @@ public record AgentSessionClient(ActorSystem<?> system, Duration timeout) {
 
   public CompletionStage<SessionView> get(SessionId session) {
     return ask(session, SessionCommand.Get::new);
+  }
+
+  /**
+   * Withdraws a waiting call, and blocks until its run has done so. Fails with 409 if it is too
+   * late. Asking again gets the same answer.
+   */
+  public void withdraw(SessionId session, String waitId, String by) {
+    Blocking.await(command(session, to -> new SessionCommand.Withdraw(waitId, by, to)));
+  }
+
+  /** Stops the turn that is working, if there is one, and blocks until that is journalled. */
+  public void interrupt(SessionId session, String by) {
+    Blocking.await(command(session, to -> new SessionCommand.Interrupt(by, to)));
+  }
+
+  /** Sends a command, and fails if the session refuses it. */
+  public CompletionStage<SessionId> command(
+      SessionId session, Function<ActorRef<SessionCommand.Heeded>, SessionCommand> command) {
+    return ask(session, command)
+        .thenApply(
+            it -> {
+              it.refused().ifPresent(AgentSessionClient::throwIfRefused);
+              return session;
+            });
   }
 
   public <T> CompletionStage<T> ask(

@@ -24,6 +24,7 @@ public final class InternalTools {
   public static final String HANDOFF = "message.handoff";
   public static final String FINISH = "turn.finish";
   public static final String PIN = "turn.pin";
+  public static final String WITHDRAW = "turn.withdraw";
   public static final String SEARCH = "memory.search";
   public static final String ADD = "memory.add";
 

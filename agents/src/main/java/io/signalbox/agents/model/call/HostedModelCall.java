@@ -34,8 +34,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import kamon.trace.Span;
+import org.apache.pekko.Done;
 
 /**
  * A model call of a hosted agent. Its session journals the start and the answer, and applies the
@@ -50,6 +52,7 @@ public final class HostedModelCall implements ModelCall<ModelAnswer, ModelAnswer
   private final ModelRequest request;
   private final ModelCaller caller;
   private ModelCallRules rules = ModelCallRules.NONE;
+  private CallCancellation cancellation = new CallCancellation(Optional.empty());
 
   /** Creates a call that is counted under the given unique key. */
   public HostedModelCall(
@@ -83,6 +86,12 @@ public final class HostedModelCall implements ModelCall<ModelAnswer, ModelAnswer
             scopes,
             key,
             services.now().plus(services.maxCallDuration()));
+  }
+
+  /** Makes the signal end the call with a failure that states what the provider may bill. */
+  public HostedModelCall stoppedBy(CompletionStage<Done> signal) {
+    cancellation = new CallCancellation(Optional.of(signal));
+    return this;
   }
 
   /**
@@ -230,8 +239,22 @@ public final class HostedModelCall implements ModelCall<ModelAnswer, ModelAnswer
 
   @Override
   public ProviderResult<ModelAnswer> send(Attempt attempt, Optional<Integer> limit) {
-    request.live().ifPresent(StreamedOutput::clear);
-    return models.apply(requestFor(attempt));
+    return cancellation
+        .run(
+            () -> {
+              request.live().ifPresent(StreamedOutput::clear);
+              return models.apply(requestFor(attempt));
+            })
+        .orElseGet(() -> ProviderResult.unsent(stopped(Usage.NONE)));
+  }
+
+  @Override
+  public boolean isFinal() {
+    return cancellation.isRequested();
+  }
+
+  private static ModelAnswer.Failed stopped(Usage usage) {
+    return new ModelAnswer.Failed(499, "The model call was cancelled.", usage);
   }
 
   @Override
@@ -249,6 +272,17 @@ public final class HostedModelCall implements ModelCall<ModelAnswer, ModelAnswer
       throw new CancellationException("The model call was cancelled.");
     }
     ModelAnswer answer = AgentResults.toAnswer(result.last());
+    if (cancellation.isRequested() && answer instanceof ModelAnswer.Failed) {
+      // The last attempt's failure has no usage of its own unless it got a response.
+      Usage estimated =
+          result
+              .last()
+              .consumption()
+              .filter(_ -> answer.usage().equals(Usage.NONE))
+              .map(ProviderResult.Consumption::toUsage)
+              .orElse(Usage.NONE);
+      return stopped(result.failedUsage().plus(estimated));
+    }
     if (!isRouted()) {
       return answer;
     }

@@ -1,0 +1,86 @@
+package io.signalbox.agents.session;
+
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionWait;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the one turn of a session that may use the model. Turns keep their order, except that a
+ * direct caller's message starts while all earlier turns only wait. This class is pure.
+ */
+record TurnScheduler(SessionState state) {
+  /** Further messages queue until one of the waiting turns has ended. */
+  static final int MAX_WAITING_TURNS = 8;
+
+  /** The turn that asked the model last goes on first, so no model call is ever overtaken. */
+  Optional<AgentExchange> active() {
+    List<AgentExchange> started = state.started();
+    if (started.isEmpty()) {
+      return state.open().stream()
+          .filter(AgentExchange::resumedByOperator)
+          .findFirst()
+          .or(() -> state.startable().findFirst());
+    }
+    return started.reversed().stream()
+        .filter(it -> !it.waits().blockTurn())
+        .findFirst()
+        .or(() -> state.startable().findFirst().filter(it -> mayOvertake(it, started)));
+  }
+
+  private boolean mayOvertake(AgentExchange message, List<AgentExchange> waiting) {
+    return message.isDirect()
+        && waiting.size() < MAX_WAITING_TURNS
+        && waiting.stream().allMatch(it -> it.isDirect() && !isBeingWithdrawn(it));
+  }
+
+  private boolean isBeingWithdrawn(AgentExchange turn) {
+    return interruptedBy(turn).isPresent()
+        && !turn.waits().open().stream().allMatch(SessionWait::sent);
+  }
+
+  /** Returns the principal that has stopped the turn, or whose newer message interrupts it. */
+  Optional<String> interruptedBy(AgentExchange turn) {
+    return turn.steps(SessionEvent.Interrupted.class)
+        .map(SessionEvent.Interrupted::by)
+        .findFirst()
+        .or(
+            () ->
+                state
+                    .startable()
+                    .filter(it -> turn.asked() > 0 && it.interrupts())
+                    .map(AgentExchange::caller)
+                    .findFirst());
+  }
+
+  /** Returns the state in which this turn is the one that asked the model last. */
+  SessionState withLatest(String key) {
+    return state.started().size() < 2
+        ? state
+        : state.withOpen(
+            Stream.concat(
+                state.open().stream().filter(it -> !it.key().equals(key)),
+                state.open(key).stream()));
+  }
+
+  /** Returns the state in which the history has the work of every turn that was overtaken. */
+  SessionState withOvertakenTurnsSetAside() {
+    List<AgentExchange> candidates =
+        state.started().stream()
+            .filter(it -> !it.isSetAside() && it.lastStep(SessionEvent.Concluded.class).isEmpty())
+            .filter(it -> it.steps(SessionEvent.WaitStarted.class).findAny().isPresent())
+            .toList();
+    SessionState result = state;
+    for (AgentExchange turn : candidates) {
+      if (active().filter(it -> !it.key().equals(turn.key())).isPresent()) {
+        RememberedTurn shown = WaitingTurnText.remember(turn);
+        result =
+            result
+                .withHistory(result.shownHistory().with(shown, turn.received().agent()))
+                .withExchange(turn.key(), AgentExchange::setAside);
+      }
+    }
+    return result;
+  }
+}

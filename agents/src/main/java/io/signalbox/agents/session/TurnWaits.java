@@ -1,0 +1,70 @@
+package io.signalbox.agents.session;
+
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionEvent.WaitEnded;
+import io.signalbox.protocol.agent.SessionEvent.WaitStarted;
+import io.signalbox.protocol.agent.SessionWait;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The waits of one turn's tool calls, read from the turn's events. This class is pure. */
+record TurnWaits(AgentExchange exchange) {
+  /** Returns the waits that have not ended, oldest first. */
+  List<SessionWait> open() {
+    Map<String, SessionWait> open = new LinkedHashMap<>();
+    for (SessionEvent step : exchange.steps()) {
+      if (step instanceof WaitStarted it) {
+        open.put(it.held().waitId(), it.held());
+      } else if (step instanceof WaitEnded it) {
+        open.remove(it.waitId());
+      }
+    }
+    return List.copyOf(open.values());
+  }
+
+  List<SessionWait> of(ModelAnswer.Call call) {
+    return open().stream().filter(it -> it.callId().equals(call.id())).toList();
+  }
+
+  Stream<WaitEnded> ended() {
+    return exchange.steps(WaitEnded.class);
+  }
+
+  boolean hasWaited(ModelAnswer.Call call) {
+    return exchange.steps(WaitStarted.class).anyMatch(it -> it.held().callId().equals(call.id()));
+  }
+
+  /** Returns whether the turn has nothing to do until one of its waits ends. */
+  boolean blockTurn() {
+    return !open().isEmpty() && exchange.readyCalls().stream().noneMatch(it -> of(it).isEmpty());
+  }
+
+  /** Returns the version of the newest notice of this run that changed anything. */
+  long version(String run) {
+    List<WaitStarted> started =
+        exchange.steps(WaitStarted.class).filter(it -> it.held().run().equals(run)).toList();
+    List<String> ids = started.stream().map(it -> it.held().waitId()).toList();
+    return Stream.concat(
+            started.stream().map(WaitStarted::version),
+            ended().filter(it -> ids.contains(it.waitId())).map(WaitEnded::version))
+        .reduce(0L, Math::max);
+  }
+
+  /** Returns whether later turns' models withdrew all that waited since the model last answered. */
+  boolean wereWithdrawnByAgent() {
+    List<String> calls = exchange.lastCalls().stream().map(ModelAnswer.Call::id).toList();
+    Map<String, Boolean> bySubject =
+        ended()
+            .filter(it -> calls.contains(it.callId()))
+            .collect(
+                Collectors.toMap(
+                    it -> SessionWait.subjectOf(it.waitId()),
+                    WaitEnded::byAgent,
+                    (_, last) -> last));
+    return !bySubject.isEmpty() && !bySubject.containsValue(false);
+  }
+}

@@ -1,0 +1,85 @@
+package io.signalbox.agents.session;
+
+import io.signalbox.agents.session.SessionDecider.Decision;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionWait;
+import io.signalbox.protocol.run.Outcome;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Decides when the waits of a session begin and end, and stops turns. This class is pure. */
+record WaitDecider(SessionState state) {
+  /** Journals the difference between a run's notice and the waits that the session knows. */
+  Decision onNotice(SessionCommand.Waiting notice, Instant at) {
+    SessionEvent[] changes =
+        state.open(notice.key()).stream()
+            .filter(it -> notice.version() >= it.waits().version(notice.run()))
+            .flatMap(it -> changes(it, notice))
+            .toArray(SessionEvent[]::new);
+    return changes.length == 0 ? Decision.NOTHING : SessionDecider.advance(state, at, changes);
+  }
+
+  private Stream<SessionEvent> changes(AgentExchange turn, SessionCommand.Waiting notice) {
+    List<String> pending = turn.pending().stream().map(ModelAnswer.Call::id).toList();
+    List<SessionWait> known =
+        turn.waits().open().stream().filter(it -> it.run().equals(notice.run())).toList();
+    return Stream.concat(
+        without(known, notice.waits())
+            .map(it -> end(it, notice.version(), notice.withdrawn().contains(it.subject()))),
+        without(notice.waits(), known)
+            .filter(it -> pending.contains(it.callId()))
+            .map(it -> new SessionEvent.WaitStarted(it, notice.version())));
+  }
+
+  private static Stream<SessionWait> without(List<SessionWait> waits, List<SessionWait> others) {
+    return waits.stream()
+        .filter(it -> others.stream().noneMatch(other -> other.waitId().equals(it.waitId())));
+  }
+
+  /** Returns the ends of the waits that the event outdates, whose notice may have been lost. */
+  List<SessionEvent> endsBefore(SessionEvent event) {
+    if (event instanceof SessionEvent.ToolSettled settled) {
+      boolean withdrawn = wasWithdrawn(settled.outcome());
+      return endAll(event.key(), withdrawn)
+          .filter(it -> it.callId().equals(settled.callId()))
+          .<SessionEvent>map(it -> it)
+          .toList();
+    }
+    return event instanceof SessionEvent.Replied || event instanceof SessionEvent.Abandoned
+        ? List.copyOf(endAll(event.key(), false).toList())
+        : List.of();
+  }
+
+  private Stream<SessionEvent.WaitEnded> endAll(String key, boolean withdrawn) {
+    return state.open(key).map(AgentExchange::waits).stream()
+        .flatMap(
+            waits -> waits.open().stream().map(it -> end(it, waits.version(it.run()), withdrawn)));
+  }
+
+  private SessionEvent.WaitEnded end(SessionWait held, long version, boolean withdrawn) {
+    return new SessionEvent.WaitEnded(
+        held.key(),
+        held.callId(),
+        held.waitId(),
+        version,
+        withdrawn,
+        withdrawn && new WaitWithdrawals(state).isRequestedByModel(held));
+  }
+
+  static boolean wasWithdrawn(Outcome outcome) {
+    return outcome instanceof Outcome.Failed it && it.errorCode() == ErrorCode.CALL_WITHDRAWN;
+  }
+
+  /** Stops the turn that is working. */
+  Decision interrupt(String by, Instant at) {
+    return state
+        .active()
+        .filter(it -> it.steps(SessionEvent.Interrupted.class).findAny().isEmpty())
+        .map(it -> SessionDecider.advance(state, at, new SessionEvent.Interrupted(it.key(), by)))
+        .orElse(Decision.NOTHING);
+  }
+}
