@@ -185,6 +185,11 @@ final class AgentSessionEventCursor {
     }
   }
 
+  /** Returns the turn that last called its model or went on after a wait. */
+  FeedTurn latestTurn() {
+    return earlier.turn(earlier.lastActiveKey());
+  }
+
   private String askingKey() {
     return earlier.lastModelCall().map(SessionEvent::key).orElse("");
   }

@@ -44,6 +44,15 @@ final class EarlierEvents {
         .map(SessionEvent.ModelAsked.class::cast);
   }
 
+  String lastActiveKey() {
+    return since(
+            it -> it instanceof SessionEvent.ModelAsked || it instanceof SessionEvent.WaitEnded)
+        .stream()
+        .findFirst()
+        .map(SessionEvent::key)
+        .orElse("");
+  }
+
   FeedTurn turn(String key) {
     return new FeedTurn(
         since(it -> it instanceof SessionEvent.MessageReceived && it.key().equals(key)).stream()

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.rest.run.CrewProgressReader;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Sha256;
@@ -39,6 +40,14 @@ public record EndUserView(BrowserAccess access) {
               ? Stream.of(new FeedEvent.Asking(at, key, it.purpose(), it.again()))
               : Stream.empty();
       case FeedEvent.Words it -> Stream.of(new FeedEvent.Words(at, key, it.text()));
+      case FeedEvent.Progress it ->
+          Stream.of(
+              new FeedEvent.Progress(
+                  at,
+                  key,
+                  it.speakers().stream()
+                      .map(one -> new CrewProgressReader.Speaker(one.member(), Optional.empty()))
+                      .toList()));
       case FeedEvent.Thoughts _ -> Stream.empty();
       case FeedEvent.Discard _ -> Stream.of(new FeedEvent.Discard(at, key));
       case FeedEvent.ToolCalls it -> {

@@ -55,6 +55,7 @@ record FeedCredentialMask(boolean isOwn) {
               at, key, isOwn ? it.copied().stream().map(this::apply).toList() : List.of());
       case FeedEvent.Asking _, FeedEvent.Words _, FeedEvent.Thoughts _, FeedEvent.Discard _ ->
           event;
+      case FeedEvent.Progress _ -> event;
       case FeedEvent.Waiting _, FeedEvent.WaitEnded _, FeedEvent.Abandoned _, FeedEvent.Erased _ ->
           event;
     };

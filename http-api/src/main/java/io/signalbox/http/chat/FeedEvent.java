@@ -1,6 +1,7 @@
 package io.signalbox.http.chat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.rest.run.CrewProgressReader;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.run.Outcome;
@@ -85,6 +86,17 @@ public sealed interface FeedEvent {
   /** A call is no longer held. */
   record WaitEnded(String cursor, String key, String callId, String waitId, boolean withdrawn)
       implements FeedEvent {}
+
+  /**
+   * The members of a crew who work on the turn now. It replaces the previous event of its kind
+   * until the turn ends. It is not journalled and does not move the cursor.
+   */
+  record Progress(String cursor, String key, List<CrewProgressReader.Speaker> speakers)
+      implements FeedEvent {
+    public Progress {
+      speakers = List.copyOf(speakers);
+    }
+  }
 
   /** A call has ended. */
   record ToolResult(

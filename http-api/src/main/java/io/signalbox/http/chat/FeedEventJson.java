@@ -72,6 +72,10 @@ public final class FeedEventJson {
         data.put("why", it.why());
         yield "undelivered";
       }
+      case FeedEvent.Progress it -> {
+        data.set("speakers", Json.tree(it.speakers()));
+        yield "progress";
+      }
       case FeedEvent.Discard _ -> "discard";
       case FeedEvent.Abandoned _ -> "abandoned";
       case FeedEvent.Continued _ -> "continued";

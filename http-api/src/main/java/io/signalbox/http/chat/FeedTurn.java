@@ -10,6 +10,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.text.conversation.ReasoningMarkup;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -78,6 +79,20 @@ record FeedTurn(List<SessionEvent> events) {
             Stream.of(reply.result().path("message").asText()))
         .filter(it -> !it.isEmpty())
         .collect(Collectors.joining("\n\n"));
+  }
+
+  /** Returns the turn's message, unless the turn has ended. */
+  Optional<SessionEvent.MessageReceived> openMessage() {
+    boolean hasEnded =
+        events.stream()
+            .anyMatch(
+                it -> it instanceof SessionEvent.Replied || it instanceof SessionEvent.Abandoned);
+    return ofType(SessionEvent.MessageReceived.class).findFirst().filter(_ -> !hasEnded);
+  }
+
+  boolean hasWaits() {
+    return ofType(SessionEvent.WaitStarted.class).count()
+        > ofType(SessionEvent.WaitEnded.class).count();
   }
 
   /** Returns whether a guardrail holds the reply and no one has approved it. */

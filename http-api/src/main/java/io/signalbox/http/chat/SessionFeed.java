@@ -7,6 +7,7 @@ import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
@@ -36,6 +37,7 @@ public final class SessionFeed {
   private final ApiCall call;
   private final Supplier<SessionId> locate;
   private final boolean isChat;
+  private final CrewProgressFeed progress;
   private SessionId id;
   private Optional<Owner> owner = Optional.empty();
   private long locatedAt = System.nanoTime();
@@ -60,6 +62,7 @@ public final class SessionFeed {
     this.call = call;
     this.locate = locate;
     this.isChat = isChat || call.browser().isPresent();
+    this.progress = new CrewProgressFeed(sources, call);
     this.id = locate.get();
   }
 
@@ -70,6 +73,16 @@ public final class SessionFeed {
 
   /** Returns the next events after the cursor, without waiting for any. */
   public FeedPage read(String from) {
+    FeedPage page = readEvents(from);
+    if (!CrewAgent.isCrew(id.agent()) || !page.events().isEmpty()) {
+      return page;
+    }
+    return new FeedPage(
+        position.flatMap(it -> progress.read(it, isOwn())).stream().flatMap(this::toView).toList(),
+        page.cursor());
+  }
+
+  private FeedPage readEvents(String from) {
     SessionCommand.Live live = listen();
     String start = from.equals(NOW) ? AgentSessionEventCursor.after(live.rows()) : from;
     AgentSessionEventCursor cursor =
@@ -122,11 +135,11 @@ public final class SessionFeed {
   }
 
   private FeedPage readAll(long afterRows) {
-    FeedPage page = read(AgentSessionEventCursor.after(afterRows));
+    FeedPage page = readEvents(AgentSessionEventCursor.after(afterRows));
     List<FeedEvent> events = new ArrayList<>(page.events());
     for (String last = ""; !isAtEnd && !last.equals(page.cursor()); ) {
       last = page.cursor();
-      page = read(last);
+      page = readEvents(last);
       events.addAll(page.events());
     }
     return new FeedPage(events, page.cursor()).asHistory();
