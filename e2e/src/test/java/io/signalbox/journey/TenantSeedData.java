@@ -485,6 +485,10 @@ final class TenantSeedData {
               "{model: scripted/x, script: [{reply: x}]}";
           case "POST /v1/agents/{name}/tokens", "POST /v1/crews/{name}/tokens" ->
               "{onBehalfOf: kim}";
+          case "POST /v1/agents/{name}/ag-ui", "POST /v1/crews/{name}/ag-ui" ->
+              "{threadId: own, runId: own, messages: []}";
+          case "POST /v1/agents/{name}/chat", "POST /v1/crews/{name}/chat" ->
+              "{id: own, messages: [{id: own, role: user, parts: [{type: text, text: hello}]}]}";
           case "POST /v1/agents/{name}/rollback" -> "{version: 1}";
           case "POST /v1/agents/{name}/sessions/{session}/messages" -> "{content: hello}";
           case "POST /v1/agents/{name}/sessions/{session}/fork" -> "{session: own, through: none}";

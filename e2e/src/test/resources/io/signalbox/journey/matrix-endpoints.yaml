@@ -8,6 +8,10 @@ continues:
   POST /v1/runs/{id}/resolve: RETRY
   POST /v1/links/{token}: APPROVAL
   POST /v1/dead-letters/{id}/resend: EVENT
+  POST /v1/agents/{name}/ag-ui: REST
+  POST /v1/agents/{name}/chat: REST
+  POST /v1/crews/{name}/ag-ui: REST
+  POST /v1/crews/{name}/chat: REST
   POST /v1/agents/{name}/sessions/{session}/mailbox: REST
   POST /v1/agents/{name}/sessions/{session}/waits/{waitId}/answer: REST
   POST /v1/crews/{name}/sessions/{session}/waits/{waitId}/answer: REST
@@ -238,6 +242,12 @@ unrelated:
     /v1/audit/report: GET
     /v1/audit/checkpoint: GET
     /v1/audit/unreadable: GET
+    /v1/agents/{name}/ag-ui/{session}: GET
+    /v1/agents/{name}/chat/{session}: GET
+    /v1/agents/{name}/chat/{session}/stream: GET
+    /v1/crews/{name}/ag-ui/{session}: GET
+    /v1/crews/{name}/chat/{session}: GET
+    /v1/crews/{name}/chat/{session}/stream: GET
     /v1/agents/{name}/sessions: GET
     /v1/agents/{name}/sessions/{session}: GET DELETE
     /v1/agents/{name}/sessions/{session}/events: GET

@@ -1900,6 +1900,64 @@ paths:
       responses:
         "200": {description: The differences., content: {application/json: {schema: {$ref: "#/components/schemas/AgentDiff"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/agents/{name}/ag-ui:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    post:
+      operationId: runAgentAgUi
+      summary: Chat with an agent over AG-UI
+      description: Takes the newest user message, tool results and answers to interrupts, and streams the run. Without any of them, it resumes the answer in progress.
+      tags: [agents]
+      parameters: [{$ref: "#/components/parameters/OnBehalfOf"}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AgUiRunInput"}}}}
+      responses:
+        "200": {description: The events of the run., content: {text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/agents/{name}/ag-ui/{session}:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    get:
+      operationId: getAgentAgUiHistory
+      summary: Get a chat with an agent as AG-UI messages
+      description: Returns the most recent messages of the caller's own session.
+      tags: [agents]
+      parameters: [{$ref: "#/components/parameters/OnBehalfOf"}, {$ref: "#/components/parameters/ChangeAfter"}]
+      responses:
+        "200": {description: The conversation., content: {application/json: {schema: {$ref: "#/components/schemas/WebChatHistory"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/agents/{name}/chat:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    post:
+      operationId: sendAgentChat
+      summary: Chat with an agent from the AI SDK
+      description: Takes the newest user message, tool outputs and confirmations, and streams the answer as a UI message stream.
+      tags: [agents]
+      parameters: [{$ref: "#/components/parameters/OnBehalfOf"}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/UiChatRequest"}}}}
+      responses:
+        "200": {description: The chunks of one assistant message., content: {text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/agents/{name}/chat/{session}:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    get:
+      operationId: getAgentChatHistory
+      summary: Get a chat with an agent as UI messages
+      description: Returns the most recent messages of the caller's own session.
+      tags: [agents]
+      parameters: [{$ref: "#/components/parameters/OnBehalfOf"}, {$ref: "#/components/parameters/ChangeAfter"}]
+      responses:
+        "200": {description: The conversation., content: {application/json: {schema: {$ref: "#/components/schemas/WebChatHistory"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/agents/{name}/chat/{session}/stream:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    get:
+      operationId: resumeAgentChat
+      summary: Resume the answer of an agent
+      description: Streams the assistant message in progress from its beginning.
+      tags: [agents]
+      parameters: [{$ref: "#/components/parameters/OnBehalfOf"}]
+      responses:
+        "200": {description: The chunks of one assistant message., content: {text/event-stream: {schema: {type: string}}}}
+        "204": {description: No answer is in progress.}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/tokens:
     parameters: [{$ref: "#/components/parameters/Name"}]
     post:
@@ -2634,6 +2692,64 @@ paths:
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/WaitAnswer"}}}}
       responses:
         "200": {description: The answer is recorded., content: {application/json: {schema: {type: object, required: [waitId], properties: {waitId: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/crews/{name}/ag-ui:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    post:
+      operationId: runCrewAgUi
+      summary: Chat with a crew over AG-UI
+      description: Takes the newest user message, tool results and answers to interrupts, and streams the run. Without any of them, it resumes the answer in progress.
+      tags: [crews]
+      parameters: [{$ref: "#/components/parameters/OnBehalfOf"}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AgUiRunInput"}}}}
+      responses:
+        "200": {description: The events of the run., content: {text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/crews/{name}/ag-ui/{session}:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    get:
+      operationId: getCrewAgUiHistory
+      summary: Get a chat with a crew as AG-UI messages
+      description: Returns the most recent messages of the caller's own session.
+      tags: [crews]
+      parameters: [{$ref: "#/components/parameters/OnBehalfOf"}, {$ref: "#/components/parameters/ChangeAfter"}]
+      responses:
+        "200": {description: The conversation., content: {application/json: {schema: {$ref: "#/components/schemas/WebChatHistory"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/crews/{name}/chat:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    post:
+      operationId: sendCrewChat
+      summary: Chat with a crew from the AI SDK
+      description: Takes the newest user message, tool outputs and confirmations, and streams the answer as a UI message stream.
+      tags: [crews]
+      parameters: [{$ref: "#/components/parameters/OnBehalfOf"}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/UiChatRequest"}}}}
+      responses:
+        "200": {description: The chunks of one assistant message., content: {text/event-stream: {schema: {type: string}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/crews/{name}/chat/{session}:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    get:
+      operationId: getCrewChatHistory
+      summary: Get a chat with a crew as UI messages
+      description: Returns the most recent messages of the caller's own session.
+      tags: [crews]
+      parameters: [{$ref: "#/components/parameters/OnBehalfOf"}, {$ref: "#/components/parameters/ChangeAfter"}]
+      responses:
+        "200": {description: The conversation., content: {application/json: {schema: {$ref: "#/components/schemas/WebChatHistory"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/crews/{name}/chat/{session}/stream:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    get:
+      operationId: resumeCrewChat
+      summary: Resume the answer of a crew
+      description: Streams the assistant message in progress from its beginning.
+      tags: [crews]
+      parameters: [{$ref: "#/components/parameters/OnBehalfOf"}]
+      responses:
+        "200": {description: The chunks of one assistant message., content: {text/event-stream: {schema: {type: string}}}}
+        "204": {description: No answer is in progress.}
         default: {$ref: "#/components/responses/Problem"}
   /v1/crews/{name}/tokens:
     parameters: [{$ref: "#/components/parameters/Name"}]
@@ -4262,6 +4378,7 @@ components:
     Session: {name: session, in: path, required: true, schema: {$ref: "#/components/schemas/Name"}}
     NamedOwner: {name: owner, in: query, description: "Selects the session or job of this principal instead of the caller's.", schema: {type: string}}
     OnBehalfOf: {name: onBehalfOf, in: query, description: Selects the sessions or memories of this end user., schema: {$ref: "#/components/schemas/EndUser"}}
+    ChangeAfter: {name: after, in: query, description: "The cursor of an earlier response. The request then waits up to 20 seconds for a change.", schema: {type: string}}
     RunId: {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Name"}}
     TrialNumber: {name: trial, in: path, required: true, schema: {type: integer, minimum: 1}}
   requestBodies:
@@ -6399,6 +6516,34 @@ components:
         maxTurns: {type: integer}
         stopLoops: {type: boolean}
         browser: {$ref: "#/components/schemas/BrowserAccess"}
+    AgUiRunInput:
+      type: object
+      description: The RunAgentInput of AG-UI 1.0. The fields state, context and forwardedProps are ignored.
+      required: [threadId, runId, messages]
+      properties:
+        threadId: {$ref: "#/components/schemas/Name"}
+        runId: {type: string}
+        messages: {type: array, items: {type: object}}
+        tools: {type: array, description: The tools that run in the page., items: {type: object}}
+        resume: {type: array, description: The answers to interrupts., items: {type: object}}
+    UiChatRequest:
+      type: object
+      description: The request of the AI SDK's DefaultChatTransport.
+      required: [id, messages]
+      properties:
+        id: {$ref: "#/components/schemas/Name"}
+        messages: {type: array, items: {type: object}}
+        trigger: {type: string}
+        messageId: {type: string}
+        clientTools: {type: array, description: The tools that run in the page., items: {type: object}}
+    WebChatHistory:
+      type: object
+      required: [cursor]
+      properties:
+        cursor: {type: string}
+        messages: {type: array, description: The messages in the protocol's own format. The field is absent if nothing has changed., items: {type: object}}
+        resume: {type: boolean, description: Whether the page should now resume the stream.}
+        interrupts: {type: array, description: "For AG-UI, the confirmations that are due.", items: {type: object}}
     BrowserTokenRequest:
       type: object
       additionalProperties: false

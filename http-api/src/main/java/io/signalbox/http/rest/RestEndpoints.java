@@ -3,6 +3,7 @@ package io.signalbox.http.rest;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.chat.ChatSessions;
 import io.signalbox.http.chat.SessionFeed;
+import io.signalbox.http.chat.web.WebChatRoutes;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.crew.CrewRoutes;
 import io.signalbox.http.llm.ModelRunAuthorizer;
@@ -194,6 +195,7 @@ public record RestEndpoints(
             new AgentSessionRoutes(modules, sessions, sharedServices.journals(), follower)
                 .endpoints(),
             new WaitAnswerRoutes(chats).endpoints(),
+            new WebChatRoutes(chats, follower).endpoints(),
             new CrewRoutes(modules).endpoints(),
             new OwnerRoutes(modules).endpoints(),
             new ConversationRoutes(modules, sharedServices.conversations(), follower).endpoints(),

@@ -38,7 +38,7 @@ public record OwnershipFilter(ModuleClients modules) {
   /**
    * The routes that use a definition. The catalog checks them, and sessions have their own owners.
    */
-  private static final Pattern USES = Pattern.compile("/call|/tokens|/sessions.*");
+  private static final Pattern USES = Pattern.compile("/call|/ag-ui.*|/chat.*|/tokens|/sessions.*");
 
   /** The routes that create the definition if it is missing. */
   private static final Set<String> CREATES =

@@ -1,0 +1,245 @@
+// The real useChat hook of AI SDK 6 and 7 and the real AG-UI client chat with an agent, from another origin and with a browser token.
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
+import { once } from 'node:events'
+import { existsSync } from 'node:fs'
+import { createServer } from 'node:http'
+import { createRequire } from 'node:module'
+import { json } from 'node:stream/consumers'
+import { after, before, describe, test } from 'node:test'
+import { fileURLToPath } from 'node:url'
+import { isDeepStrictEqual } from 'node:util'
+import { browserPath, Environment, until } from './environment.mjs'
+import { GatedModel } from './web-chat/model.mjs'
+
+const folder = fileURLToPath(new URL('web-chat/', import.meta.url))
+const CLIENTS = {
+  'ai-6': { entryPoints: ['ai-sdk.jsx'] },
+  'ai-7': { entryPoints: ['ai-sdk.jsx'], alias: { ai: 'ai-7', '@ai-sdk/react': 'ai-7-react' } },
+  'ag-ui': { entryPoints: ['ag-ui.jsx'] },
+}
+const model = new GatedModel()
+const refunds = []
+const bundles = {}
+let env, site, origin
+
+async function serve(request, response) {
+  const [, kind, client] = new URL(request.url, origin).pathname.split('/')
+  if (kind === 'v1') return model.serve(request, response)
+  if (kind === 'refunds') refunds.push(await json(request))
+  const [type, body] = { refunds: ['application/json', '{"paid":true}'], script: ['text/javascript', bundles[client]] }[kind]
+    ?? ['text/html', `<!doctype html><div></div><script type="module" src="/script/${client}"></script>`]
+  response.writeHead(200, { 'Content-Type': `${type}; charset=utf-8` }).end(body)
+}
+
+/** One customer's page. */
+class Chat {
+  customer = randomUUID()
+  expected = []
+
+  static async open(client, { target = 'agents/support', query = {} } = {}) {
+    const chat = Object.assign(new Chat(), { client, page: await env.page() })
+    const { token } = await env.request('POST', `/v1/${target}/tokens`, { onBehalfOf: chat.customer, data: { customer: chat.customer } })
+    await chat.page.goto(`${origin}/page/${client}?${new URLSearchParams({ url: `${env.url}/v1/${target}`, id: randomUUID(), token, ...query })}`)
+    return chat
+  }
+
+  /** Sends a message and returns the request that the model gets for it. */
+  async send(text) {
+    await this.page.locator('input').fill(text)
+    await this.press('Send')
+    this.expected.push(`user: ${text}`)
+    return this.asked()
+  }
+
+  asked = () => model.next(this.customer)
+  press = (name) => this.page.getByRole('button', { name }).click()
+  refunded = () => refunds.filter((it) => it.customer === this.customer).map((it) => it.order)
+
+  /** Waits until the page shows exactly the settled rows and then these. */
+  async shows(...rows) {
+    const expected = [...this.expected, ...rows]
+    const read = () => this.page.locator('p').evaluateAll((all) => all.map((it) => `${it.className}: ${it.textContent}`))
+    await until('the page is right', async () => isDeepStrictEqual(await read(), expected), 45_000).catch(() => {})
+    assert.deepEqual({ client: this.client, rows: await read(), errors: this.page.errors }, { client: this.client, rows: expected, errors: [] })
+  }
+
+  /** Like shows, and also waits until the customer can write again. The rows then count as settled. */
+  async settles(...rows) {
+    await this.shows(...rows)
+    await this.page.locator('main[aria-busy=false]').waitFor()
+    this.expected.push(...rows)
+  }
+
+  /** Changes the latest expected row of each kind. */
+  change(...rows) {
+    for (const row of rows) this.expected[this.expected.findLastIndex((it) => it.startsWith(row.split(' ')[0]))] = row
+  }
+
+  async approve() {
+    const approval = await until('the approval is listed', async () =>
+      (await env.request('GET', '/v1/approvals?status=open')).items.find((it) => JSON.stringify(it).includes(this.customer)))
+    await env.request('POST', `/v1/approvals/${approval.id}/decisions`, { decision: 'approve' })
+  }
+}
+
+const all = (chats, step) => Promise.all(chats.map(step))
+const withEachClient = (options, step) => all(Object.keys(CLIENTS), async (client) => {
+  const chat = await Chat.open(client, options)
+  await step(chat)
+  await chat.page.close()
+})
+
+describe('Web chats', { skip: !browserPath && 'Chromium is not installed.' }, () => {
+  before(async () => {
+    if (!existsSync(`${folder}node_modules`)) execFileSync('npm', ['ci', '--no-audit', '--no-fund', '--ignore-scripts'], { cwd: folder })
+    const { buildSync } = createRequire(folder)('esbuild')
+    for (const [client, options] of Object.entries(CLIENTS)) {
+      // The aliases also keep the example's own packages out of the bundle.
+      const alias = { ai: 'ai', '@ai-sdk/react': '@ai-sdk/react', '@ag-ui/client': '@ag-ui/client', ...options.alias }
+      bundles[client] = buildSync({ ...options, alias, absWorkingDir: folder, bundle: true, format: 'esm', jsx: 'automatic', write: false }).outputFiles[0].text
+    }
+    site = createServer(serve).listen(0, '127.0.0.1')
+    await once(site, 'listening')
+    origin = `http://127.0.0.1:${site.address().port}`
+    env = await Environment.open({ empty: true })
+    await env.request('PUT', '/v1/providers/gated', { kind: 'openai', baseUrl: `${origin}/v1`, prices: { '*': { input: 0, output: 0 } } })
+    const refund = { kind: 'http', description: 'Refunds an order.', risk: 'write', approvers: ['role:admin'], config: { method: 'post', url: `${origin}/refunds`, body: 'arguments' } }
+    await env.request('PUT', '/v1/tools/refund', refund)
+    await env.request('PUT', '/v1/tools/cancel', { ...refund, confirm: true })
+    const browser = { origins: [origin] }
+    await env.request('PUT', '/v1/agents/support', { model: 'gated/m', instructions: 'You help {{data.customer}}.', tools: ['refund', 'cancel'], stream: true, browser })
+    await env.request('PUT', '/v1/crews/desk', { process: 'swarm', members: ['support'], browser })
+  })
+
+  after(async () => {
+    await env?.close()
+    site?.closeAllConnections()
+    site?.close()
+  })
+
+  test('a conversation survives a reload, a withdrawn refund, an approved refund and a kill of the gateway', async () => {
+    const chats = await all(Object.keys(CLIENTS), (client) => Chat.open(client))
+    const cutOff = await all(chats, async (chat) => {
+      const { customer } = chat
+      const greeting = await chat.send('Hello')
+      greeting.say('Good morning, ')
+      await chat.shows('assistant: Good morning, ')
+      await chat.page.reload()
+      await chat.shows('assistant: Good morning, ')
+      greeting.say('dear ')
+      await chat.shows('assistant: Good morning, dear ')
+      greeting.end('customer.')
+      await chat.settles('assistant: Good morning, dear customer.')
+
+      ;(await chat.send('Refund the kettle')).end('Asking staff.', 'refund', { customer, order: 'kettle' })
+      await chat.settles('assistant: Asking staff.', 'call: refund pending', 'wait: approval open')
+      await chat.press('Withdraw')
+      ;(await chat.asked()).end('Nothing was paid.')
+      chat.change('call: refund failed', 'wait: approval ended')
+      await chat.settles('assistant: Nothing was paid.')
+
+      ;(await chat.send('Refund the toaster')).end('One moment.', 'refund', { customer, order: 'toaster' })
+      await chat.settles('assistant: One moment.', 'call: refund pending', 'wait: approval open')
+      ;(await chat.send('When do you open?')).end('At nine.')
+      await chat.settles('assistant: At nine.')
+      assert.deepEqual(chat.refunded(), [])
+      await chat.approve()
+      const late = await chat.asked()
+      late.say('Your money is coming ')
+      chat.change('call: refund done', 'wait: approval ended')
+      await chat.shows('assistant: Your money is coming ')
+      late.end('back.')
+      await chat.settles('assistant: Your money is coming back.')
+
+      ;(await chat.send('How long does it take?')).say('About three ')
+      await chat.shows('assistant: About three ')
+      return chat
+    })
+    await env.kill()
+    await env.start()
+    await all(cutOff, async (chat) => {
+      const again = await chat.asked()
+      again.say('About two ')
+      await chat.shows('assistant: About two ')
+      again.end('days.')
+      await chat.settles('assistant: About two days.')
+      await chat.page.reload()
+      await chat.settles()
+      assert.deepEqual(chat.refunded(), ['toaster'])
+      assert.ok(chats.every((other) => other === chat || !again.prompt.includes(other.customer)))
+      await chat.page.close()
+    })
+  })
+
+  test('the customer withdraws a refund by writing "Stop"', () => withEachClient({}, async (chat) => {
+    ;(await chat.send('Refund the kettle')).end('', 'refund', { customer: chat.customer, order: 'kettle' })
+    await chat.settles('call: refund pending', 'wait: approval open')
+    const stop = await chat.send('Stop')
+    stop.end('', 'turn_withdraw', { waitId: stop.prompt.match(/waitId\W+([\w-]{17,})/)[1] })
+    ;(await chat.asked()).end('It is withdrawn.')
+    chat.change('call: refund failed', 'wait: approval ended')
+    await chat.settles('assistant: It is withdrawn.')
+    assert.deepEqual(chat.refunded(), [])
+  }))
+
+  test('a confirmation survives a reload and does not replace the approval', () => withEachClient({}, async (chat) => {
+    ;(await chat.send('Cancel the pan')).end('', 'cancel', { customer: chat.customer, order: 'pan' })
+    await chat.settles('call: cancel pending')
+    await chat.press('Decline')
+    ;(await chat.asked()).end('Kept.')
+    chat.change('call: cancel failed')
+    await chat.settles('assistant: Kept.')
+
+    ;(await chat.send('Cancel the pot')).end('Sure?', 'cancel', { customer: chat.customer, order: 'pot' })
+    await chat.settles('assistant: Sure?', 'call: cancel pending')
+    await chat.page.reload()
+    await chat.press('Confirm')
+    await chat.settles('wait: approval open')
+    assert.deepEqual(chat.refunded(), [])
+    await chat.approve()
+    ;(await chat.asked()).end('Cancelled.')
+    chat.change('call: cancel done', 'wait: approval ended')
+    await chat.settles('assistant: Cancelled.')
+    assert.deepEqual(chat.refunded(), ['pot'])
+  }))
+
+  test('a tool runs in the page once', () => withEachClient({ query: { tools: '' } }, async (chat) => {
+    ;(await chat.send('Where am I?')).end('Looking.', 'locate')
+    const answer = await chat.asked()
+    assert.match(answer.prompt, /Lisbon/)
+    answer.say('In ')
+    await chat.shows('assistant: Looking.', 'call: locate done', 'assistant: In ')
+    await chat.page.reload()
+    await chat.shows('assistant: Looking.', 'call: locate done', 'assistant: In ')
+    answer.end('Portugal.')
+    await chat.settles('assistant: Looking.', 'call: locate done', 'assistant: In Portugal.')
+    assert.equal(await chat.page.evaluate('sessionStorage.located'), '1')
+  }))
+
+  test('the conversation goes on after a broken answer, a stopped answer and a failure', () => withEachClient({}, async (chat) => {
+    const broken = await chat.send('Tell a story')
+    broken.say('Once upon ')
+    await chat.shows('assistant: Once upon ')
+    broken.cut()
+    ;(await chat.asked()).say('Long ago ')
+    await chat.shows('assistant: Long ago ')
+    await chat.press('Stop')
+    await chat.settles('assistant: Long ago ')
+    ;(await chat.send('Another one')).refuse('The stand-in refuses this request.')
+    await chat.settles('error: runtime_error')
+    ;(await chat.send('A short one')).end('The end.')
+    await chat.settles('assistant: The end.')
+  }))
+
+  test('a crew answers in the same pages', () => withEachClient({ target: 'crews/desk' }, async (chat) => {
+    ;(await chat.send(`I am ${chat.customer}`)).end('', 'refund', { customer: chat.customer, order: 'kettle' })
+    await chat.settles('wait: approval open')
+    await chat.approve()
+    ;(await chat.asked()).end('Paid.')
+    chat.change('wait: approval ended')
+    await chat.settles('assistant: Paid.')
+    assert.deepEqual(chat.refunded(), ['kettle'])
+  }))
+})

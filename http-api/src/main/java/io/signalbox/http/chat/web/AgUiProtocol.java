@@ -1,0 +1,212 @@
+package io.signalbox.http.chat.web;
+
+import static io.signalbox.http.chat.web.WebChatRequest.requiredText;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.chat.web.ChatStep.Call;
+import io.signalbox.http.chat.web.ChatTranscript.Answer;
+import io.signalbox.http.chat.web.ChatTranscript.Question;
+import io.signalbox.http.chat.web.WebChatRequest.UserMessage;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.ClientTool;
+import io.signalbox.protocol.agent.SessionWait.Kind;
+import io.signalbox.protocol.agent.WaitAnswer;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** The requests and the messages of AG-UI 1.0. */
+final class AgUiProtocol implements WebChatProtocol {
+  private static final Set<String> MEDIA_PARTS = Set.of("image", "audio", "video");
+
+  @Override
+  public WebChatRequest parse(JsonNode body) {
+    String session = requiredText(body, "threadId", "The body");
+    requiredText(body, "runId", "The body");
+    List<UserMessage> messages =
+        WebChatRequest.trailingUserMessages(body).stream().map(AgUiProtocol::parseMessage).toList();
+    Map<String, WaitAnswer> results = new LinkedHashMap<>();
+    for (JsonNode message : body.path("messages")) {
+      if (message.path("role").asText().equals("tool")) {
+        results.put(
+            requiredText(message, "toolCallId", "A tool message"),
+            message.path("error").asText("").isEmpty()
+                ? new WaitAnswer.Result(Json.tree(message.get("content")))
+                : new WaitAnswer.Failure(message.path("error").asText()));
+      }
+    }
+    Map<String, Boolean> confirmations = new LinkedHashMap<>();
+    Set<String> cancellations = new LinkedHashSet<>();
+    for (JsonNode entry : body.path("resume")) {
+      String wait = requiredText(entry, "interruptId", "Each entry of resume");
+      JsonNode approved = entry.path("payload").path("approved");
+      if (entry.path("status").asText().equals("cancelled")) {
+        cancellations.add(wait);
+      } else if (entry.path("status").asText().equals("resolved") && approved.isBoolean()) {
+        confirmations.put(wait, approved.booleanValue());
+      } else {
+        throw ProblemException.invalid(
+            "Each entry of resume must have the status cancelled, or the status resolved and a payload whose field approved is true or false.");
+      }
+    }
+    return new WebChatRequest(
+        session, messages, results, confirmations, cancellations, parseTools(body), false);
+  }
+
+  private static List<ClientTool> parseTools(JsonNode body) {
+    ObjectNode offered = Json.object();
+    ArrayNode list = offered.putArray(ClientTool.FIELD);
+    for (JsonNode tool : body.path("tools")) {
+      list.add(tool instanceof ObjectNode it ? it.deepCopy().without("metadata") : tool);
+    }
+    JsonFieldReader fields = JsonFieldReader.of(offered);
+    List<ClientTool> tools = ClientTool.parse(fields);
+    fields.validate();
+    return tools;
+  }
+
+  private static UserMessage parseMessage(JsonNode message) {
+    List<String> texts = new ArrayList<>();
+    List<Attachment> files = new ArrayList<>();
+    if (!message.path("content").isArray()) {
+      texts.add(requiredText(message, "content", "A user message"));
+    }
+    for (JsonNode part : message.path("content")) {
+      if (part.path("type").asText().equals("text")) {
+        texts.add(requiredText(part, "text", "A text part"));
+        continue;
+      }
+      JsonNode source = part.path("source");
+      Optional<String> name = Optional.ofNullable(part.at("/metadata/filename").textValue());
+      String type = source.path("mimeType").asText(part.path("type").asText() + "/*");
+      String value = requiredText(source, "value", "The source of a file");
+      files.add(
+          switch (source.path("type").asText()) {
+            case "data" -> Attachment.inline(name, type, value);
+            case "url" -> WebChatRequest.file(name, type, value);
+            default ->
+                throw ProblemException.invalid(
+                    "The source of a file must have the type data or url.");
+          });
+    }
+    return new UserMessage(
+        requiredText(message, "id", "A user message"), String.join("\n\n", texts), files);
+  }
+
+  @Override
+  public ObjectNode history(ChatTranscript transcript) {
+    ObjectNode history = Json.object();
+    history.putArray("messages").addAll(messages(transcript, _ -> true));
+    // A client refuses to run with unanswered interrupts, so the resumed run reports them instead.
+    history
+        .putArray("interrupts")
+        .addAll(transcript.answeringTurns().isEmpty() ? interrupts(transcript) : List.of());
+    return history;
+  }
+
+  @Override
+  public Encoder encoder(JsonNode body, ChatTranscript transcript, Optional<String> turn) {
+    return new AgUiEncoder(
+        transcript, body.path("threadId").asText(), body.path("runId").asText(), turn);
+  }
+
+  /** Returns the user's messages, and those of the steps that are included. */
+  static List<ObjectNode> messages(ChatTranscript transcript, Predicate<ChatStep> isIncluded) {
+    List<ObjectNode> messages = new ArrayList<>();
+    for (ChatTranscript.Entry entry : transcript.entries()) {
+      switch (entry) {
+        case Question it -> messages.add(userMessage(it));
+        case Answer it ->
+            it.steps().stream().filter(isIncluded).forEach(step -> messages.addAll(messages(step)));
+      }
+    }
+    return messages;
+  }
+
+  private static ObjectNode userMessage(Question question) {
+    ObjectNode message = message(question.id(), "user").put("content", question.text());
+    if (!question.files().isEmpty()) {
+      ArrayNode parts = message.putArray("content");
+      parts.addObject().put("type", "text").put("text", question.text());
+      question.files().forEach(it -> parts.add(filePart(it)));
+    }
+    return message;
+  }
+
+  private static ObjectNode filePart(Attachment file) {
+    String kind = file.mediaType().substring(0, file.mediaType().indexOf('/'));
+    ObjectNode part = Json.object().put("type", MEDIA_PARTS.contains(kind) ? kind : "document");
+    file.name().ifPresent(it -> part.putObject("metadata").put("filename", it));
+    part.putObject("source")
+        .put("type", file.url().isPresent() ? "url" : "data")
+        .put("value", file.url().or(file::data).orElse(""))
+        .put("mimeType", file.mediaType());
+    return part;
+  }
+
+  /** Returns a step's assistant message, the results of its calls, and its activities. */
+  static List<ObjectNode> messages(ChatStep step) {
+    List<ObjectNode> messages = new ArrayList<>();
+    ObjectNode assistant = message(step.id(), "assistant");
+    if (!step.text().isEmpty()) {
+      assistant.put("content", step.text());
+    }
+    for (Call call : step.visibleCalls()) {
+      ObjectNode entry = assistant.withArray("toolCalls").addObject();
+      entry.put("id", call.id()).put("type", "function");
+      entry
+          .putObject("function")
+          .put("name", call.request().tool())
+          .put("arguments", call.request().arguments().toString());
+      entry.putObject("metadata").put("executedBy", call.request().client() ? "client" : "gateway");
+      ObjectNode result = message(call.id() + "-result", "tool").put("toolCallId", call.id());
+      call.output()
+          .or(() -> call.error().map(it -> Json.object().put("error", it)))
+          .map(it -> it.isTextual() ? it.textValue() : it.toString())
+          .ifPresent(it -> messages.add(result.put("content", it)));
+    }
+    if (assistant.has("content") || assistant.has("toolCalls")) {
+      messages.addFirst(assistant);
+    }
+    for (Attachment file : step.files()) {
+      messages.add(activity(step.id() + "-file" + messages.size(), "file", filePart(file)));
+    }
+    step.waitsForOthers().forEach(it -> messages.add(activity(it.id(), "wait", it.toJson())));
+    step.failure()
+        .ifPresent(it -> messages.add(activity(step.id() + "-error", "error", Json.tree(it))));
+    return messages;
+  }
+
+  /** Returns the confirmations that are due. A wait for staff is no interrupt: the user goes on. */
+  static List<ObjectNode> interrupts(ChatTranscript transcript) {
+    List<ObjectNode> interrupts = new ArrayList<>();
+    for (ChatStep.Wait wait : transcript.openWaits(Kind.CONFIRMATION)) {
+      ObjectNode interrupt = Json.object().put("id", wait.id()).put("reason", "tool_call");
+      interrupt.put("message", "Confirm the call of the tool " + wait.tool() + ".");
+      wait.call().ifPresent(it -> interrupt.put("toolCallId", it));
+      ObjectNode schema = interrupt.putObject("responseSchema").put("type", "object");
+      schema.putObject("properties").putObject("approved").put("type", "boolean");
+      schema.putArray("required").add("approved");
+      interrupts.add(interrupt);
+    }
+    return interrupts;
+  }
+
+  private static ObjectNode activity(String id, String type, JsonNode content) {
+    return message(id, "activity").put("activityType", type).set("content", content);
+  }
+
+  private static ObjectNode message(String id, String role) {
+    return Json.object().put("id", id).put("role", role);
+  }
+}

@@ -1,0 +1,182 @@
+package io.signalbox.http.chat.web;
+
+import io.signalbox.http.chat.FeedEvent;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Sha256;
+import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.SessionWait.Kind;
+import io.signalbox.protocol.run.Outcome;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A session's events as the messages that a page shows. IDs follow from the turn's key and the
+ * position within the turn, so every reader gets the same ones. It is not thread-safe.
+ */
+final class ChatTranscript {
+  private final List<Entry> entries = new ArrayList<>();
+  private final Map<String, Turn> turns = new LinkedHashMap<>();
+  private final Map<String, ChatStep.Wait> waits = new LinkedHashMap<>();
+
+  /** A message of the conversation. */
+  sealed interface Entry {
+    String id();
+  }
+
+  /** A message of the user. */
+  record Question(String id, String turn, String text, List<Attachment> files) implements Entry {}
+
+  /** A message of the agent. A turn has several if the conversation went on while it waited. */
+  record Answer(String id, String turn, List<ChatStep> steps) implements Entry {}
+
+  /** The reason why a turn has ended without its reply. */
+  record Failure(String code, String message) {
+    static Failure of(ErrorCode code, String message) {
+      return new Failure(code.id(), message);
+    }
+  }
+
+  private static final class Turn {
+    final String id;
+    final List<ChatStep> steps = new ArrayList<>();
+    boolean isOpen = true;
+
+    Turn(String key) {
+      id = Sha256.hex(key).substring(0, 16);
+    }
+  }
+
+  void apply(FeedEvent event) {
+    String key = event.key();
+    if (event instanceof FeedEvent.Message it) {
+      Turn begun = new Turn(key);
+      turns.put(key, begun);
+      entries.add(new Question(it.messageId().orElse(begun.id), key, it.text(), it.files()));
+    }
+    Turn turn = turns.get(key);
+    if (turn == null) {
+      return;
+    }
+    switch (event) {
+      case FeedEvent.Asking _ -> {
+        turn.steps.stream().filter(it -> !it.text().isEmpty()).forEach(ChatStep::complete);
+        openStep(key, turn);
+      }
+      case FeedEvent.Words it -> openStep(key, turn).append(it.text());
+      case FeedEvent.Discard _ -> openStep(key, turn).discard();
+      case FeedEvent.ToolCalls it -> openStep(key, turn).request(it.calls());
+      case FeedEvent.Waiting it -> waits.put(it.waitId(), lastStep(key, turn).hold(it));
+      case FeedEvent.WaitEnded it ->
+          Optional.ofNullable(waits.get(it.waitId())).ifPresent(ChatStep.Wait::end);
+      case FeedEvent.ToolResult it -> {
+        if (!turn.steps.isEmpty()) {
+          turn.steps.getLast().settle(it.callId(), it.outcome());
+        }
+      }
+      case FeedEvent.Reply it -> end(key, turn, it.outcome());
+      case FeedEvent.Undelivered it -> end(key, turn, failed(ErrorCode.RUNTIME_ERROR, it.why()));
+      case FeedEvent.Abandoned _ ->
+          end(key, turn, failed(ErrorCode.RUN_CANCELLED, "The request was cancelled."));
+      case FeedEvent.Message _,
+          FeedEvent.Thoughts _,
+          FeedEvent.Progress _,
+          FeedEvent.Continued _,
+          FeedEvent.Erased _ -> {}
+    }
+  }
+
+  private static Outcome failed(ErrorCode code, String message) {
+    return new Outcome.Failed("runtime", 409, message, Optional.empty()).withCode(code);
+  }
+
+  private void end(String key, Turn turn, Outcome outcome) {
+    turn.isOpen = false;
+    boolean hasContent =
+        !(outcome instanceof Outcome.Succeeded it) || it.result().has(Attachment.FIELD);
+    (hasContent ? openStep(key, turn) : lastStep(key, turn)).endTurn(outcome);
+    turn.steps.forEach(ChatStep::close);
+  }
+
+  private ChatStep lastStep(String key, Turn turn) {
+    return turn.steps.isEmpty() ? openStep(key, turn) : turn.steps.getLast();
+  }
+
+  /** Returns the step that takes the turn's next words, and begins one if there is none. */
+  private ChatStep openStep(String key, Turn turn) {
+    Optional<ChatStep> last = turn.steps.reversed().stream().findFirst();
+    if (last.isPresent() && !last.get().isComplete()) {
+      return last.get();
+    }
+    ChatStep step = new ChatStep(turn.id + "-" + (turn.steps.size() + 1), key);
+    // A reply that comes after staff have decided belongs at the end, where the user sees it.
+    boolean isLate = last.filter(it -> !it.waitsForOthers().isEmpty()).isPresent();
+    Optional<Answer> current =
+        findNewestAnswer(key).filter(it -> !isLate || it.id().equals(entries.getLast().id()));
+    Answer answer =
+        current.orElseGet(() -> new Answer(step.id() + "-answer", key, new ArrayList<>()));
+    if (current.isEmpty()) {
+      entries.add(answer);
+    }
+    answer.steps().add(step);
+    turn.steps.add(step);
+    return step;
+  }
+
+  List<Entry> entries() {
+    return List.copyOf(entries);
+  }
+
+  List<Answer> answers() {
+    return ofType(Answer.class).toList();
+  }
+
+  Optional<Answer> findNewestAnswer(String turn) {
+    return ofType(Answer.class).filter(it -> it.turn().equals(turn)).reduce((_, later) -> later);
+  }
+
+  Optional<Question> findQuestion(String id) {
+    return ofType(Question.class).filter(it -> it.id().equals(id)).findFirst();
+  }
+
+  List<ChatStep.Wait> openWaits() {
+    return waits.values().stream().filter(ChatStep.Wait::isOpen).toList();
+  }
+
+  List<ChatStep.Wait> openWaits(Kind kind) {
+    return openWaits().stream().filter(it -> it.kind() == kind).toList();
+  }
+
+  boolean isOpen(String turn) {
+    return Optional.ofNullable(turns.get(turn)).filter(it -> it.isOpen).isPresent();
+  }
+
+  /** Returns whether the turn will go on without an answer from the user or a decision of staff. */
+  boolean isAnswering(String turn) {
+    return isOpen(turn) && findLastStep(turn).filter(ChatStep::isHeld).isEmpty();
+  }
+
+  List<String> answeringTurns() {
+    return turns.keySet().stream().filter(this::isAnswering).toList();
+  }
+
+  Optional<Failure> findFailure(String turn) {
+    return findLastStep(turn).flatMap(ChatStep::failure);
+  }
+
+  boolean wasStopped(String turn) {
+    return findLastStep(turn).filter(ChatStep::wasStopped).isPresent();
+  }
+
+  private Optional<ChatStep> findLastStep(String turn) {
+    return Optional.ofNullable(turns.get(turn))
+        .flatMap(it -> it.steps.reversed().stream().findFirst());
+  }
+
+  private <T> Stream<T> ofType(Class<T> type) {
+    return entries.stream().filter(type::isInstance).map(type::cast);
+  }
+}

@@ -1,0 +1,120 @@
+package io.signalbox.http.chat.web;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.chat.ChatMessage;
+import io.signalbox.http.chat.ChatSession;
+import io.signalbox.http.chat.FeedEvent;
+import io.signalbox.http.chat.FeedPage;
+import io.signalbox.http.chat.web.ChatTranscript.Failure;
+import io.signalbox.http.chat.web.ChatTranscript.Question;
+import io.signalbox.http.chat.web.WebChatRequest.UserMessage;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.rest.support.FeedFollower;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.ClientTool;
+import io.signalbox.protocol.agent.SessionWait.Kind;
+import io.signalbox.protocol.agent.WaitAnswer;
+import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One request to a chat. It passes what is new in the request on to the session, and then follows
+ * the session's events. Repeating a request changes nothing. Methods block.
+ */
+final class WebChatExchange {
+  /** The part of the journal that a request reads. A turn without tool calls has three rows. */
+  private static final int HISTORY_ROWS = 300;
+
+  private static final Failure REPLACED =
+      Failure.of(
+          ErrorCode.CONTENT_ERASED, "The conversation was erased or rewound. Load it again.");
+
+  private final ChatSession session;
+  private final ChatTranscript transcript = new ChatTranscript();
+  private String cursor;
+
+  WebChatExchange(ChatSession session) {
+    this.session = session;
+    FeedPage history = session.history(HISTORY_ROWS);
+    history.events().forEach(transcript::apply);
+    cursor = history.cursor();
+  }
+
+  ChatTranscript transcript() {
+    return transcript;
+  }
+
+  String cursor() {
+    return cursor;
+  }
+
+  /** Delivers the request's answers and its message, and returns the key of the message's turn. */
+  Optional<String> submit(WebChatRequest request) {
+    Optional<UserMessage> newest =
+        request.newestMessage(id -> transcript.findQuestion(id).isPresent());
+    // A client may hold the text as it sent it, or as the session has it after a guardrail.
+    Optional<String> repeated =
+        newest.flatMap(
+            sent ->
+                transcript
+                    .findQuestion(sent.id())
+                    .filter(it -> it.text().equals(sent.text()))
+                    .map(Question::turn));
+    if (request.regenerates() && repeated.filter(it -> !transcript.isOpen(it)).isPresent()) {
+      throw ProblemException.invalid(
+          "An answer cannot be regenerated, because its tool calls would be made again. Send a new message.");
+    }
+    Optional<ChatMessage> message =
+        newest.filter(_ -> repeated.isEmpty()).map(it -> toMessage(it, request.tools()));
+    answer(request);
+    return message.map(it -> session.send(it).key()).or(() -> repeated);
+  }
+
+  private static ChatMessage toMessage(UserMessage message, List<ClientTool> tools) {
+    ObjectNode body = Json.object().put("messageId", message.id()).put("content", message.text());
+    body.set(ClientTool.FIELD, Json.tree(tools));
+    if (!message.files().isEmpty()) {
+      body.set(Attachment.FIELD, Attachment.toJson(message.files()));
+    }
+    return ChatMessage.parse(JsonFieldReader.of(body));
+  }
+
+  /** Clients repeat all their earlier answers, so those to waits that have ended are skipped. */
+  private void answer(WebChatRequest request) {
+    for (ChatStep.Wait wait : transcript.openWaits()) {
+      Optional<WaitAnswer> result =
+          wait.call().filter(_ -> wait.kind() == Kind.CLIENT).map(request.results()::get);
+      // The session refuses a confirmation of any other wait, such as an approval by staff.
+      Optional<WaitAnswer> answer =
+          Optional.ofNullable(request.confirmations().get(wait.id()))
+              .<WaitAnswer>map(WaitAnswer.Confirmation::new)
+              .or(() -> result);
+      if (request.cancellations().contains(wait.id())) {
+        session.withdraw(wait.id());
+        wait.end();
+      } else if (answer.isPresent()) {
+        session.answer(wait.id(), WaitAnswer.parse(JsonFieldReader.of(answer.get().toJson())));
+        wait.end();
+      }
+    }
+  }
+
+  /** Reads the session's new events and returns the frames for them. */
+  FeedFollower.Frames poll(WebChatProtocol.Encoder encoder) {
+    FeedPage page = session.read(cursor);
+    cursor = page.cursor();
+    page.events().forEach(transcript::apply);
+    boolean isReplaced =
+        page.events().stream()
+            .anyMatch(it -> it instanceof FeedEvent.Erased || it instanceof FeedEvent.Continued);
+    StringBuilder text = new StringBuilder();
+    for (JsonNode frame : isReplaced ? encoder.fail(REPLACED) : encoder.next()) {
+      text.append("data: ").append(frame.isTextual() ? frame.asText() : frame).append("\n\n");
+    }
+    return new FeedFollower.Frames(text.toString(), encoder.hasEnded());
+  }
+}

@@ -1,0 +1,119 @@
+package io.signalbox.http.chat.web;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.chat.ChatSession;
+import io.signalbox.http.chat.ChatSessions;
+import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.HttpEndpoint;
+import io.signalbox.http.rest.support.FeedFollower;
+import io.signalbox.http.runs.ChatTarget;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.SessionWait;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The routes of both chat protocols. A client that disconnects does not stop the agent. */
+public record WebChatRoutes(ChatSessions chats, FeedFollower follower) {
+  private static final String AGENT = "/v1/agents/{name}";
+  private static final WebChatProtocol AG_UI = new AgUiProtocol();
+  private static final WebChatProtocol AI_SDK = new UiMessageProtocol();
+  private static final Map<String, String> AI_SDK_HEADERS =
+      Map.of("x-vercel-ai-ui-message-stream", "v1");
+
+  /** How long a request for the history waits for a change. Proxies often allow 30 seconds. */
+  private static final Duration MAX_WAIT = Duration.ofSeconds(20);
+
+  public List<HttpEndpoint> endpoints() {
+    return ChatTarget.forAgentsAndCrews(
+        Stream.of(
+                post("/ag-ui", call -> respond(call, AG_UI, Map.of())),
+                get("/ag-ui/{session}", call -> history(call, AG_UI)),
+                post("/chat", call -> respond(call, AI_SDK, AI_SDK_HEADERS)),
+                get("/chat/{session}", call -> history(call, AI_SDK)),
+                get("/chat/{session}/stream", this::resume))
+            .map(it -> it.requiresPermission("agent:{name}:message").forBrowsers())
+            .toList());
+  }
+
+  private static HttpEndpoint get(String path, Function<ApiCall, ApiResponse> handler) {
+    return HttpEndpoint.get(AGENT + path, HttpEndpoint.blocking(handler));
+  }
+
+  private static HttpEndpoint post(String path, Function<ApiCall, ApiResponse> handler) {
+    return HttpEndpoint.post(AGENT + path, HttpEndpoint.blocking(handler));
+  }
+
+  private ApiResponse respond(ApiCall call, WebChatProtocol protocol, Map<String, String> headers) {
+    JsonNode body = call.json();
+    WebChatRequest request = protocol.parse(body);
+    WebChatExchange exchange = new WebChatExchange(chats.open(call, request.session()));
+    Optional<String> turn = exchange.submit(request);
+    return stream(call, headers, exchange, protocol.encoder(body, exchange.transcript(), turn));
+  }
+
+  private ApiResponse resume(ApiCall call) {
+    WebChatExchange exchange = new WebChatExchange(chats.open(call, call.path("session")));
+    ChatTranscript transcript = exchange.transcript();
+    return transcript.answeringTurns().stream()
+        .findFirst()
+        .or(() -> findTurnForClient(transcript))
+        .map(it -> stream(call, AI_SDK_HEADERS, exchange, UiMessageEncoder.ofTurn(transcript, it)))
+        .orElseGet(ApiResponse::noContent);
+  }
+
+  private static Optional<String> findTurnForClient(ChatTranscript transcript) {
+    return transcript.openWaits(SessionWait.Kind.CLIENT).stream()
+        .findFirst()
+        .map(ChatStep.Wait::turn);
+  }
+
+  private ApiResponse stream(
+      ApiCall call,
+      Map<String, String> headers,
+      WebChatExchange exchange,
+      WebChatProtocol.Encoder encoder) {
+    return Blocking.join(follower.live().stream(call, headers, () -> exchange.poll(encoder)));
+  }
+
+  private ApiResponse history(ApiCall call, WebChatProtocol protocol) {
+    ChatSession session = chats.open(call, call.path("session"));
+    Optional<String> after = call.query("after");
+    if (after.isPresent() && !awaitChange(call, session, after.get())) {
+      return ApiResponse.ok(Json.object().put("cursor", after.get()));
+    }
+    WebChatExchange exchange = new WebChatExchange(session);
+    ChatTranscript transcript = exchange.transcript();
+    // A page that was already open has run its tool, and would run it again if it resumed.
+    boolean resumes =
+        !transcript.answeringTurns().isEmpty()
+            || (after.isEmpty() && findTurnForClient(transcript).isPresent());
+    ObjectNode history = protocol.history(transcript);
+    return ApiResponse.ok(history.put("resume", resumes).put("cursor", exchange.cursor()));
+  }
+
+  private boolean awaitChange(ApiCall call, ChatSession session, String after) {
+    long deadline = System.nanoTime() + MAX_WAIT.toNanos();
+    return Blocking.join(
+        follower
+            .streamLimiter()
+            .withConnection(
+                call.tenant(),
+                () -> {
+                  while (session.read(after).cursor().equals(after)) {
+                    if (System.nanoTime() - deadline > 0) {
+                      return CompletableFuture.completedStage(false);
+                    }
+                    Blocking.pause(follower.timeouts().maxPollInterval());
+                  }
+                  return CompletableFuture.completedStage(true);
+                }));
+  }
+}
