@@ -53,7 +53,7 @@ export class Client {
 
   constructor({ url = process.env.SIGNALBOX_URL ?? 'http://127.0.0.1:7420', key = process.env.SIGNALBOX_KEY, patience = 60_000 }: Options = {}) {
     if (!key) throw new Error('No API key was provided. Pass the `key` option or set SIGNALBOX_KEY.')
-    this.url = url.replace(url === activeReplay() ? /\/jobs\/[^/]+$/ : /\/$/, '')
+    this.url = url.replace(url === activeReplay() ? /\/(?:jobs|replays)\/[^/]+$/ : /\/$/, '')
     this.key = key
     this.#patience = patience
     this.api = createClient<paths>({ baseUrl: this.url, headers: { Authorization: `Bearer ${key}` }, fetch: (request) => this.#route(request) })
@@ -84,7 +84,7 @@ export class Client {
     const { method, signal } = request
     const { pathname, search } = new URL(request.url)
     const path = pathname.slice(new URL(this.url).pathname.replace(/\/$/, '').length)
-    const inJob = /^\/jobs\/[^/]+(\/.*)?$/.exec(path)
+    const inJob = /^\/(?:jobs|replays)\/[^/]+(\/.*)?$/.exec(path)
     const isJobItself = inJob !== null && !inJob[1]
     const replay = activeReplay()
     if (!replay || (method === 'GET' && !inJob)) {

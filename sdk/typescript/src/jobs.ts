@@ -61,11 +61,13 @@ export class Job {
   readonly interrupted = new Map<string, string>()
   /** Opening a job again starts the work again, so each opening counts as a new process. */
   readonly #process = { 'Signalbox-Process': crypto.randomUUID() }
+  readonly #path: string
   readonly name: string
 
-  constructor(readonly client: Client, name: string, readonly run: string) {
+  constructor(readonly client: Client, name: string, readonly run: string, path = `/jobs/${encodeURIComponent(name)}`) {
     const replay = activeReplay()
-    const base = replay ?? `${client.url}/jobs/${encodeURIComponent(name)}`
+    const base = replay ?? client.url + path
+    this.#path = path
     const key = replay ? process.env.SIGNALBOX_KEY ?? '' : client.key
     this.name = replay ? decodeURIComponent(replay.slice(replay.lastIndexOf('/') + 1)) : name
     this.model = { baseURL: `${base}/v1`, apiKey: key, defaultHeaders: this.#process, headers: this.#process }
@@ -105,7 +107,7 @@ export class Job {
 
   async #rpc<T>(method: string, params: object, hold?: string): Promise<T> {
     const body = { jsonrpc: '2.0', id: 1, method, params }
-    const reply = data(await this.client.api.POST('/jobs/{job}/mcp', { params: { path: { job: this.name }, query: { hold }, header: this.#process }, body })) as { result: T; error?: { message: string } }
+    const reply = data(await this.client.api.POST(`${this.#path}/mcp` as '/jobs/{job}/mcp', { params: { path: { job: this.name }, query: { hold }, header: this.#process }, body })) as { result: T; error?: { message: string } }
     if (reply.error) throw new SignalboxError(200, reply.error)
     return reply.result
   }

@@ -75,13 +75,14 @@ class Job:
         opened = client.open_job(name, opening or None, idle=None if idle is None else str(idle))
         self._attach(client, name, opened["id"])
 
-    def _attach(self, client: Client, name: str, run: str) -> None:
+    def _attach(self, client: Client, name: str, run: str, path: str | None = None) -> None:
         replay = active_replay() if client.follows_replay else None
         self.client = client
         self.name = unquote(replay.rpartition("/")[2]) if replay else name
         self.run = run
+        self._address = path or f"/jobs/{segment(name)}"
         #: The base URL for the clients of Anthropic and Google.
-        self.url = replay or f"{client.url}/jobs/{segment(name)}"
+        self.url = replay or client.url + self._address
         self.base_url = f"{self.url}/v1"
         self.mcp_url = f"{self.url}/mcp"
         self.key = os.environ["SIGNALBOX_KEY"] if replay else client.key
@@ -125,9 +126,8 @@ class Job:
         return self.client.events(self.run)
 
     def _rpc(self, method: str, params: dict[str, Any], hold: str | None = None) -> Any:
-        reply = self.client.job_mcp(
-            self.name, {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}, hold=hold, headers=self.headers
-        )
+        body = {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}
+        reply = self.client.request("POST", f"{self._address}/mcp", body, {"hold": hold}, self.headers)
         if "error" in reply:
             raise SignalboxError(200, reply["error"])
         return reply["result"]

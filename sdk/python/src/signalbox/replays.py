@@ -30,21 +30,33 @@ class Replay(Job):
 
     def __init__(self, client: Client, name: str, opened: Mapping[str, Any]) -> None:
         confirmation = confirmed(opened)["replay"]
-        self._attach(client, name, opened["id"])
+        self._attach(client, name, opened["id"], confirmation.get("path"))
         self.input: Any = confirmation.get("input")
         self.task = self.input if isinstance(self.input, str) else "" if self.input is None else json.dumps(self.input)
         self.warnings: list[str] = [it["message"] for it in confirmation.get("warnings", [])]
 
     def comparison(self) -> dict[str, Any]:
-        """Compares the calls so far with the recording. The field `same` says whether the effects are the same."""
+        """Compares the calls so far with the recording. The field `verdict` is same, different or undecided."""
         comparison: dict[str, Any] = self.client.request("GET", f"/jobs/{segment(self.name)}/comparison")
+        return comparison
+
+    def decide(self, text: str, verdict: str, reason: str | None = None) -> dict[str, Any]:
+        """Decides that the text with this ID is "same" or "different", and returns the new comparison."""
+        return self._review({"text": text, "verdict": verdict, **({"reason": reason} if reason else {})})
+
+    def judge(self, model: str) -> dict[str, Any]:
+        """Lets a model or route decide the undecided texts, and returns the new comparison."""
+        return self._review({"judge": model})
+
+    def _review(self, body: dict[str, str]) -> dict[str, Any]:
+        comparison: dict[str, Any] = self.client.request("POST", f"/v1/runs/{segment(self.run)}/decisions", body)
         return comparison
 
     def environment(self) -> dict[str, str]:
         """Returns the variables that send an agent to this replay, and that replace this process's provider keys."""
         # A variable of the agent's own that holds the gateway's address would lead to real tools.
         address = _LOOPBACK.pattern.join(map(re.escape, _LOOPBACK.split(self.client.url)))
-        gateway = re.compile(rf"(?i:{address})(?![\w.:@-])(/jobs/[\w.:@%~+-]+)?")
+        gateway = re.compile(rf"(?i:{address})(?![\w.:@-])(/(?:jobs|replays)/[\w.:@%~+-]+)?")
         variables = {name: gateway.sub(lambda _: self.url, value) for name, value in os.environ.items() if gateway.search(value)}
         variables.update({name: "withheld-by-signalbox-replay" for name in os.environ if _PROVIDER_KEY.fullmatch(name)})
         fits = "\0" not in self.task and len(self.task.encode(errors="replace")) <= _MAX_TASK_BYTES
@@ -71,17 +83,21 @@ def replay(
     model: str = "live",
     stand_ins: Sequence[Mapping[str, Any]] = (),
     live_reads: bool = False,
+    text: str | None = None,
+    exclude: Sequence[str] = (),
     client: Client | None = None,
 ) -> Iterator[Replay]:
     """Opens a replay of a job, or of `{"thread": ID}` or `{"suite": SUITE, "case": CASE}`, and ends it with the block.
 
     `model` is "live", "recorded" or another model. Raises SignalboxError before the block if the gateway does not confirm replay mode.
+    With `text="review"`, an effect whose free text differs gets the recorded result. `exclude` lists values such as "send_mail:/body".
     """
     own = client or Client()
     if client is None and not active_replay():
         own.follows_replay = False  # The block may put this replay into the environment.
     name = name or f"replay-{uuid.uuid4().hex[:12]}"
     body = {"replay": of, "model": model, "standIns": list(stand_ins), "liveReads": live_reads}
+    body.update({field: value for field, value in (("text", text), ("exclude", list(exclude))) if value})
     try:
         opened = Replay(own, name, own.request("PUT", f"/jobs/{segment(name)}", body))
         try:

@@ -19,7 +19,7 @@ class SignalboxError(Exception):
         self.problem = problem
 
 
-_JOB_PATH = re.compile(r"/jobs/[^/]+(/.*)?")
+_JOB_PATH = re.compile(r"/(?:jobs|replays)/[^/]+(/.*)?")
 
 
 def active_replay() -> str | None:
@@ -67,7 +67,7 @@ class Wire:
     def __init__(self, url: str | None = None, key: str | None = None, patience: float = 60) -> None:
         self.url = (url or os.environ.get("SIGNALBOX_URL", "http://127.0.0.1:7420")).rstrip("/")
         if self.url == active_replay():
-            self.url = self.url.rpartition("/jobs/")[0]
+            self.url = self.url.rsplit("/", 2)[0]
         self.key = key or os.environ["SIGNALBOX_KEY"]
         self.patience = patience
         self.http = httpx.Client(base_url=self.url, headers={"Authorization": f"Bearer {self.key}"}, timeout=httpx.Timeout(120, connect=5))
@@ -101,7 +101,7 @@ class Wire:
     def _send(self, method: str, path: str, body: Any, query: dict[str, Any] | None, headers: dict[str, str] | None) -> Any:
         raw = isinstance(body, str | bytes)
         own = httpx.Headers({"Content-Type": "application/yaml"} if raw else {})
-        if method == "POST" and path.startswith("/") and not path.startswith("/jobs/"):
+        if method == "POST" and path.startswith("/") and not _JOB_PATH.fullmatch(path):
             own["Idempotency-Key"] = str(uuid.uuid4())
         own.update(headers)
         given = {name: value for name, value in (query or {}).items() if value is not None}

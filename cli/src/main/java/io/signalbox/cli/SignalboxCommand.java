@@ -22,6 +22,7 @@ import io.signalbox.cli.regression.CompareModelsCommand;
 import io.signalbox.cli.regression.DraftsCommand;
 import io.signalbox.cli.regression.EvalCommand;
 import io.signalbox.cli.regression.ReplayCommand;
+import io.signalbox.cli.regression.ReviewCommand;
 import io.signalbox.cli.regression.SuitesCommand;
 import io.signalbox.cli.resource.ApplyCommand;
 import io.signalbox.cli.resource.DeleteResourceCommand;
@@ -80,6 +81,7 @@ import picocli.CommandLine.Spec;
       OpenJobCommand.class,
       CallToolCommand.class,
       ReplayCommand.class,
+      ReviewCommand.class,
       EvalCommand.class,
       SuitesCommand.class,
       DraftsCommand.class,

@@ -3,6 +3,7 @@ package io.signalbox.http;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.llm.error.ModelPaths;
+import io.signalbox.http.runs.ReplayAddress;
 import io.signalbox.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -74,12 +75,19 @@ final class RequestRouter {
 
   Match find(HttpRequest request) {
     List<String> segments = segments(request);
+    boolean isForReplay = segments.getFirst().equals(ReplayAddress.SEGMENT);
+    if (isForReplay) {
+      segments.set(0, "jobs");
+    }
     String method = request.method().value();
     TreeSet<String> allowed = new TreeSet<>();
     for (Route route : byFixedPath.getOrDefault(segments, routes)) {
       Optional<Map<String, String>> path = matchPattern(route.segments(), segments);
       if (path.isPresent()) {
         if (route.endpoint().method().equals(method)) {
+          if (isForReplay) {
+            path.get().put(ReplayAddress.SEGMENT, "");
+          }
           return new Match(route.endpoint(), path.get());
         }
         allowed.add(route.endpoint().method());
@@ -131,7 +139,7 @@ final class RequestRouter {
   private static boolean allowsTrailingSlash(List<String> segments) {
     return switch (segments.getFirst()) {
       case "a2a", "mcp", ".well-known" -> true;
-      case "jobs" -> segments.getLast().equals("mcp");
+      case "jobs", ReplayAddress.SEGMENT -> segments.getLast().equals("mcp");
       default -> false;
     };
   }

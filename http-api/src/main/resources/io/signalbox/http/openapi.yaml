@@ -583,6 +583,7 @@ paths:
       summary: Compare a replay with its recording
       description: The run must be the first run of a replay.
       tags: [runs]
+      parameters: [{name: exclude, in: query, schema: {$ref: "#/components/schemas/ReplayExclusions"}}]
       responses:
         "200": {description: The comparison., content: {application/json: {schema: {$ref: "#/components/schemas/Comparison"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -605,6 +606,8 @@ paths:
                 model: {type: string}
                 standIns: {type: array, maxItems: 200, items: {type: object}}
                 liveReads: {type: boolean}
+                text: {type: string, enum: [review]}
+                exclude: {$ref: "#/components/schemas/ReplayExclusions"}
       responses:
         "201": {description: The replay's run., content: {application/json: {schema: {$ref: "#/components/schemas/Run"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -4228,7 +4231,7 @@ paths:
     put:
       operationId: openJob
       summary: Open a job
-      description: Opens the job explicitly. The first request to a job also opens it. With `replay`, the job executes no tool, and the response has the field `replay`.
+      description: Opens the job explicitly. The first request to a job also opens it. With `replay`, the job executes no tool, and the response has the field `replay`. Every address under `/jobs/{job}` also exists under `/replays/{job}`, where it never starts or reaches a real job.
       tags: [jobs]
       parameters: [{$ref: "#/components/parameters/Idle"}]
       requestBody: {required: false, content: {application/json: {schema: {$ref: "#/components/schemas/JobOpening"}}}}
@@ -4261,7 +4264,7 @@ paths:
       summary: Compare a replay job with its recording
       description: Compares the calls so far. The job need not have ended.
       tags: [jobs]
-      parameters: [{$ref: "#/components/parameters/NamedOwner"}]
+      parameters: [{$ref: "#/components/parameters/NamedOwner"}, {name: exclude, in: query, schema: {$ref: "#/components/schemas/ReplayExclusions"}}]
       responses:
         "200": {description: The comparison., content: {application/json: {schema: {$ref: "#/components/schemas/Comparison"}}}}
         default: {$ref: "#/components/responses/Problem"}
@@ -5326,6 +5329,7 @@ components:
           description: Confirms that the run is a replay. Only the routes of a job and `POST /v1/runs/{id}/replay` return it.
           required: [of, model, liveReads, warnings]
           properties:
+            path: {type: string, description: "The address for the agent of a replay job, such as `/replays/NAME`."}
             of: {type: string}
             model: {type: string}
             liveReads: {type: boolean}
@@ -5865,6 +5869,8 @@ components:
               result: {}
               error: {type: string}
         liveReads: {type: boolean, description: Whether a reading tool is executed if nothing else answers its call.}
+        text: {type: string, enum: [review], description: An effect whose free text differs gets the recorded result.}
+        exclude: {$ref: "#/components/schemas/ReplayExclusions"}
     ReplayWarning:
       type: object
       required: [code, message]
@@ -5942,11 +5948,39 @@ components:
         messages: {type: array, items: {type: object, required: [role, text], properties: {role: {type: string}, text: {type: string}}}}
         text: {type: string}
         toolCalls: {type: array, items: {type: object, required: [name], properties: {name: {type: string}, arguments: {}}}}
+    ReplayVerdict: {type: string, enum: [same, different, undecided]}
+    TextDifference:
+      type: object
+      required: [id, kind, tool, path, recorded, replayed, verdict]
+      properties:
+        id: {type: string, description: "A digest of the tool, the path and both texts."}
+        kind: {type: string, enum: [text, form, order, result], description: A judge decides only the kind `text`.}
+        step: {type: integer, description: The index of the call's row in `steps`.}
+        tool: {type: string, description: "The tool, `final:answer` or `effects:order`."}
+        path: {type: string, description: The JSON pointer of the value. It is empty for a whole value.}
+        recorded: {type: string}
+        replayed: {type: string}
+        verdict: {$ref: "#/components/schemas/ReplayVerdict"}
+        decision:
+          type: object
+          required: [verdict, by, at]
+          properties:
+            verdict: {$ref: "#/components/schemas/ReplayVerdict"}
+            by: {type: string}
+            judge: {type: string, description: The model that decided. It is absent if a person did.}
+            at: {type: string, format: date-time}
+            reason: {type: string}
+    ReplayExclusions: {type: array, maxItems: 100, items: {type: string}, description: "The values that are not compared, such as `send_mail:/body`, `*:/trace_id` or `final:answer`."}
     Comparison:
       type: object
-      required: [same, effects, reads, reworded, cost, latency, warnings, steps]
+      required: [verdict, reason, texts, excluded, same, effects, reads, reworded, cost, latency, warnings, steps]
       properties:
-        same: {type: boolean, description: Whether the replay had the same effects. It is false too if only the replay ended on a failed model call.}
+        verdict: {$ref: "#/components/schemas/ReplayVerdict"}
+        reason: {type: string, description: One sentence that explains the verdict.}
+        texts: {type: array, description: The differences that a judge or a person must decide., items: {$ref: "#/components/schemas/TextDifference"}}
+        answer: {type: object, description: The final answers. It is present only if they differ., required: [recorded, replayed], properties: {recorded: {}, replayed: {}}}
+        excluded: {type: array, description: The exclusions that have matched a value., items: {type: string}}
+        same: {type: boolean, description: "Whether the replay had the same effects, apart from texts that look reworded. It is false too if only the replay ended on a failed model call. It ignores the final answer and all decisions."}
         source: {type: object, description: "The replayed work. It is absent for a trial, as is `model`.", required: [kind, id], properties: {kind: {type: string}, id: {type: string}, run: {type: string}}}
         model: {type: string, description: The replay's option `model`.}
         firstDivergence: {$ref: "#/components/schemas/Divergence"}

@@ -220,6 +220,10 @@ public enum ErrorCode {
       Category.RUNS,
       "A node of the cluster has a version that would execute a replay for real.",
       "Finish the upgrade of all nodes."),
+  REPLAY_NOT_OPEN(
+      Category.RUNS,
+      "The address of a replay was used, but the caller has no open replay with that name.",
+      "Open the replay, and check the response before you start the agent."),
   JOB_ENDED(Category.RUNS, "The job has ended.", "Use a new job name."),
   JOB_IN_USE(
       Category.RUNS,

@@ -100,7 +100,7 @@ record AgentEnvironment(OpenedReplay replay, String url, String key, boolean isP
             .splitAsStream(gatewayUrl + " ")
             .map(it -> Pattern.quote(it.strip()))
             .collect(Collectors.joining(LOOPBACK.pattern()));
-    return Pattern.compile("(?i:" + address + ")(?![\\w.:@-])(/jobs/[\\w.:@%~+-]++)?");
+    return Pattern.compile("(?i:" + address + ")(?![\\w.:@-])(/(?:jobs|replays)/[\\w.:@%~+-]++)?");
   }
 
   private Map<String, String> addresses() {

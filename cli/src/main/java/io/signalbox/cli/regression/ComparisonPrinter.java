@@ -19,7 +19,75 @@ record ComparisonPrinter(TerminalWriter out) {
   private static final int CALL_WIDTH = 90;
   private static final int VALUE_WIDTH = 300;
 
-  void print(JsonNode comparison) {
+  /** Prints the comparison of this run. Without the verdict, its texts count as not checked. */
+  void print(JsonNode comparison, String run, boolean usesVerdict) {
+    if (usesVerdict) {
+      printSteps(comparison.path("steps"), comparison.at("/firstDivergence/step").asInt(0));
+      printDifferences(
+          Stream.of("added", "missing")
+              .flatMap(it -> comparison.path("effects").path(it).valueStream()));
+    } else {
+      printEffects(comparison);
+    }
+    printTexts(comparison, run, usesVerdict);
+    if (!comparison.path("excluded").isEmpty()) {
+      out.println(
+          "Excluded: "
+              + String.join(
+                  ", ", comparison.path("excluded").valueStream().map(JsonNode::asText).toList())
+              + ".");
+    }
+    out.println(
+        "Cost: %s recorded, %s replayed. Time: %s recorded, %s replayed."
+            .formatted(
+                DisplayFormat.dollars(comparison.at("/cost/recordedMicros").asLong()),
+                DisplayFormat.dollars(comparison.at("/cost/replayedMicros").asLong()),
+                seconds(comparison.at("/latency/recordedMs")),
+                seconds(comparison.at("/latency/replayedMs"))));
+    String verdict = comparison.path("verdict").asText("same");
+    if (usesVerdict || (comparison.path("same").booleanValue() && !verdict.equals("same"))) {
+      out.println(
+          (usesVerdict ? "Verdict: %s. %s" : "With --text review, the verdict would be %s. %s")
+              .formatted(
+                  comparison.path("verdict").asText("unknown"),
+                  comparison.path("reason").asText()));
+    }
+  }
+
+  private void printTexts(JsonNode comparison, String run, boolean usesVerdict) {
+    List<JsonNode> texts = comparison.path("texts").valueStream().toList();
+    for (JsonNode text : texts.subList(0, Math.min(texts.size(), MAX_ROWS))) {
+      JsonNode decision = text.path("decision");
+      String path = text.path("path").asText();
+      out.println(
+          AnsiStyle.BOLD.apply(usesVerdict ? "Text " : "Not checked: "),
+          "%s%s (%s)%s"
+              .formatted(
+                  text.path("tool").asText(),
+                  path.isEmpty() ? "" : ":" + path,
+                  text.path("id").asText(),
+                  usesVerdict ? " is " + text.path("verdict").asText() + "." : ""));
+      printChange("", text);
+      if (decision.isObject()) {
+        out.println(
+            "  Decided by %s. %s"
+                .formatted(
+                    decision.path(decision.has("judge") ? "judge" : "by").asText(),
+                    decision.path("reason").asText())
+                .stripTrailing());
+      }
+    }
+    if (texts.size() > MAX_ROWS) {
+      out.println("--json lists the other " + (texts.size() - MAX_ROWS) + " texts.");
+    }
+    if (usesVerdict
+        && comparison.path("verdict").asText().equals("undecided")
+        && !texts.isEmpty()) {
+      out.println("Decide with: ./signalbox review " + run + " --same ID, or --different ID");
+    }
+  }
+
+  private void printEffects(JsonNode comparison) {
     JsonNode first = comparison.path("firstDivergence");
     printSteps(comparison.path("steps"), first.path("step").asInt(0));
     JsonNode effects = comparison.path("effects");
@@ -38,25 +106,21 @@ record ComparisonPrinter(TerminalWriter out) {
     if (first.isObject()) {
       printDifference("First divergence at step ", first);
     }
-    List<JsonNode> further =
+    printDifferences(
         Stream.concat(
                 Stream.of("added", "missing", "changed").map(effects::path),
                 Stream.of(comparison.path("reworded")))
             .flatMap(JsonNode::valueStream)
-            .filter(it -> !it.equals(first))
-            .sorted(Comparator.comparingInt(it -> it.path("step").asInt()))
-            .toList();
+            .filter(it -> !it.equals(first)));
+  }
+
+  private void printDifferences(Stream<JsonNode> differences) {
+    List<JsonNode> further =
+        differences.sorted(Comparator.comparingInt(it -> it.path("step").asInt())).toList();
     further.stream().limit(MAX_ROWS).forEach(it -> printDifference("Step ", it));
     if (further.size() > MAX_ROWS) {
       out.println("--json lists the other " + (further.size() - MAX_ROWS) + " differences.");
     }
-    out.println(
-        "Cost: %s recorded, %s replayed. Time: %s recorded, %s replayed."
-            .formatted(
-                DisplayFormat.dollars(comparison.at("/cost/recordedMicros").asLong()),
-                DisplayFormat.dollars(comparison.at("/cost/replayedMicros").asLong()),
-                seconds(comparison.at("/latency/recordedMs")),
-                seconds(comparison.at("/latency/replayedMs"))));
   }
 
   private void printSteps(JsonNode steps, int divergence) {
@@ -92,22 +156,25 @@ record ComparisonPrinter(TerminalWriter out) {
         difference.path("summary").asText());
     for (JsonNode change : difference.path("changes")) {
       String place = change.path("path").asText("");
-      String name = place.isEmpty() ? change.path("kind").asText() : place;
-      String before = change.path("recorded").toString();
-      String now = change.path("replayed").toString();
-      // A long value is shown from shortly before its first difference.
-      int common = Arrays.mismatch(before.codePoints().toArray(), now.codePoints().toArray());
-      int skipped = common > VALUE_WIDTH / 2 ? common - VALUE_WIDTH / 4 : 0;
-      printValue(AnsiStyle.RED, "  - " + name, before, skipped);
-      printValue(AnsiStyle.GREEN, "  + " + name, now, skipped);
+      printChange((place.isEmpty() ? change.path("kind").asText() : place) + ": ", change);
     }
+  }
+
+  private void printChange(String name, JsonNode change) {
+    String before = change.path("recorded").toString();
+    String now = change.path("replayed").toString();
+    // A long value is shown from shortly before its first difference.
+    int common = Arrays.mismatch(before.codePoints().toArray(), now.codePoints().toArray());
+    int skipped = common > VALUE_WIDTH / 2 ? common - VALUE_WIDTH / 4 : 0;
+    printValue(AnsiStyle.RED, "  - " + name, before, skipped);
+    printValue(AnsiStyle.GREEN, "  + " + name, now, skipped);
   }
 
   private void printValue(AnsiStyle style, String label, String value, int skipped) {
     if (!value.isEmpty()) {
       String rest =
           (skipped > 0 ? "..." : "") + value.substring(value.offsetByCodePoints(0, skipped));
-      out.println(style.apply(label + ": " + DisplayFormat.truncate(rest, VALUE_WIDTH)));
+      out.println(style.apply(label + DisplayFormat.truncate(rest, VALUE_WIDTH)));
     }
   }
 

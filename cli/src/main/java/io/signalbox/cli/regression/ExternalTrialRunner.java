@@ -83,10 +83,11 @@ final class ExternalTrialRunner {
     }
     OpenedReplay.requireConfirmation(trial);
     OpenedReplay replay =
-        new OpenedReplay(
+        OpenedReplay.of(
             trial.path("job").asText(),
             trial.path("run").asText(),
-            OpenedReplay.taskText(trial.path("input")));
+            OpenedReplay.taskText(trial.path("input")),
+            trial.path("replay"));
     Deque<String> output = new ConcurrentLinkedDeque<>();
     Consumer<String> keep =
         line -> {

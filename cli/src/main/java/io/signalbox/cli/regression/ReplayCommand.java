@@ -39,6 +39,9 @@ public final class ReplayCommand extends ServerCommand {
       description = "The agent's command, after --. The arguments {job} and {task} are replaced.")
   private List<String> command = List.of();
 
+  @CommandLine.Spec
+  private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
+
   @Mixin private ReplayCliOptions options = new ReplayCliOptions();
 
   @Option(names = "--thread", description = "JOB is a thread.")
@@ -62,18 +65,40 @@ public final class ReplayCommand extends ServerCommand {
       description = "Results for calls that the recording lacks, as a JSON list or @FILE.")
   private Optional<String> standIns = Optional.empty();
 
+  @Option(
+      names = "--text",
+      paramLabel = "review",
+      description = "Use the verdict: a text that differs passes only once it is decided.")
+  private Optional<String> text = Optional.empty();
+
+  @Option(
+      names = "--judge",
+      paramLabel = "MODEL",
+      description = "The model or route that decides the texts. It implies --text review.")
+  private Optional<String> judge = Optional.empty();
+
+  @Option(
+      names = "--exclude",
+      paramLabel = "TOOL:/PATH",
+      description = "An argument that is not compared, or final:answer. It may be repeated.")
+  private List<String> exclusions = new ArrayList<>();
+
   private final TerminalWriter err = TerminalWriter.standardError();
 
   @Override
   protected int execute(GatewayClient client) throws CliException {
+    if (text.filter(it -> !it.equals("review")).isPresent()) {
+      throw new CommandLine.ParameterException(spec.commandLine(), "--text must be review.");
+    }
     String path = "/jobs/" + CliPathEncoder.encode(name);
     JsonNode opened = open(client, path);
     JsonNode confirmation = opened.path("replay");
     OpenedReplay replay =
-        new OpenedReplay(
+        OpenedReplay.of(
             name,
             opened.path("id").asText(),
-            task.orElseGet(() -> OpenedReplay.taskText(confirmation.path("input"))));
+            task.orElseGet(() -> OpenedReplay.taskText(confirmation.path("input"))),
+            confirmation);
     err.println(
         "Replaying %s as the job %s. Model: %s."
             .formatted(recorded, name, confirmation.path("model").asText()));
@@ -89,7 +114,15 @@ public final class ReplayCommand extends ServerCommand {
         RequestRetrier.send(() -> end(client, path));
       }
     }
-    return report(RequestRetrier.send(() -> client.get(path + "/comparison")), opened, exit);
+    JsonNode comparison = RequestRetrier.send(() -> client.get(path + "/comparison"));
+    if (judge.isPresent() && exit.problems().isEmpty()) {
+      comparison = ReviewCommand.askJudge(client, replay.run(), judge.get(), comparison);
+    }
+    return report(comparison, opened, exit);
+  }
+
+  private boolean usesVerdict() {
+    return text.isPresent() || judge.isPresent();
   }
 
   private JsonNode open(GatewayClient client, String path) throws CliException {
@@ -105,6 +138,10 @@ public final class ReplayCommand extends ServerCommand {
     if (options.hasLiveReads()) {
       body.put("liveReads", true);
     }
+    if (usesVerdict()) {
+      body.put("text", text.orElse("review"));
+    }
+    exclusions.forEach(it -> body.withArrayProperty("exclude").add(it));
     if (standIns.isPresent()) {
       body.set("standIns", InputReader.readJson(standIns.get()));
     }
@@ -135,8 +172,12 @@ public final class ReplayCommand extends ServerCommand {
               + " environment, such as OPENAI_BASE_URL and TOOLS_URL, or from an SDK.");
     }
     ObjectNode report = CliJson.object();
-    boolean hasPassed = comparison.path("same").booleanValue() && problems.isEmpty();
-    report.put("passed", hasPassed).put("job", name).put("run", opened.path("id").asText());
+    ReplayResult result =
+        problems.isEmpty() ? ReplayResult.of(comparison, usesVerdict()) : ReplayResult.FAILED;
+    report
+        .put("passed", result == ReplayResult.PASSED)
+        .put("job", name)
+        .put("run", opened.path("id").asText());
     exit.code().ifPresent(it -> report.put("exitCode", it));
     problems.forEach(report.putArray("problems")::add);
     comparison.properties().forEach(it -> report.set(it.getKey(), it.getValue().deepCopy()));
@@ -155,7 +196,7 @@ public final class ReplayCommand extends ServerCommand {
     if (isJsonOutput()) {
       printJson(report);
     } else {
-      new ComparisonPrinter(out).print(report);
+      new ComparisonPrinter(out).print(report, opened.path("id").asText(), usesVerdict());
       List<JsonNode> known = opened.at("/replay/warnings").valueStream().toList();
       ComparisonPrinter.printWarnings(
           report
@@ -165,9 +206,9 @@ public final class ReplayCommand extends ServerCommand {
               .filter(it -> !it.path("message").equals(report.at("/firstDivergence/summary")))
               .toList());
       problems.forEach(it -> out.println(AnsiStyle.RED.apply(it)));
-      out.println(hasPassed ? AnsiStyle.GREEN.apply("PASSED") : AnsiStyle.RED.apply("FAILED"));
+      out.println(result.label());
     }
-    return hasPassed ? 0 : 1;
+    return result.exitCode();
   }
 
   private static long count(JsonNode comparison, String side, String kind) {

@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 
 /** What the {@link ReplayProxy} does with a request. No route leads to anything but the replay. */
 sealed interface ReplayProxyRoute {
-  Pattern ANY_JOB = Pattern.compile("/jobs/[^/]+(/.*)?");
+  Pattern ANY_JOB = Pattern.compile("/(?:jobs|replays)/[^/]+(/.*)?");
   Pattern JOB_ENDPOINT =
       Pattern.compile(
           "/mcp/?|/v1beta/.*|(?:/v[12])?/(?:(?:chat/)?completions|responses|messages|embeddings|models"

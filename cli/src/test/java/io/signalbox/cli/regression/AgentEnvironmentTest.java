@@ -13,7 +13,8 @@ class AgentEnvironmentTest {
 
   private static Map<String, String> apply(
       String task, boolean isProxied, Map<String, String> shell) {
-    return new AgentEnvironment(new OpenedReplay("new", "new.job", task), PROXY, "own", isProxied)
+    return new AgentEnvironment(
+            new OpenedReplay("new", "new.job", task, "/replays/new"), PROXY, "own", isProxied)
         .apply(shell, GATEWAY, Optional.of("secret-of-gateway"));
   }
 
@@ -50,13 +51,13 @@ class AgentEnvironmentTest {
             "MY_MCP", GATEWAY + "/jobs/real/mcp", "MY_API", GATEWAY + "/v1", "no_proxy", "intra");
 
     assertThat(apply("", true, shell))
-        .containsEntry("MY_MCP", PROXY + "/jobs/new/mcp")
+        .containsEntry("MY_MCP", PROXY + "/replays/new/mcp")
         .containsEntry("MY_API", PROXY + "/v1")
-        .containsEntry("OPENAI_BASE_URL", PROXY + "/jobs/new/v1")
+        .containsEntry("OPENAI_BASE_URL", PROXY + "/replays/new/v1")
         .containsEntry("NO_PROXY", "intra,127.0.0.1");
     assertThat(apply("", false, shell))
-        .containsEntry("MY_API", PROXY + "/jobs/new/v1")
-        .containsEntry("SIGNALBOX_URL", PROXY + "/jobs/new");
+        .containsEntry("MY_API", PROXY + "/replays/new/v1")
+        .containsEntry("SIGNALBOX_URL", PROXY + "/replays/new");
   }
 
   @Test
@@ -74,9 +75,10 @@ class AgentEnvironmentTest {
             "OTHER", "http://localhost:80801/mcp");
 
     assertThat(
-            new AgentEnvironment(new OpenedReplay("new", "new.job", ""), PROXY, "own", true)
+            new AgentEnvironment(
+                    new OpenedReplay("new", "new.job", "", "/replays/new"), PROXY, "own", true)
                 .apply(shell, "http://127.0.0.1:8080", Optional.of("secret-of-gateway")))
-        .containsEntry("SERVERS", "{\"url\": \"" + PROXY + "/jobs/new/mcp\"}")
+        .containsEntry("SERVERS", "{\"url\": \"" + PROXY + "/replays/new/mcp\"}")
         .containsEntry("MY_MCP", PROXY + "/mcp?key=own")
         .containsEntry("OTHER", "http://localhost:80801/mcp");
   }

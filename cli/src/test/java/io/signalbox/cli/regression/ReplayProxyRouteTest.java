@@ -8,16 +8,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests where the requests of an agent under test go. */
 class ReplayProxyRouteTest {
-  private static final OpenedReplay REPLAY = new OpenedReplay("new", "new.job", "");
+  private static final OpenedReplay REPLAY = new OpenedReplay("new", "new.job", "", "/replays/new");
 
   @ParameterizedTest
   @CsvSource({
-    "POST, /jobs/real/mcp, POST, /jobs/new/mcp",
-    "POST, /jobs/a%2Fb/v1/messages, POST, /jobs/new/v1/messages",
-    "POST, /mcp, POST, /jobs/new/mcp",
-    "POST, /v1/chat/completions, POST, /jobs/new/v1/chat/completions",
-    "POST, /v1beta/models/m:generateContent, POST, /jobs/new/v1beta/models/m:generateContent",
-    "PUT, /jobs/real, GET, /jobs/new",
+    "POST, /jobs/real/mcp, POST, /replays/new/mcp",
+    "POST, /jobs/a%2Fb/v1/messages, POST, /replays/new/v1/messages",
+    "POST, /mcp, POST, /replays/new/mcp",
+    "POST, /v1/chat/completions, POST, /replays/new/v1/chat/completions",
+    "POST, /v1beta/models/m:generateContent, POST, /replays/new/v1beta/models/m:generateContent",
+    "PUT, /jobs/real, GET, /replays/new",
     "GET, /v1/runs/new.job/history, GET, /v1/runs/new.job/history"
   })
   void aRequestForAnyJobGoesToTheReplay(String method, String path, String sent, String target) {
@@ -30,7 +30,7 @@ class ReplayProxyRouteTest {
     "POST, /v1/tools/refund/call",
     "POST, /v1/runs",
     "POST, /a2a/support",
-    "POST, /jobs/new/v1/tools/refund/call",
+    "POST, /replays/new/v1/tools/refund/call",
     "POST, /v1/models/../../../real/mcp",
     "POST, /v1/models/%2E%2e/tools",
     "POST, /v1/runs/new.job/fork",

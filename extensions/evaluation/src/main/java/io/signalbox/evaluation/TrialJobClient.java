@@ -8,13 +8,11 @@ import io.signalbox.http.core.RequestBodyReader;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.llm.ModelRequestService;
 import io.signalbox.http.mcp.JobToolService;
-import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
 
 /**
  * Makes calls in the job of a trial as the caller of its evaluation, who needs the same permissions
@@ -53,6 +51,6 @@ record TrialJobClient(JobService jobs, ModelRequestService models, JobToolServic
 
   private static ApiCall inJob(ApiCall call, String job) {
     requirePermission(call);
-    return call.withPath(Map.of(JobRequest.JOB, job));
+    return JobService.inReplay(call, job);
   }
 }

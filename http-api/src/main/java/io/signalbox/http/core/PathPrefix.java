@@ -25,6 +25,7 @@ public final class PathPrefix {
           "connect",
           "a2a",
           "jobs",
+          "replays",
           "health",
           "metrics",
           "openapi.json",

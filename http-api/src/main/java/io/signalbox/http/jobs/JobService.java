@@ -8,6 +8,7 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.runs.JobIds;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.http.runs.ReplayAddress;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
@@ -70,6 +71,11 @@ public record JobService(
     return call.path().containsKey(JobRequest.JOB);
   }
 
+  /** Returns the request as one at the address of this replay, which cannot reach a real job. */
+  public static ApiCall inReplay(ApiCall call, String job) {
+    return call.withPath(Map.of(JobRequest.JOB, job, ReplayAddress.SEGMENT, ""));
+  }
+
   /** Returns the run ID of the job named in the path. */
   public static RunId runId(ApiCall call) {
     return JobIds.of(call, call.path(JobRequest.JOB));
@@ -122,6 +128,12 @@ public record JobService(
   }
 
   private RunView openOrCreate(ApiCall call, Optional<String> task) {
+    if (ReplayAddress.isUsedBy(call)) {
+      return replays()
+          .findRun(runId(call))
+          .filter(it -> ReplayAddress.isOwnReplay(call, it) && !it.status().ended())
+          .orElseThrow(ReplayAddress::notOpen);
+    }
     RunStarter.StartRequest request = startRequest(call, call.path(JobRequest.JOB), task);
     try {
       // The name of a replay never starts a real job, even after its run has been deleted.
@@ -200,6 +212,7 @@ public record JobService(
                           processId(call),
                           "",
                           Optional.empty(),
+                          ReplayAddress.isUsedBy(call),
                           replyTo)));
     }
     return ApiResponse.noContent();
@@ -234,6 +247,7 @@ public record JobService(
                             processId(call),
                             ticket,
                             Optional.of(call.caller().caller()),
+                            ReplayAddress.isUsedBy(call),
                             replyTo));
         if (accepted.isPresent()) {
           return accepted.get();

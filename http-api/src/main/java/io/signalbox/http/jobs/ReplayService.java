@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.JobIds;
+import io.signalbox.http.runs.ReplayAddress;
 import io.signalbox.http.runs.RunEntityClient;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.ErrorCode;
@@ -14,6 +15,8 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.ModelPermissions;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.RecordedHistory;
 import io.signalbox.protocol.recording.Recording;
@@ -29,6 +32,8 @@ import io.signalbox.replay.RecordedMessages;
 import io.signalbox.replay.RecordingComparator;
 import io.signalbox.replay.ReplayComparison;
 import io.signalbox.replay.ReplayWarning;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -249,7 +254,7 @@ public record ReplayService(JobService jobs) {
     return replay.equals(run.labels().get(ReplayMode.LABEL));
   }
 
-  private Optional<RunView> findRun(RunId run) {
+  Optional<RunView> findRun(RunId run) {
     try {
       return Optional.of(Blocking.await(jobs.modules().runs().get(run)));
     } catch (ProblemException problem) {
@@ -336,6 +341,14 @@ public record ReplayService(JobService jobs) {
     return json;
   }
 
+  /** Returns the path for a replay's agent. A node of an earlier version serves only /jobs. */
+  public String pathOf(String job) {
+    return "/%s/%s"
+        .formatted(
+            jobs.modules().runs().allNodesHoldChats() ? ReplayAddress.SEGMENT : "jobs",
+            URLEncoder.encode(job, StandardCharsets.UTF_8).replace("+", "%20"));
+  }
+
   /** Returns a job's view. That of a replay has the field that confirms the replay mode. */
   public JsonNode describe(String tenant, RunView job) {
     ObjectNode view = (ObjectNode) Json.tree(job);
@@ -346,6 +359,10 @@ public record ReplayService(JobService jobs) {
               .put("of", replay.recording().source().id())
               .put("model", replay.options().model())
               .put("liveReads", replay.options().liveReads());
+      if (job.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)) {
+        Optional.ofNullable(job.labels().get(JobRequest.JOB))
+            .ifPresent(it -> confirmation.put("path", pathOf(it)));
+      }
       RecordedMessages.prompt(replay.recording()).ifPresent(it -> confirmation.put("input", it));
       confirmation.set(
           "warnings",

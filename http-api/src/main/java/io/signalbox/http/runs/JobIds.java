@@ -100,8 +100,8 @@ public final class JobIds {
   static CompletionStage<ApiCall> resolve(RunEntityClient runs, ApiCall call) {
     return find(runs, call, call.path(JobRequest.JOB), call.caller().id())
         .thenCompose(
-            run ->
-                requireSameEndUser(runs, call, run).thenApply(_ -> call.withAttribute(RUN, run)));
+            run -> requireSameEndUser(runs, call, run).thenApply(_ -> call.withAttribute(RUN, run)))
+        .thenCompose(resolved -> ReplayAddress.check(runs, resolved));
   }
 
   /** Fails if the request names an end user, and the job was opened for another one or for none. */
@@ -124,7 +124,7 @@ public final class JobIds {
                 });
   }
 
-  private static CompletionStage<Optional<RunView>> findRun(RunEntityClient runs, RunId run) {
+  static CompletionStage<Optional<RunView>> findRun(RunEntityClient runs, RunId run) {
     return runs.get(run)
         .thenApply(Optional::of)
         .exceptionallyCompose(

@@ -278,6 +278,7 @@ public interface RunCommand extends Sent {
    * @param process the requesting process or MCP session, if known
    * @param ticket a unique id of the request
    * @param caller the credential of this request; if absent, the one that opened the job applies
+   * @param needsReplay whether the job must refuse the request unless it is a replay
    */
   record Drive(
       JobRequest wish,
@@ -285,6 +286,7 @@ public interface RunCommand extends Sent {
       Optional<String> process,
       String ticket,
       Optional<Caller> caller,
+      boolean needsReplay,
       ActorRef<RunReply> replyTo)
       implements RunCommand {}
 

@@ -21,10 +21,12 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 
 /** Converts problems to the error formats that the clients of each model API expect. */
 public final class ModelErrors {
-  private static final Pattern GEMINI_PATH = Pattern.compile("(?:/jobs/[^/]+)?/v1beta/.*");
-  private static final Pattern SHARED_PATH = Pattern.compile("(?:/jobs/[^/]+)?/v1/models(?:/.*)?");
+  private static final Pattern GEMINI_PATH =
+      Pattern.compile("(?:/(?:jobs|replays)/[^/]+)?/v1beta/.*");
+  private static final Pattern SHARED_PATH =
+      Pattern.compile("(?:/(?:jobs|replays)/[^/]+)?/v1/models(?:/.*)?");
   private static final Pattern ANTHROPIC_PATH =
-      Pattern.compile("(?:/jobs/[^/]+)?/v1/messages(?:/.*)?");
+      Pattern.compile("(?:/(?:jobs|replays)/[^/]+)?/v1/messages(?:/.*)?");
   private static final Pattern CONTEXT_TOO_LONG =
       Pattern.compile("(?i)context.(length|window)|(prompt|input) is too long");
   private static final String CONTEXT_CODE = "context_length_exceeded";

@@ -22,10 +22,10 @@ public final class ModelPaths {
               Stream.of(PassThroughEndpoint.values()).map(PassThroughEndpoint::path))
           .toList();
 
-  private static final String JOB = "(/jobs/[^/]+)?";
+  private static final String JOB = "(/(?:jobs|replays)/[^/]+)?";
   private static final String ANY_ENDPOINT = "(?:" + String.join("|", ENDPOINTS) + ")(?:/.*)?";
   private static final Pattern MODEL_PATH =
-      Pattern.compile("/jobs/.+?/v1(?:beta)?/.*|/v1beta/.*|/v1" + ANY_ENDPOINT);
+      Pattern.compile("/(?:jobs|replays)/.+?/v1(?:beta)?/.*|/v1beta/.*|/v1" + ANY_ENDPOINT);
   private static final Pattern WITHOUT_VERSION =
       Pattern.compile(JOB + "(?:/v2(?=/rerank$))?(" + ANY_ENDPOINT + ")");
 

@@ -48,7 +48,12 @@ final class RunInputMapper {
 
   static RunInput toInput(RunCommand.Drive request) {
     return new RunInput.JobRequested(
-        request.wish(), request.by(), request.process(), request.ticket(), request.caller());
+        request.wish(),
+        request.by(),
+        request.process(),
+        request.ticket(),
+        request.caller(),
+        request.needsReplay());
   }
 
   static RunInput toInput(RunCommand.RequestTool request) {

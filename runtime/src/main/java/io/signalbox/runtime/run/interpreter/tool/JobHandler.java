@@ -112,6 +112,11 @@ public record JobHandler(
       return Optional.of(
           new Refusal.NotFound("There is no such job.").withCode(ErrorCode.JOB_NOT_FOUND));
     }
+    if (it.needsReplay() && !context.isReplay()) {
+      return Optional.of(
+          new Refusal.Conflict("This job is real, and the request was meant for a replay.")
+              .withCode(ErrorCode.REPLAY_NOT_OPEN));
+    }
     if (!context.requester().equals(it.by())) {
       return Optional.of(
           new Refusal.NotAllowed("A job with this name belongs to another principal.", "job-owner")
