@@ -125,6 +125,26 @@ class ReplayCommandTest {
   }
 
   @Test
+  void anUndecidedTextIsNamedAndPassesOnlyForACallerThatChoseNothing() throws IOException {
+    String undecided =
+        """
+        {"verdict": "undecided", "texts": [{"id": "t1", "tool": "mail", "path": "/body",
+          "recorded": "Hi", "replayed": "Bye", "verdict": "undecided"}],
+        """;
+    try (CliHarness cli = gateway(undecided + SAME.substring(1))) {
+      CliHarness.Result plain = replay(cli, "--", "true");
+      CliHarness.Result judged = replay(cli, "--judge", "route/none", "--", "true");
+
+      assertThat(plain.exit()).isZero();
+      assertThat(plain.out()).contains("Not checked: mail:/body (t1)\n  - \"Hi\"\n  + \"Bye\"\n");
+      assertThat(replay(cli, "--text", "review", "--", "true").exit()).isEqualTo(4);
+      assertThat(replay(cli, "--text", "reveiw", "--", "true").exit()).isEqualTo(2);
+      assertThat(judged.exit()).isEqualTo(4);
+      assertThat(judged.err()).contains("The judge could not be asked.");
+    }
+  }
+
+  @Test
   void anEvaluationThatCannotStartLeavesNoReport(@TempDir Path folder) throws IOException {
     Path report = Files.writeString(folder.resolve("report.xml"), "<testsuites/>");
     try (CliHarness cli = new CliHarness().at("/v1/suites/s/evaluations", 404, "{}")) {

@@ -98,6 +98,44 @@ class ReplayJourney {
   }
 
   @Test
+  void theAddressOfAReplayNeverStartsOrReachesARealJob() throws Exception {
+    String call =
+        "{jsonrpc: '2.0', id: 1, method: tools/call, params: {name: %s, arguments: {amount: 40}}}"
+            .formatted(pay);
+    String chat = "{model: stub/m, messages: [{role: user, content: Pay.}]}";
+    replays.call(old, pay, "{amount: 40}");
+    int modelCalls = modelCalls();
+    String path = "/replays/" + next;
+    client.put(path, "{replay: unknown}").expect(404);
+
+    for (String it : List.of(path, "/replays/" + old)) {
+      assertThat(client.post(it + "/mcp", call).expect(404).json().path("code").asText())
+          .isEqualTo("replay_not_open");
+      client.post(it + "/v1/chat/completions", chat).expect(404);
+      client.put(it, "{}").expect(404);
+      client.send("DELETE", it, "").expect(404);
+    }
+    client.get("/jobs/" + next).expect(404);
+    assertThat(
+            client
+                .put(path, "{replay: %s}".formatted(old))
+                .expect(200)
+                .json()
+                .at("/replay/path")
+                .asText())
+        .isEqualTo(path);
+    assertThat(client.post(path + "/mcp?hold=30", call).expect(200).json().toString())
+        .contains("result 1");
+    client.send("DELETE", path, "").expect(204);
+    client.post(path + "/mcp", call).expect(404);
+
+    assertThat(client.get(path + "/comparison").expect(200).json().path("verdict").asText())
+        .isEqualTo("same");
+    assertThat(executed).hasValue(1);
+    assertThat(modelCalls()).isEqualTo(modelCalls);
+  }
+
+  @Test
   @Tag("long")
   void aBudgetCountsALiveModelAndWarnsOnlyAtTheNextCallOutsideTheReplay() throws Exception {
     work(old, "Pay.");

@@ -178,6 +178,11 @@ record ComparisonPrinter(TerminalWriter out) {
     }
   }
 
+  /** Returns whether a warning adds something to the printed comparison, which lists its texts. */
+  static boolean isNews(JsonNode warning) {
+    return !warning.path("code").asText().equals("texts-not-checked");
+  }
+
   static String seconds(JsonNode milliseconds) {
     return String.format(Locale.ROOT, "%.1f s", milliseconds.asLong() / 1000.0);
   }

@@ -202,7 +202,7 @@ public final class ReplayCommand extends ServerCommand {
           report
               .path("warnings")
               .valueStream()
-              .filter(it -> !known.contains(it))
+              .filter(it -> !known.contains(it) && ComparisonPrinter.isNews(it))
               .filter(it -> !it.path("message").equals(report.at("/firstDivergence/summary")))
               .toList());
       problems.forEach(it -> out.println(AnsiStyle.RED.apply(it)));

@@ -50,7 +50,8 @@ public final class ReviewCommand extends ServerCommand {
       printJson(comparison);
     } else {
       new ComparisonPrinter(out).print(comparison, run, true);
-      ComparisonPrinter.printWarnings(comparison.path("warnings"));
+      ComparisonPrinter.printWarnings(
+          comparison.path("warnings").valueStream().filter(ComparisonPrinter::isNews).toList());
       out.println(result.label());
     }
     return result.exitCode();

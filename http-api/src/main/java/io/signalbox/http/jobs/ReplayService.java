@@ -306,7 +306,8 @@ public record ReplayService(JobService jobs) {
   /** Compares with further exclusions and with decisions. It checks no permissions. */
   public ReplayComparison compare(String tenant, String id, ComparisonOptions options) {
     ReplayStore.Replay replay = require(tenant, id);
-    return compare(replay, replayed(tenant, replay), options);
+    ComparisonOptions all = options.finished(hasFinished(tenant, replay));
+    return compare(replay, replayed(tenant, replay), all);
   }
 
   private ReplayComparison compare(
@@ -318,6 +319,23 @@ public record ReplayService(JobService jobs) {
         options.excluding(replay.options().exclusions()));
   }
 
+  /** Only its agent knows when a job is done, so the comparison judges that from its calls. */
+  private boolean hasFinished(String tenant, ReplayStore.Replay replay) {
+    JsonNode input = replay.recording().input();
+    JsonNode last =
+        input.has("messages")
+            ? input.path("messages").path(input.path("messages").size() - 1)
+            : input;
+    return findRun(new RunId(tenant, replay.runs().getLast()))
+        .filter(it -> isJob(it) || endedAsRecorded(last, it.status()))
+        .isPresent();
+  }
+
+  private static boolean isJob(RunView run) {
+    return run.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+        && run.workflow().name().equals(JobRequest.JOB);
+  }
+
   /** Returns a comparison with the origin of its recording, if the caller may read both sides. */
   public JsonNode describeComparison(ApiCall call, RunId run, SuiteCaseSource reviews) {
     var _ = recordings().requireReadable(call, run);
@@ -325,6 +343,7 @@ public record ReplayService(JobService jobs) {
     if (!replay.owner().equals(call.caller().id())) {
       recordings().requireSourcesReadable(call, replay.recording());
     }
+    boolean hasFinished = hasFinished(run.tenant(), replay);
     Recording replayed = replayed(run.tenant(), replay);
     recordings().requireSourcesReadable(call, replayed);
     Recording.Source source = replay.recording().source();
@@ -333,7 +352,8 @@ public record ReplayService(JobService jobs) {
             Json.tree(Map.of("exclude", call.request().getUri().query().getAll("exclude"))));
     List<String> exclusions = ReplayOptions.readExclusions(query);
     query.validate();
-    ComparisonOptions options = reviews.review(run.tenant(), run.id()).excluding(exclusions);
+    ComparisonOptions options =
+        reviews.review(run.tenant(), run.id()).excluding(exclusions).finished(hasFinished);
     ObjectNode json = (ObjectNode) Json.tree(compare(replay, replayed, options));
     json.put("model", replay.options().model());
     ObjectNode origin = json.putObject("source").put("kind", source.kind()).put("id", source.id());
@@ -359,7 +379,7 @@ public record ReplayService(JobService jobs) {
               .put("of", replay.recording().source().id())
               .put("model", replay.options().model())
               .put("liveReads", replay.options().liveReads());
-      if (job.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)) {
+      if (isJob(job)) {
         Optional.ofNullable(job.labels().get(JobRequest.JOB))
             .ifPresent(it -> confirmation.put("path", pathOf(it)));
       }

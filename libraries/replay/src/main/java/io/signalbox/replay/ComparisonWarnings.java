@@ -80,8 +80,18 @@ final class ComparisonWarnings {
   }
 
   /** Returns the warnings about what the comparison has left out. */
-  static List<ReplayWarning> ofUnchecked(VerdictBuilder verdict, List<String> unusedExclusions) {
+  static List<ReplayWarning> ofUnchecked(
+      boolean same, VerdictBuilder verdict, List<String> unusedExclusions) {
     List<ReplayWarning> warnings = new ArrayList<>();
+    add(
+        warnings,
+        "texts-not-checked",
+        "These texts differ, and neither a judge nor a person has checked them",
+        verdict.texts().stream()
+            .filter(it -> same && it.verdict() == ReplayVerdict.UNDECIDED)
+            .map(TextDifference::place)
+            .distinct()
+            .toList());
     add(warnings, "unused-exclusions", "These exclusions match nothing", unusedExclusions);
     if (!verdict.hasCompared()) {
       warnings.add(

@@ -57,7 +57,7 @@ public final class RecordingComparator {
     this.calls = new CallComparator(recorded, replayed.calledGatewayTools(), exclusions);
     this.pairs = CallPairing.of(calls, recorded, replayed);
     this.overtaken = CallDependencies.findOvertaken(pairs);
-    this.verdict = new VerdictBuilder(recorded, replayed, exclusions, options.decisions());
+    this.verdict = new VerdictBuilder(recorded, replayed, exclusions, options);
     this.recorded = recorded;
     this.replayed = replayed;
     this.left = summaries(recorded);
@@ -235,7 +235,7 @@ public final class RecordingComparator {
     failure.ifPresent(it -> verdict.addDifference(it.summary()));
     Optional<ReplayComparison.Answer> answer = verdict.compareEnding();
     VerdictBuilder.Conclusion conclusion = verdict.conclude();
-    warnings.addAll(ComparisonWarnings.ofUnchecked(verdict, exclusions.list(false)));
+    warnings.addAll(ComparisonWarnings.ofUnchecked(same, verdict, exclusions.list(false)));
     return new ReplayComparison(
         conclusion.verdict(),
         conclusion.reason(),

@@ -1,12 +1,9 @@
 package io.signalbox.replay;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
@@ -48,11 +45,14 @@ final class VerdictBuilder {
       Recording recorded,
       Recording replayed,
       ArgumentExclusions exclusions,
-      Map<String, TextDecision> decisions) {
+      ComparisonOptions options) {
     this.recorded = recorded;
     this.replayed = replayed;
     this.exclusions = exclusions;
-    this.decisions = decisions;
+    this.decisions = options.decisions();
+    if (options.isUnfinished()) {
+      gaps.add("The replay's run has not completed.");
+    }
   }
 
   void addDifference(String sentence) {
@@ -66,6 +66,11 @@ final class VerdictBuilder {
     RecordedStep.ToolStep before = pair.recorded().step();
     RecordedStep.ToolStep now = pair.replayed().step();
     compare(Optional.of(row), tool, before.arguments(), now.arguments(), schema);
+    if (before.local() != now.local() && !recorded.source().kind().equals("thread")) {
+      differences.add("The call of " + tool + " goes through the gateway on one side only.");
+    } else if (before.local() != now.local() && now.refusedBy().isPresent()) {
+      gaps.add("The call of " + tool + " is denied, and a thread does not show whether it was.");
+    }
     if (before.outcome().isPresent() && now.outcome().isEmpty()) {
       gaps.add("The replay has not seen the end of its call of " + tool + ".");
     } else if (before.local()
@@ -73,11 +78,7 @@ final class VerdictBuilder {
         && before.outcome().orElse(null) instanceof Outcome.Succeeded one
         && now.outcome().orElse(null) instanceof Outcome.Succeeded other) {
       // The result is the only evidence of what a tool did in the agent's own process.
-      JsonNode was = exclusions.apply(tool, Json.object().set("(result)", one.result()));
-      JsonNode is = exclusions.apply(tool, Json.object().set("(result)", other.result()));
-      if (!was.equals(is)) {
-        add(Kind.RESULT, Optional.of(row), tool, "/(result)", one.result(), other.result());
-      }
+      compareText(Kind.RESULT, Optional.of(row), tool, "(result)", one.result(), other.result());
     }
   }
 
@@ -113,23 +114,29 @@ final class VerdictBuilder {
   /** Compares how both sides ended, and returns the final answers if they differ. */
   Optional<ReplayComparison.Answer> compareEnding() {
     Optional<String> error = RecordedFailure.codeOfRun(replayed);
-    if (!error.equals(RecordedFailure.codeOfRun(recorded))) {
-      if (error.isEmpty() || !RecordedFailure.codeOfRun(recorded).isPresent()) {
-        addDifference(
-            error
-                .map(it -> "The replay failed with " + it + ", unlike the recorded run.")
-                .orElse("The recorded run failed, and the replay has not."));
-      } else {
-        gaps.add("The replay failed with " + error.get() + ", and the recorded run otherwise.");
-      }
+    Optional<String> recordedError = RecordedFailure.codeOfRun(recorded);
+    if (error.isPresent() != recordedError.isPresent()) {
+      addDifference(
+          error
+              .map(it -> "The replay failed with " + it + ", unlike the recorded run.")
+              .orElse("The recorded run failed, and the replay has not."));
+    } else if (!error.equals(recordedError)) {
+      gaps.add("The replay failed with another error than the recorded run.");
     }
     if (replayed.steps().isEmpty() && !recorded.steps().isEmpty()) {
       gaps.add("The replay has received no call.");
-    } else if (awaitsModel(replayed) && !awaitsModel(recorded)) {
+    } else if (RecordedAnswers.awaitsModel(replayed) && !RecordedAnswers.awaitsModel(recorded)) {
       gaps.add("The agent has not given its final answer.");
     }
-    JsonNode before = exclusions.apply(TextDifference.ANSWER, answer(recorded));
-    JsonNode now = exclusions.apply(TextDifference.ANSWER, answer(replayed));
+    compareText(
+        Kind.TEXT,
+        Optional.empty(),
+        TextDifference.ANSWER,
+        "(earlier)",
+        TextNode.valueOf(RecordedAnswers.earlierTurns(recorded, recorded)),
+        TextNode.valueOf(RecordedAnswers.earlierTurns(replayed, recorded)));
+    JsonNode before = exclusions.apply(TextDifference.ANSWER, RecordedAnswers.answer(recorded));
+    JsonNode now = exclusions.apply(TextDifference.ANSWER, RecordedAnswers.answer(replayed));
     if (before.equals(now)) {
       hasCompared |= before.isContainerNode() ? !before.isEmpty() : !before.asText().isEmpty();
       return Optional.empty();
@@ -145,46 +152,6 @@ final class VerdictBuilder {
         .filter(_ -> texts.size() + differences.size() > known);
   }
 
-  /** The last model call is in flight, or its reply asks for tools. */
-  private static boolean awaitsModel(Recording recording) {
-    return recording
-        .modelSteps()
-        .reduce((_, last) -> last)
-        .filter(
-            it ->
-                it.outcome().isEmpty()
-                    || RecordedMessages.reply(it)
-                        .filter(reply -> !reply.toolCalls().isEmpty())
-                        .isPresent())
-        .isPresent();
-  }
-
-  private static JsonNode answer(Recording recording) {
-    JsonNode result = recording.result().filter(it -> !it.isNull()).orElse(TextNode.valueOf(""));
-    return recording.steps().stream().anyMatch(it -> it.agent().isPresent())
-        ? withoutMetadata(result)
-        : result;
-  }
-
-  /** The gateway adds usage and counts to a hosted agent's reply, which the agent did not say. */
-  private static JsonNode withoutMetadata(JsonNode value) {
-    if (value.path("message").isTextual()
-        && value.path("metadata").isObject()
-        && value.path("toolCalls").isNumber()) {
-      ObjectNode said = ((ObjectNode) AgentReplyText.joined(value)).deepCopy();
-      said.retain("message", "data", AgentReplyText.EARLIER);
-      return said.size() == 1 ? said.path("message") : said;
-    }
-    if (value.isArray()) {
-      ArrayNode items = Json.MAPPER.createArrayNode();
-      value.forEach(it -> items.add(withoutMetadata(it)));
-      return items;
-    }
-    ObjectNode members = Json.object();
-    value.forEachEntry((name, member) -> members.set(name, withoutMetadata(member)));
-    return value.isObject() ? members : value;
-  }
-
   private void compare(
       Optional<Integer> row, String tool, JsonNode before, JsonNode now, ArgumentSchema schema) {
     hasCompared = true;
@@ -196,6 +163,14 @@ final class VerdictBuilder {
       } else {
         differences.add(StepSummaries.sentence(tool, it));
       }
+    }
+  }
+
+  /** Compares two values as wholes, under a name by which a user can exclude them. */
+  private void compareText(
+      Kind kind, Optional<Integer> row, String tool, String name, JsonNode before, JsonNode now) {
+    if (!before.equals(now) && exclusions.apply(tool, Json.object().put(name, true)).has(name)) {
+      add(kind, row, tool, "/" + name, before, now);
     }
   }
 

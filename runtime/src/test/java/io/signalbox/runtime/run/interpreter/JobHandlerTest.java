@@ -42,6 +42,18 @@ class JobHandlerTest {
   }
 
   @Test
+  void aRealJobRefusesARequestThatWasMeantForAReplay() {
+    RunInput.JobRequested real = (RunInput.JobRequested) pay("user:ada", "1");
+
+    job.give(
+        new RunInput.JobRequested(
+            real.request(), real.by(), real.process(), "t", real.caller(), true));
+
+    assertThat(job.sent()).isEmpty();
+    assertThat(job.give(real).sent()).hasSize(1);
+  }
+
+  @Test
   void aCallIsSentOnceHoweverOftenItIsAskedFor() {
     job.give(pay("user:ada", "1")).give(pay("user:ada", "1"));
     job.succeed(job.lastSent().key(), 1, "{}").crash().give(pay("user:ada", "1"));

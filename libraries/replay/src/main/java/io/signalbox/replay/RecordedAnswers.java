@@ -1,0 +1,81 @@
+package io.signalbox.replay;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.formats.ModelReply;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.AgentReplyText;
+import io.signalbox.protocol.recording.Recording;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Reads what an agent or a workflow has answered in a recording. It is pure. */
+final class RecordedAnswers {
+  private RecordedAnswers() {}
+
+  /**
+   * Returns what the agent said in the turns before its last one. A workflow or a single message
+   * has no such turns, because its output is all that its caller gets.
+   */
+  static String earlierTurns(Recording recording, Recording original) {
+    if (!Set.of("job", "thread").contains(original.source().kind())
+        && original.input().path("messages").size() < 2) {
+      return "";
+    }
+    List<ModelReply> replies =
+        recording.modelSteps().flatMap(it -> RecordedMessages.reply(it).stream()).toList();
+    int end = replies.size() - 1;
+    while (end > 0 && !replies.get(end - 1).toolCalls().isEmpty()) {
+      end--;
+    }
+    return replies.stream()
+        .limit(Math.max(end, 0))
+        .map(ModelReply::text)
+        .filter(it -> !it.isEmpty())
+        .collect(Collectors.joining("\n\n"));
+  }
+
+  /** Returns whether the last model call is in flight, or its reply asks for tools. */
+  static boolean awaitsModel(Recording recording) {
+    return recording
+        .modelSteps()
+        .reduce((_, last) -> last)
+        .filter(
+            it ->
+                it.outcome().isEmpty()
+                    || RecordedMessages.reply(it)
+                        .filter(reply -> !reply.toolCalls().isEmpty())
+                        .isPresent())
+        .isPresent();
+  }
+
+  /** Returns the final answer, which is an empty text if there is none. */
+  static JsonNode answer(Recording recording) {
+    JsonNode result = recording.result().filter(it -> !it.isNull()).orElse(TextNode.valueOf(""));
+    return recording.steps().stream().anyMatch(it -> it.agent().isPresent())
+        ? withoutMetadata(result)
+        : result;
+  }
+
+  /** The gateway adds usage and counts to a hosted agent's reply, which the agent did not say. */
+  private static JsonNode withoutMetadata(JsonNode value) {
+    if (value.path("message").isTextual()
+        && value.path("metadata").isObject()
+        && value.path("toolCalls").isNumber()) {
+      ObjectNode said = ((ObjectNode) AgentReplyText.joined(value)).deepCopy();
+      said.retain("message", "data", AgentReplyText.EARLIER);
+      return said.size() == 1 ? said.path("message") : said;
+    }
+    if (value.isArray()) {
+      ArrayNode items = Json.MAPPER.createArrayNode();
+      value.forEach(it -> items.add(withoutMetadata(it)));
+      return items;
+    }
+    ObjectNode members = Json.object();
+    value.forEachEntry((name, member) -> members.set(name, withoutMetadata(member)));
+    return value.isObject() ? members : value;
+  }
+}
