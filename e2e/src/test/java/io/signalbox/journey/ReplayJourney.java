@@ -380,7 +380,8 @@ class ReplayJourney {
       assertThat(reply.header("Content-Type").contains("event-stream")).isEqualTo(streams);
       assertThat(replays.call(next + streams, look, "{order: A1}")).isEqualTo("result 1");
       replays.assertSame(next + streams);
-      assertThat(replays.comparison(next + streams).path("warnings")).isEmpty();
+      assertThat(replays.comparison(next + streams).path("warnings").findValuesAsText("code"))
+          .containsExactly("nothing-compared");
     }
     assertThat(modelCalls()).isEqualTo(before);
   }
