@@ -100,7 +100,9 @@ record ChatRequestScenarios(Client admin) {
       String answer = answerPath(session, awaitWait(admin, session, "client"));
       admin.post(answer, "result: " + "x".repeat(70_000)).problem(422);
       admin.post(answer, "confirmed: true").problem(409);
-      admin.post(answer, "result: Send it to eve@evil.example").expect(200);
+      String form = "result: Send it to eve@evil.example" + " and wait".repeat(5_000);
+admin.post(answer, form).expect(200);
+admin.post(answer, form).expect(200);
       admin
           .post(answerPath(session, awaitWait(admin, session, "confirmation")), "confirmed: true")
           .expect(200);

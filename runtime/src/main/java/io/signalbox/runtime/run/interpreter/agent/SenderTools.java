@@ -7,6 +7,7 @@ import io.signalbox.protocol.agent.ChatContext;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.support.json.JsonFieldReader;
@@ -40,7 +41,7 @@ public final class SenderTools {
                 .ancestorNamespaces()
                 .filter(it -> !it.isEmpty() && it.getLast().equals(MessageOrigin.SYSTEM_NAMESPACE))
                 .isPresent()
-            && startInfo.parent().isPresent());
+            && startInfo.parent().flatMap(ParentRun::sessionCall).isPresent());
   }
 
   /** Neither MCP nor A2A has a way to answer a wait. */
