@@ -987,6 +987,14 @@ public sealed interface RunEvent {
     /** The kind of a wait for consent, which also begins its rule. */
     public static final String CONNECTION_KIND = "connection";
 
+    /** Returns the rules of the approvals that follow a confirmation. */
+    public List<String> approvalRules() {
+      return approvals.stream()
+          .flatMap(JsonNode::valueStream)
+          .map(it -> it.path("rule").asText())
+          .toList();
+    }
+
     /** Returns whether a call held by this rule waits for the sender of the agent's message. */
     public static boolean awaitsAnswer(String rule) {
       return rule.equals(CONFIRMATION_RULE) || rule.equals(CLIENT_RULE);

@@ -289,11 +289,7 @@ final class JournalledCallCollector {
   /** A declined call never requests its approvals, but a replay finds that it needs them. */
   private void onConfirmationRequested(RunEvent.CallHeld event) {
     event.tool().ifPresent(it -> tools.put(it.name(), it));
-    List<String> rules =
-        event.approvals().stream()
-            .flatMap(JsonNode::valueStream)
-            .map(it -> it.path("rule").asText())
-            .toList();
+    List<String> rules = event.approvalRules();
     find(event.id())
         .filter(_ -> !rules.isEmpty())
         .ifPresent(it -> it.requireApproval("open", rules));

@@ -16,7 +16,6 @@ import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +41,7 @@ final class PastCallReader {
    *
    * @param decision {@code allow}, {@code ask} or {@code deny}
    * @param rules the journalled rules that led to the decision
+   * @param start the start of the run, which names the client tools of its message
    */
   record Call(
       PolicyRequest.Run run,
@@ -53,7 +53,8 @@ final class PastCallReader {
       String decision,
       List<String> rules,
       Optional<LocalCallFacts> local,
-      Optional<Requester> requester) {
+      Optional<Requester> requester,
+      Optional<RunStartInfo> start) {
     Call(
         PolicyRequest.Run run,
         String task,
@@ -73,6 +74,7 @@ final class PastCallReader {
           decision,
           rules,
           Optional.empty(),
+          Optional.empty(),
           Optional.empty());
     }
 
@@ -83,12 +85,17 @@ final class PastCallReader {
 
     Call withDecision(String newDecision, List<String> newRules) {
       return new Call(
-          run, task, agent, tool, arguments, at, newDecision, newRules, local, requester);
+          run, task, agent, tool, arguments, at, newDecision, newRules, local, requester, start);
     }
 
     Call withRequester(Requester known) {
       return new Call(
-          run, task, agent, tool, arguments, at, decision, rules, local, Optional.of(known));
+          run, task, agent, tool, arguments, at, decision, rules, local, Optional.of(known), start);
+    }
+
+    Call withStart(Optional<RunStartInfo> known) {
+      return new Call(
+          run, task, agent, tool, arguments, at, decision, rules, local, requester, known);
     }
   }
 
@@ -111,7 +118,7 @@ final class PastCallReader {
         reader.readRequesters(batch, before);
       }
     }
-    return new ArrayList<>(reader.calls.values());
+    return reader.calls.values().stream().map(it -> it.withStart(reader.state.begun())).toList();
   }
 
   private void readRequesters(RunEventBatch batch, RunState start) {
@@ -177,6 +184,8 @@ final class PastCallReader {
         readDecision(it, runInfo, startInfo.get(), batch.at());
       } else if (event instanceof RunEvent.ApprovalRequested it && it.tool().isPresent()) {
         readApproval(it, runInfo, batch.at());
+      } else if (event instanceof RunEvent.CallHeld it && !it.approvalRules().isEmpty()) {
+        calls.computeIfPresent(it.id(), (_, call) -> call.withDecision("ask", it.approvalRules()));
       } else if (event instanceof RunEvent.CallDispatched it
           && it.kind() == CallKind.TOOL
           && it.attempt() == 1) {
@@ -227,6 +236,7 @@ final class PastCallReader {
         grantedRule.isPresent() ? "ask" : event.decision(),
         List.of(grantedRule.orElse(event.rule())),
         Optional.of(event.facts()),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -12,6 +12,7 @@ import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.run.interpreter.agent.AgentTaskPlans;
+import io.signalbox.runtime.run.interpreter.agent.SenderTools;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,7 +36,9 @@ final class PolicyDecisionDiff {
       PastCallReader.Call call, TenantRules rules, List<TaintRule> tried) {
     PolicyRequest request =
         new PolicyRequest(
-            rules,
+            call.start()
+                .map(it -> SenderTools.rulesFor(rules, it, call.agent().orElse(""), call.tool()))
+                .orElse(rules),
             call.agent()
                 .<PolicyRequest.Requester>map(PolicyRequest.Requester.Agent::new)
                 .orElseGet(PolicyRequest.Requester.Workflow::new),

@@ -69,9 +69,9 @@ public final class HistoryEventMapper {
           .ifPresent(it -> data.set(ActingAccount.FIELD, it));
     }
     if (event instanceof RunEvent.CallHeld held && RunEvent.CallHeld.awaitsAnswer(held.rule())) {
-data.putObject("tool").put("name", held.target());
-}
-if (event instanceof RunEvent.RunStarted started && started.inherited().isPresent()) {
+      data.putObject("tool").put("name", held.target());
+    }
+    if (event instanceof RunEvent.RunStarted started && started.inherited().isPresent()) {
       InheritedCalls inherited = started.inherited().get();
       data.putObject("inherited")
           .put("run", inherited.run())

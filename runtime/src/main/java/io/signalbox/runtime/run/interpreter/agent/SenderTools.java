@@ -77,6 +77,17 @@ public final class SenderTools {
             .or(() -> rules.tool(name));
   }
 
+  /**
+   * Returns the rules by which the agent's call is decided, with its tool if the client runs it.
+   */
+  public static TenantRules rulesFor(
+      TenantRules rules, RunStartInfo startInfo, String agent, String tool) {
+    return find(rules, startInfo, agent, tool)
+        .filter(ClientTool::runsInClient)
+        .map(rules::withTool)
+        .orElse(rules);
+  }
+
   /** Returns why the run's message cannot be sent with the client tools that it lists. */
   public static Optional<String> findError(TenantRules rules, RunStartInfo startInfo) {
     if (!isDirectMessage(startInfo)) {

@@ -2,12 +2,10 @@ package io.signalbox.runtime.run.interpreter.authorization;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.analysis.taint.TaintContext;
-import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.policy.ChangedEffectCheck;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyEngine;
@@ -131,13 +129,8 @@ public record ToolCallAuthorizer(DecisionContext context) {
       Optional<TaintContext> taintContext,
       Set<String> granted) {
     RunStartInfo startInfo = context.state().begun().orElseThrow();
-    TenantRules rules =
-        findTool(agent, tool)
-            .filter(ClientTool::runsInClient)
-            .map(context.rules()::withTool)
-            .orElse(context.rules());
     return new PolicyRequest(
-        rules,
+        SenderTools.rulesFor(context.rules(), startInfo, agent, tool),
         agent.isEmpty()
             ? new PolicyRequest.Requester.Workflow()
             : new PolicyRequest.Requester.Agent(agent),
