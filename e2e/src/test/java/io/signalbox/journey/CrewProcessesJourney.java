@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>Longer than 300 lines because each process brings its definition.
  */
-class CrewProcessesJourney implements CrewScenarios {
+class CrewProcessesJourney implements CrewScenarios, CrewChatScenarios {
   @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
   private final Client client = GATEWAY.client();
   private final Crews crews = new Crews(client);
