@@ -247,7 +247,7 @@ public final class AgentsModule {
                         settings.tools(),
                         servers,
                         builtinOrConnector(
-                            new SharedServiceExecutor(sharedServices),
+                            new SharedServiceExecutor(sharedServices, ClusterSharding.get(system)),
                             new ConnectorExecutor(system, blobs)),
                         modelExecutor::executeForRun,
                         runs,

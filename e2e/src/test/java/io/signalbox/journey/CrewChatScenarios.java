@@ -82,16 +82,29 @@ interface CrewChatScenarios {
 
   @Test
   default void aCrewAnswersTheSecondMessageOfAChatWithTheFirst() throws Exception {
-    crews().agent("desk", "script: [{tool: message.handoff, arguments: {to: a, message: '{{heard}}'}}]");
+    crews()
+        .agent(
+            "desk", "script: [{tool: message.handoff, arguments: {to: a, message: '{{heard}}'}}]");
     crews().put("crews/desk", "{process: swarm, members: [desk, a]}");
-    crews().put("crews/line", "{members: [a, b], tasks: [{name: one, member: a, description: One}, {name: two, member: b, description: Two}]}");
+    crews()
+        .put(
+            "crews/line",
+            "{members: [a, b], tasks: [{name: one, member: a, description: One}, {name: two, member: b, description: Two}]}");
     for (String crew : List.of("desk", "line")) {
       String first = reply(crew, "My kettle leaks");
       assertThat(first).endsWith("a1<My kettle leaks");
-      assertThat(reply(crew, "It is blue")).containsSubsequence("It is blue", "User:", "My kettle leaks", "Crew:", first);
+      assertThat(reply(crew, "It is blue"))
+          .containsSubsequence("It is blue", "User:", "My kettle leaks", "Crew:", first);
       is(event(client(), crew, "words", 1).path("text"), first);
     }
-    assertThat(client().get("/v1/crews/desk/sessions/s").expect(200).json().at("/usage/costMicros").asLong()).isZero();
+    assertThat(
+            client()
+                .get("/v1/crews/desk/sessions/s")
+                .expect(200)
+                .json()
+                .at("/usage/costMicros")
+                .asLong())
+        .isZero();
     client().get("/v1/agents/desk/sessions/s").problem(404);
   }
 
@@ -99,7 +112,10 @@ interface CrewChatScenarios {
   default void aChatNeedsTheRightToStartTheCrewAndNoOtherWayLeadsToItsAgent() throws Exception {
     crews().put("crews/open", "{process: swarm, members: [a]}");
     crews().put("roles/starter", "bindings: [{permissions: ['run:start'], namespace: crews}]");
-    crews().put("roles/stranger", "bindings: [{permissions: ['run:start'], namespace: signalbox}, {permissions: ['agent:*']}]");
+    crews()
+        .put(
+            "roles/stranger",
+            "bindings: [{permissions: ['run:start'], namespace: signalbox}, {permissions: ['agent:*']}]");
     Client starter = client().keyFor("user:starter", "starter");
     Client stranger = client().keyFor("user:stranger", "stranger");
     is(say(starter, "open", "Mine").expect(200).json().at("/reply/message"), "a1<Mine");
@@ -108,8 +124,11 @@ interface CrewChatScenarios {
     stranger.get(session("open") + "?owner=user:starter").problem(404);
     new Crews(stranger).send("sneaks", "'crew:open'", "s", "Hello");
     is(client().ended("sneaks").at("/error/status"), "403");
-    client().deploy("poses", "do: [{it: {call: agent, with: {agent: '${ .agent }', message: Hello}}}]");
-    is(client().ended(client().start("poses", "input: {agent: 'crew:open'}")).at("/error/status"), "404");
+    client()
+        .deploy("poses", "do: [{it: {call: agent, with: {agent: '${ .agent }', message: Hello}}}]");
+    is(
+        client().ended(client().start("poses", "input: {agent: 'crew:open'}")).at("/error/status"),
+        "404");
     say(client(), "absent", "Hello").problem(404);
   }
 
@@ -120,8 +139,10 @@ interface CrewChatScenarios {
     crews().put("crews/broken", "{process: swarm, members: [broken]}");
     crews().put("crews/lazy", "{process: hierarchical, manager: lazy, members: [a], maxTurns: 1}");
     JsonNode failed = say(client(), "broken", "Hello").problem(422);
-    assertThat(failed.toString()).contains("crew_failed", "The crew broken did not finish", "Out of order");
-    assertThat(say(client(), "lazy", "Hello").problem(422).toString()).contains("crew_failed", "without a result");
+    assertThat(failed.toString())
+        .contains("crew_failed", "The crew broken did not finish", "Out of order");
+    assertThat(say(client(), "lazy", "Hello").problem(422).toString())
+        .contains("crew_failed", "without a result");
   }
 
   @Test
@@ -145,20 +166,28 @@ interface CrewChatScenarios {
     try (RecordingService shop = RecordingService.open()) {
       refunding("approved", shop, "approvers: ['user:olga'],");
       Client olga = client().keyFor("user:olga", "approver");
-      crews().put("crews/outer", "{members: [{crew: approved}], tasks: [{name: t, member: approved, description: T}]}");
+      crews()
+          .put(
+              "crews/outer",
+              "{members: [{crew: approved}], tasks: [{name: t, member: approved, description: T}]}");
       send(client(), "outer", "content: Refund");
       JsonNode first = event(client(), "outer", "waiting", 1);
       is(first.path("tool"), "approved");
       send(client(), "outer", "content: Refund again");
       JsonNode second = event(client(), "outer", "waiting", 2);
 
-      client().post(session("outer") + "/waits/" + first.path("waitId").asText() + "/withdraw", "{}").expect(200);
+      client()
+          .post(session("outer") + "/waits/" + first.path("waitId").asText() + "/withdraw", "{}")
+          .expect(200);
       approval(first, "cancelled");
       assertThat(event(client(), "outer", "reply", 1).toString()).contains("withdrawn");
       assertThat(shop.received("/refund")).isEmpty();
 
       approval(second, "open");
-      olga.post("/v1/approvals/" + second.path("approvalId").asText() + "/decisions", "decision: approve").expect(200);
+      olga.post(
+              "/v1/approvals/" + second.path("approvalId").asText() + "/decisions",
+              "decision: approve")
+          .expect(200);
       assertThat(event(client(), "outer", "reply", 2).toString()).contains("paid");
       assertThat(shop.received("/refund")).hasSize(1);
       is(client().get(session("outer")).json().path("waiting"), "[]");
@@ -166,16 +195,53 @@ interface CrewChatScenarios {
   }
 
   @Test
+  default void aMemberWithdrawsTheCallOfAnEarlierMessage() throws Exception {
+    try (RecordingService shop = RecordingService.open()) {
+      refunding("regretted", shop, "approvers: ['user:olga'],");
+      send(client(), "regretted", "content: Refund");
+      JsonNode wait = event(client(), "regretted", "waiting", 1);
+      String waitId = wait.path("waitId").asText();
+      crews()
+          .agent(
+              "stopper",
+              "script: [{tool: turn.withdraw, arguments: {waitId: %s}}, {reply: '{{result}} {{heard}}'}]"
+                  .formatted(waitId));
+      crews().put("crews/regretted", "{process: swarm, members: [stopper]}");
+      crews().put("crews/foreign", "{process: swarm, members: [stopper]}");
+      assertThat(reply("foreign", "Stop")).contains("no wait with this id");
+      assertThat(crews().result(crews().start("foreign", "Stop")).toString())
+          .contains("only an agent in a chat");
+      approval(wait, "open");
+      assertThat(reply("regretted", "Stop"))
+          .contains("\"withdrawn\":true", waitId + ") still waits");
+      approval(wait, "cancelled");
+      assertThat(shop.received("/refund")).isEmpty();
+    }
+  }
+
+  @Test
   default void aQuestionToAPersonIsAWaitOfEveryAgentThatCallsTheCrew() throws Exception {
-    crews().put("crews/asks", "{members: [{person: 'role:admin'}], tasks: [{name: t, member: admin, description: T}]}");
-    crews().agent("caller", "tools: [crew.asks]\nscript: [{tool: crew.asks, arguments: {topic: Help}}, {reply: '{{result}}'}]");
+    crews()
+        .put(
+            "crews/asks",
+            "{members: [{person: 'role:admin'}], tasks: [{name: t, member: admin, description: T}]}");
+    crews()
+        .agent(
+            "caller",
+            "tools: [crew.asks]\nscript: [{tool: crew.asks, arguments: {topic: Help}}, {reply: '{{result}}'}]");
     String path = "/v1/agents/caller/sessions/s";
     client().post(path + "/messages?async=true", "content: Ask").expect(202);
     JsonNode wait =
-        Eventually.get("the session waits", () -> client().get(path).json().at("/waiting/0"), JsonNode::isObject);
+        Eventually.get(
+            "the session waits",
+            () -> client().get(path).json().at("/waiting/0"),
+            JsonNode::isObject);
     client().post(path + "/waits/" + wait.path("waitId").asText() + "/withdraw", "{}").expect(200);
     approval(wait, "cancelled");
-    Eventually.get("the turn has ended", () -> client().get(path).json().path("status").asText(), "idle"::equals);
+    Eventually.get(
+        "the turn has ended",
+        () -> client().get(path).json().path("status").asText(),
+        "idle"::equals);
   }
 
   @Test
@@ -191,16 +257,25 @@ interface CrewChatScenarios {
       browser("confirmed", "bob").post(answer, "confirmed: true").problem(404);
       assertThat(ada.post(answer, "confirmed: true").status()).isBetween(200, 204);
       assertThat(event(ada, "confirmed", "waiting", 2).has("approvalId")).isFalse();
-      JsonNode held = client().get(session("confirmed") + "?onBehalfOf=ada").json().at("/waiting/0");
+      JsonNode held =
+          client().get(session("confirmed") + "?onBehalfOf=ada").json().at("/waiting/0");
       approval(held, "open");
-      otto.post("/v1/approvals/" + held.path("approvalId").asText() + "/decisions", "{decision: reject, reason: Fraud}").expect(200);
-      assertThat(event(ada, "confirmed", "words", 1).toString()).contains("not approved").doesNotContain("otto", "Fraud");
+      otto.post(
+              "/v1/approvals/" + held.path("approvalId").asText() + "/decisions",
+              "{decision: reject, reason: Fraud}")
+          .expect(200);
+      assertThat(event(ada, "confirmed", "words", 1).toString())
+          .contains("not approved")
+          .doesNotContain("otto", "Fraud");
       assertThat(shop.received("/refund")).isEmpty();
     }
     crews().agent("pager", "script: [{tool: read_page}, {reply: 'Saw {{result}}'}]");
     crews().put("crews/pager", "{process: swarm, members: [pager]}");
     Client ada = browser("pager", "ada");
-    send(ada, "pager", "{content: Look, clientTools: [{name: read_page, description: Reads, parameters: {type: object}}]}");
+    send(
+        ada,
+        "pager",
+        "{content: Look, clientTools: [{name: read_page, description: Reads, parameters: {type: object}}]}");
     String waitId = event(ada, "pager", "waiting", 1).path("waitId").asText();
     ada.post(session("pager") + "/waits/" + waitId + "/answer", "result: a kettle");
     is(event(ada, "pager", "words", 1).path("text"), "Saw a kettle");
@@ -217,8 +292,10 @@ interface CrewChatScenarios {
       try (var stream =
           HttpClient.newHttpClient()
               .send(
-                  HttpRequest.newBuilder(client().gateway().resolve(session("stalling") + "/events"))
-                      .headers("Authorization", "Bearer " + ada.key(), "Accept", "text/event-stream")
+                  HttpRequest.newBuilder(
+                          client().gateway().resolve(session("stalling") + "/events"))
+                      .headers(
+                          "Authorization", "Bearer " + ada.key(), "Accept", "text/event-stream")
                       .build(),
                   HttpResponse.BodyHandlers.ofLines())
               .body()) {

@@ -19,12 +19,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
 /**
- * Executes the conversation and memory tools. Each call takes effect once per idempotency key. The
- * run has already added scopes and trust to the arguments.
+ * Executes the conversation, memory and withdrawal tools. Each call takes effect once per
+ * idempotency key. The run has already added scopes and trust to the arguments.
  */
-public record SharedServiceExecutor(SharedAgentServices services) implements ToolExecutor {
+public record SharedServiceExecutor(SharedAgentServices services, ClusterSharding sharding)
+    implements ToolExecutor {
   @Override
   public Outcome send(Perform call) throws CallException {
     try {
@@ -65,6 +67,7 @@ public record SharedServiceExecutor(SharedAgentServices services) implements Too
                                   arguments.path("recency").asDouble(),
                                   arguments.path(InternalTools.IN_REPLAY).asBoolean(),
                                   arguments.path(InternalTools.ANSWERS_FIRST).asBoolean()))));
+      case InternalTools.WITHDRAW -> new WithdrawalTool(sharding).withdraw(arguments);
       case InternalTools.ADD -> addMemory(scopes.getFirst(), call, arguments);
       default ->
           throw RefusalException.invalid(

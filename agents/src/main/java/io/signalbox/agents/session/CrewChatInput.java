@@ -4,8 +4,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.CrewAgent;
+import io.signalbox.protocol.agent.SessionWait;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Builds the input of the run with which a crew answers one message of a chat. Every run starts a
@@ -18,6 +21,8 @@ final class CrewChatInput {
   private static final String HEADING =
       "The user's message above continues a chat with this crew. Answer only that message. The earlier turns were:";
   private static final String OMITTED = "Older turns are left out.";
+  private static final String WAITING =
+      " The user gets the result later. Do not request the same again.";
   private static final String USER = "User:";
   private static final String CREW = "Crew:";
 
@@ -29,8 +34,15 @@ final class CrewChatInput {
     List<String> trusted = new ArrayList<>(List.of(received.vouched().orElse(message)));
     List<String> earlier = new ArrayList<>();
     int length = 0;
+    Set<String> keys = new HashSet<>();
     for (RememberedTurn turn : state.memory().reversed()) {
-      String asked = SessionText.truncate(turn.fullMessage(), MAX_TEXT_LENGTH);
+      // A turn that was overtaken while it waited is remembered again when it ends.
+      if (turn.work().filter(it -> !keys.add(it.key())).isPresent()) {
+        continue;
+      }
+      String asked =
+          SessionText.truncate(
+              turn.fullMessage().replace(WaitingTurnText.CONTINUATION, ""), MAX_TEXT_LENGTH);
       String reply = SessionText.truncate(turn.reply(), MAX_TEXT_LENGTH);
       String text =
           String.join("\n", USER, asked, CREW, UntrustedText.enclose(state.id().text(), reply));
@@ -46,9 +58,19 @@ final class CrewChatInput {
       earlier.addFirst(HEADING);
       trusted.addAll(List.of(HEADING, OMITTED, USER, CREW));
     }
+    List<SessionWait> waits =
+        state.waits().stream()
+            .filter(it -> !it.sent() && !it.key().equals(exchange.key()))
+            .toList();
+    if (!waits.isEmpty()) {
+      earlier.add(WaitingTurnText.describe(waits) + WAITING);
+      trusted.add(earlier.getLast());
+    }
     earlier.addFirst(message.isBlank() ? "[a message without text]" : message);
     ObjectNode input = Json.object().put("topic", String.join("\n\n", earlier));
     input.set(CrewAgent.TRUSTED_TEXTS, Json.tree(trusted));
+    waits.forEach(it -> input.withArrayProperty(CrewAgent.WAIT_IDS).add(it.waitId()));
+    exchange.messageContext().chat().ifPresent(it -> it.withoutMessageId().addTo(input));
     TurnInput given = TurnRecord.of(exchange).input();
     if (given.hasData()) {
       input.set(

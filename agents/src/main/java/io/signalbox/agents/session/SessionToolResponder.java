@@ -33,6 +33,13 @@ record SessionToolResponder(SessionState state, AgentExchange exchange) {
         && state.history().pinned().size() >= CompactedHistory.MAX_PINNED) {
       return refuse(CompactedHistory.MAX_PINNED + " facts are pinned already, which is the limit.");
     }
+    if (call.tool().startsWith(InternalTools.CREW)
+        && exchange.offeredTool(call.tool()).filter(InternalTools::isInternal).isPresent()
+        && new TurnScheduler(state).interruptedBy(exchange).isPresent()) {
+      // The run cancels the crew when the turn ends.
+      return Optional.of(
+          new Outcome.Unknown("The crew was stopped, and its actions so far were not undone."));
+    }
     if (WaitWithdrawals.isCall(exchange, call)) {
       return new WaitWithdrawals(state).result(call);
     }

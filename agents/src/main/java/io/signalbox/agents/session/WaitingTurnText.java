@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * turn. Each prompt therefore begins with the one before it. All methods are pure.
  */
 final class WaitingTurnText {
-  private static final String CONTINUATION =
+  static final String CONTINUATION =
       """
       [This is not a new message. A call that waited has ended, so your turn for the earlier \
       message below goes on. Its last calls are shown again with their results, and were not made \
@@ -35,6 +35,7 @@ final class WaitingTurnText {
     String tools =
         turn.waits().open().stream()
             .map(SessionWait::tool)
+            .filter(it -> !it.isEmpty())
             .distinct()
             .collect(Collectors.joining(", "));
     return new RememberedTurn(
@@ -84,13 +85,16 @@ final class WaitingTurnText {
     return waits.isEmpty() ? "" : "\n\n[From earlier messages: " + describe(waits) + "]";
   }
 
-  private static String describe(List<SessionWait> waits) {
+  static String describe(List<SessionWait> waits) {
     return waits.stream()
         .filter(it -> !it.sent())
         .map(
             it ->
-                "The call of %s (waitId %s) still waits for %s and has not been done."
-                    .formatted(it.tool(), it.waitId(), awaited(it.kind())))
+                "The %s (waitId %s) still waits for %s and has not been done."
+                    .formatted(
+                        it.tool().isEmpty() ? "request" : "call of " + it.tool(),
+                        it.waitId(),
+                        awaited(it.kind())))
         .collect(Collectors.joining(" "));
   }
 

@@ -27,8 +27,12 @@ public record ParentRun(
     Optional<List<String>> namespaces,
     Optional<String> root,
     Optional<SessionCall> sessionCall) {
-  /** A tool call of the session's message with this key. */
-  public record SessionCall(SessionId session, String key, String callId) {}
+  /**
+   * A tool call of the session's message with this key.
+   *
+   * @param answerable whether the message's sender can confirm a call
+   */
+  public record SessionCall(SessionId session, String key, String callId, boolean answerable) {}
 
   /** Creates the parent of a run for which no session waits. */
   public ParentRun(

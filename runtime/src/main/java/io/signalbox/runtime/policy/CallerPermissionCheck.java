@@ -31,6 +31,11 @@ final class CallerPermissionCheck implements PolicyCheck {
       // The caller runs the tool itself.
       return PolicyCheckResult.NONE;
     }
+    if (request.tool().equals(InternalTools.WITHDRAW)
+        && request.definition().filter(InternalTools::isInternal).isPresent()) {
+      // The run limits this call to the waits of the caller's own chat.
+      return PolicyCheckResult.NONE;
+    }
     if (isLentByAgent(request, direct)) {
       return PolicyCheckResult.NONE;
     }

@@ -76,6 +76,7 @@ final class ToolVisibilityCheck implements PolicyCheck {
         ? agent.tools().contains(request.tool())
             && request.rules().reach().offers(agent, request.tool())
         : InternalTools.sendsMessage(builtIn.get())
-            || Set.of(InternalTools.SEARCH, InternalTools.ADD).contains(request.tool());
+            || Set.of(InternalTools.SEARCH, InternalTools.ADD, InternalTools.WITHDRAW)
+                .contains(request.tool());
   }
 }

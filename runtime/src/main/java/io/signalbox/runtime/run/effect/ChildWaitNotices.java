@@ -5,6 +5,7 @@ import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.runtime.run.interpreter.agent.SenderTools;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunStartInfo;
@@ -39,11 +40,14 @@ public final class ChildWaitNotices {
                 findOwnCaller(run, state, state.get(call.parent()))
                     .orElse(
                         new ParentRun.SessionCall(
-                            asked.session(), run.id() + "-" + call.parent(), asked.callId())));
+                            asked.session(),
+                            run.id() + "-" + call.parent(),
+                            asked.callId(),
+                            SenderTools.canAskSender(state.startInfo()))));
   }
 
   private static Optional<ParentRun.SessionCall> caller(RunState state) {
-    return state.begun().flatMap(RunStartInfo::parent).flatMap(ParentRun::sessionCall);
+    return state.begun().flatMap(RunStartInfo::sessionCall);
   }
 
   /** Returns a notice if the run's waits have changed. Cancelling the run withdraws them. */

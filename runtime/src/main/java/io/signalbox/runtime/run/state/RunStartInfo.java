@@ -10,6 +10,7 @@ import io.signalbox.protocol.agent.ChatContext;
 import io.signalbox.protocol.encryption.ContentRestorer;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.ReplayMode;
+import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunView.ForkedFrom;
 import io.signalbox.protocol.trace.SpanId;
 import java.time.Instant;
@@ -173,6 +174,16 @@ public record RunStartInfo(
   @JsonIgnore
   public boolean isReadInBrowser() {
     return starter().browser() || ChatContext.ofInput(input).browser();
+  }
+
+  /** Returns whether this is the run of a crew that answers a message of its chat. */
+  public boolean isCrewChat() {
+    return labels.containsKey(ReservedLabels.CREW_CHAT);
+  }
+
+  /** Returns the call of the outermost session that waits for this run. */
+  public Optional<ParentRun.SessionCall> sessionCall() {
+    return parent.flatMap(ParentRun::sessionCall);
   }
 
   /** Returns the run's owner. */

@@ -11,6 +11,7 @@ import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ChatContext;
+import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SessionCommand;
@@ -258,6 +259,14 @@ public final class AgentMessageBuilder {
             MemoryScopeResolver.readableScopes(agent.abilities()))
         .ifPresent(tools::add);
     offer(rules, InternalTools.ADD, "scope", agent.abilities().memory()).ifPresent(tools::add);
+    if (startInfo.isCrewChat()) {
+      offer(
+              rules,
+              InternalTools.WITHDRAW,
+              "waitId",
+              texts(startInfo.input(), CrewAgent.WAIT_IDS).toList())
+          .ifPresent(tools::add);
+    }
     if (execution.asked().isEmpty()) {
       List<ToolDefinition> ofClient = SenderTools.offered(rules, startInfo, agent.name());
       tools.removeIf(it -> ofClient.stream().anyMatch(own -> own.name().equals(it.name())));

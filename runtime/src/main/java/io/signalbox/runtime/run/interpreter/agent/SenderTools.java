@@ -11,7 +11,6 @@ import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.support.json.JsonFieldReader;
-import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.state.RunStartInfo;
@@ -36,12 +35,7 @@ public final class SenderTools {
    */
   public static boolean canAskSender(RunStartInfo startInfo) {
     return isDirectMessage(startInfo)
-        || (startInfo.workflow().namespace().equals(InternalTools.CREWS)
-            && startInfo
-                .ancestorNamespaces()
-                .filter(it -> !it.isEmpty() && it.getLast().equals(MessageOrigin.SYSTEM_NAMESPACE))
-                .isPresent()
-            && startInfo.parent().flatMap(ParentRun::sessionCall).isPresent());
+        || startInfo.sessionCall().filter(ParentRun.SessionCall::answerable).isPresent();
   }
 
   /** Neither MCP nor A2A has a way to answer a wait. */
@@ -55,8 +49,9 @@ public final class SenderTools {
   }
 
   /**
-   * Returns the client tools of the agent to which a direct message is addressed. A gateway tool
-   * precedes a declared tool of the same name, and a declared tool precedes the message's.
+   * Returns the client tools of the agent to which a direct message is addressed, or of a member of
+   * the crew to which it is. A gateway tool precedes a declared tool of the same name, and a
+   * declared tool precedes the message's.
    */
   public static List<ToolDefinition> offered(
       TenantRules rules, RunStartInfo startInfo, String agent) {
@@ -110,9 +105,10 @@ public final class SenderTools {
   }
 
   private static Stream<ClientTool> all(TenantRules rules, RunStartInfo startInfo, String agent) {
-    if (!isDirectMessage(startInfo)
-        || CrewAgent.isCrew(agent)
-        || !startInfo.input().path("agent").asText().equals(agent)) {
+    boolean isAddressed =
+        isDirectMessage(startInfo) && startInfo.input().path("agent").asText().equals(agent);
+    if (CrewAgent.isCrew(agent)
+        || !(isAddressed || (startInfo.isCrewChat() && canAskSender(startInfo)))) {
       return Stream.empty();
     }
     Map<String, ClientTool> byName = new LinkedHashMap<>();

@@ -15,7 +15,6 @@ import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.memory.MemoryNote;
 import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.ShownContent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.run.WorkflowError;
@@ -274,7 +273,7 @@ public final class TaintSources {
     context
         .state()
         .begun()
-        .filter(it -> it.labels().containsKey(ReservedLabels.CREW_CHAT))
+        .filter(RunStartInfo::isCrewChat)
         .ifPresent(it -> collectTexts(it.input().path(CrewAgent.TRUSTED_TEXTS), trustedTexts));
     return TrustedTextSplit.split(message, trustedTexts);
   }

@@ -13,6 +13,7 @@ import io.signalbox.runtime.run.interpreter.agent.TaintSources;
 import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.call.ChildRunHandler;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +44,9 @@ public record BuiltInToolCalls(
       return Optional.empty();
     }
     ObjectNode with = arguments instanceof ObjectNode it ? it.deepCopy() : Json.object();
+    if (tool.name().equals(InternalTools.WITHDRAW)) {
+      return prepareWithdrawal(execution, with);
+    }
     if (tool.name().equals(InternalTools.SAY)) {
       with.put(
           TaintSources.VOUCHED,
@@ -74,5 +78,22 @@ public record BuiltInToolCalls(
       }
     }
     return Optional.of(with);
+  }
+
+  /** An agent withdraws in its own session. Only the member of a crew needs its run for that. */
+  private Optional<JsonNode> prepareWithdrawal(TaskExecution execution, ObjectNode with) {
+    RunStartInfo startInfo = context.state().startInfo();
+    if (!startInfo.isCrewChat()
+        || startInfo.sessionCall().isEmpty()
+        || execution.asked().isEmpty()) {
+      refuser.refuse(
+          execution,
+          new PolicyDecision.Refused(
+              "agent-tools", "only an agent in a chat can withdraw a call", List.of()));
+      return Optional.empty();
+    }
+    return Optional.of(
+        with.put("session", startInfo.sessionCall().get().session().text())
+            .put("by", "agent:" + execution.asked().get().session().agent()));
   }
 }
