@@ -209,8 +209,14 @@ interface CrewChatScenarios {
       crews().put("crews/regretted", "{process: swarm, members: [stopper]}");
       crews().put("crews/foreign", "{process: swarm, members: [stopper]}");
       assertThat(reply("foreign", "Stop")).contains("no wait with this id");
-      assertThat(crews().result(crews().start("foreign", "Stop")).toString())
-          .contains("only an agent in a chat");
+      assertThat(
+              client()
+                  .post(
+                      "/v1/tools/turn.withdraw/call",
+                      "arguments: {waitId: %s, session: 'default|crew:regretted|s'}"
+                          .formatted(waitId))
+                  .status())
+          .isIn(403, 404);
       approval(wait, "open");
       assertThat(reply("regretted", "Stop"))
           .contains("\"withdrawn\":true", waitId + ") still waits");
