@@ -148,6 +148,11 @@ final class AgUiEncoder implements WebChatProtocol.Encoder {
     return take();
   }
 
+  @Override
+  public JsonNode progress(JsonNode data) {
+    return Json.object().put("type", "CUSTOM").put("name", "progress").set("value", data);
+  }
+
   private List<JsonNode> take() {
     List<JsonNode> taken = List.copyOf(frames);
     frames.clear();

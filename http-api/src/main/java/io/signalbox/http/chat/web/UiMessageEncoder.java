@@ -92,6 +92,11 @@ final class UiMessageEncoder implements WebChatProtocol.Encoder {
     return end(error(failure.message()));
   }
 
+  @Override
+  public JsonNode progress(JsonNode data) {
+    return typed("data-progress").put("transient", true).set("data", data);
+  }
+
   private static JsonNode error(String text) {
     return typed("error").put("errorText", text);
   }

@@ -18,6 +18,7 @@ import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.SessionWait.Kind;
 import io.signalbox.protocol.agent.WaitAnswer;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -112,7 +113,13 @@ final class WebChatExchange {
         page.events().stream()
             .anyMatch(it -> it instanceof FeedEvent.Erased || it instanceof FeedEvent.Continued);
     StringBuilder text = new StringBuilder();
-    for (JsonNode frame : isReplaced ? encoder.fail(REPLACED) : encoder.next()) {
+    List<JsonNode> frames = new ArrayList<>(isReplaced ? encoder.fail(REPLACED) : encoder.next());
+    for (FeedEvent event : page.events()) {
+      if (event instanceof FeedEvent.Progress it && !encoder.hasEnded()) {
+        frames.add(encoder.progress(Json.object().set("speakers", Json.tree(it.speakers()))));
+      }
+    }
+    for (JsonNode frame : frames) {
       text.append("data: ").append(frame.isTextual() ? frame.asText() : frame).append("\n\n");
     }
     return new FeedFollower.Frames(text.toString(), encoder.hasEnded());

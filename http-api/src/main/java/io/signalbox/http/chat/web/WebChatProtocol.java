@@ -26,6 +26,9 @@ interface WebChatProtocol {
     /** Returns the frames that bring the client up to date with the transcript. */
     List<JsonNode> next();
 
+    /** Returns the frame, which the client does not store, that names a crew's working members. */
+    JsonNode progress(JsonNode data);
+
     /** Returns the frames that end the response with an error. */
     List<JsonNode> fail(ChatTranscript.Failure failure);
 
