@@ -30,7 +30,13 @@ public record ChatTarget(boolean isCrew, String name) {
 
   /** A chat with a crew needs the permissions that the crew's runs need. */
   private static final Map<String, String> CREW_PERMISSIONS =
-      Map.of("agent:{name}:message", "run:start", "agent:read", "run:read");
+      Map.of(
+          "agent:{name}:message",
+          "run:start",
+          "agent:read",
+          "run:read",
+          "admin:agent:write",
+          "admin:workflow:write");
 
   /** Returns the endpoints below {@code /v1/agents/{name}}, and the same ones for crews. */
   public static List<HttpEndpoint> forAgentsAndCrews(List<HttpEndpoint> endpoints) {

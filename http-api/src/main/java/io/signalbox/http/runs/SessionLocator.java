@@ -169,11 +169,11 @@ public record SessionLocator(SessionJournalReader journals) {
 
   private static boolean readsOthers(ApiCall call) {
     Permissions rights = call.caller().rights();
-    if (ChatTarget.addressesCrew(call)) {
-      return rights.allowsIn(InternalTools.CREWS, "run:read");
-    }
+
     String permission = call.endpoint().permission(call.path());
-    return rights.allowsInAllNamespaces("agent:read")
+    return (ChatTarget.addressesCrew(call)
+            ? rights.allowsIn(InternalTools.CREWS, "run:read")
+            : rights.allowsInAllNamespaces("agent:read"))
         || (permission.startsWith("admin:") && rights.allowsInAllNamespaces(permission));
   }
 

@@ -5,6 +5,7 @@ import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.runs.ChatTarget;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunIds;
 import io.signalbox.http.runs.SessionLocator;
@@ -18,6 +19,7 @@ import io.signalbox.protocol.conversation.ConversationId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** The routes that delete an agent session or a conversation. */
 public record JournalDeletionRoutes(
@@ -26,13 +28,17 @@ public record JournalDeletionRoutes(
   private static final String DELETE_PERMISSION = "admin:agent:write";
 
   public List<HttpEndpoint> endpoints() {
-    return List.of(
+    HttpEndpoint session =
         HttpEndpoint.delete(
                 "/v1/agents/{name}/sessions/{session}", HttpEndpoint.blocking(this::deleteSession))
             .requiresPermission(DELETE_PERMISSION)
-            .ownWithoutPermission(),
+            .ownWithoutPermission();
+    HttpEndpoint conversation =
         HttpEndpoint.delete("/v1/runs/{id}/conversations/{conversation}", this::deleteConversation)
-            .admin());
+            .admin();
+    return Stream.concat(
+            ChatTarget.forAgentsAndCrews(List.of(session)).stream(), Stream.of(conversation))
+        .toList();
   }
 
   /** An end user's session needs no permission, nor does an own one while teams are separated. */
@@ -40,12 +46,13 @@ public record JournalDeletionRoutes(
     if (call.isLimitedToOwn()
         && !call.caller().membership().separated()
         && SessionLocator.findNamedOwner(call).flatMap(Owner::endUser).isEmpty()) {
-      throw ProblemException.notPermitted(DELETE_PERMISSION);
+      throw ProblemException.notPermitted(call.endpoint().permission(call.path()));
     }
+    ResourceNames.requireValid("agent", call.path("name"));
     SessionId session =
         sessions.require(
             call,
-            ResourceNames.requireValid("agent", call.path("name")),
+            ChatTarget.of(call).agent(),
             ResourceNames.requireValid("session", call.path("session")),
             AccessLevel.CONTROL);
     return Blocking.await(
