@@ -254,6 +254,10 @@ unrelated:
     /v1/agents/{name}/sessions/{session}/export: GET
     /v1/agents/{name}/sessions/{session}/fork: POST
     /v1/agents/{name}/sessions/{session}/rewind: POST
+    /v1/agents/{name}/sessions/{session}/waits/{waitId}/withdraw: POST
+    /v1/agents/{name}/sessions/{session}/interrupt: POST
+    /v1/crews/{name}/sessions/{session}/waits/{waitId}/withdraw: POST
+    /v1/crews/{name}/sessions/{session}/interrupt: POST
     /v1/agents/{name}/sessions/{session}/mailbox: GET
     /v1/memory/{scope}: DELETE
     /v1/memory/{scope}/{id}: DELETE

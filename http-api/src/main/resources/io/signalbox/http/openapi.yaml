@@ -2121,6 +2121,30 @@ paths:
       responses:
         "200": {description: The mailbox., content: {application/json: {schema: {$ref: "#/components/schemas/Mailbox"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/agents/{name}/sessions/{session}/waits/{waitId}/withdraw:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {name: waitId, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: withdrawWait
+      summary: Withdraw a waiting call
+      description: The call is never made, and its approval is closed. If the call was decided or sent first, the request fails with 409 and the code `wait_ended`. Sending the request again is harmless.
+      tags: [agents]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}, {$ref: "#/components/parameters/OnBehalfOf"}]
+      requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {onBehalfOf: {$ref: "#/components/schemas/EndUser"}}}}}}
+      responses:
+        "200": {description: The call is withdrawn., content: {application/json: {schema: {type: object, required: [waitId, withdrawn], properties: {waitId: {type: string}, withdrawn: {type: boolean}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/agents/{name}/sessions/{session}/interrupt:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    post:
+      operationId: interruptSession
+      summary: Stop the working turn
+      description: The turn ends with the code `interrupted`, and the text so far stays in the history. Turns that only wait are not affected.
+      tags: [agents]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}, {$ref: "#/components/parameters/OnBehalfOf"}]
+      requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {onBehalfOf: {$ref: "#/components/schemas/EndUser"}}}}}}
+      responses:
+        "200": {description: "The turn is being stopped, or none was working.", content: {application/json: {schema: {type: object, required: [session], properties: {session: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}/waits/{waitId}/answer:
     parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {name: waitId, in: path, required: true, schema: {type: string}}]
     post:
@@ -2683,6 +2707,30 @@ paths:
       parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
       responses:
         "200": {description: A page of crews., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Crew"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/crews/{name}/sessions/{session}/waits/{waitId}/withdraw:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {name: waitId, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: withdrawCrewWait
+      summary: Withdraw a waiting call in a chat with a crew
+      description: The call is never made, and its approval is closed. If the call was decided or sent first, the request fails with 409 and the code `wait_ended`. Sending the request again is harmless.
+      tags: [crews]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}, {$ref: "#/components/parameters/OnBehalfOf"}]
+      requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {onBehalfOf: {$ref: "#/components/schemas/EndUser"}}}}}}
+      responses:
+        "200": {description: The call is withdrawn., content: {application/json: {schema: {type: object, required: [waitId, withdrawn], properties: {waitId: {type: string}, withdrawn: {type: boolean}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/crews/{name}/sessions/{session}/interrupt:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    post:
+      operationId: interruptCrewSession
+      summary: Stop the working turn in a chat with a crew
+      description: The turn ends with the code `interrupted`, and the text so far stays in the history. Turns that only wait are not affected.
+      tags: [crews]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}, {$ref: "#/components/parameters/OnBehalfOf"}]
+      requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {onBehalfOf: {$ref: "#/components/schemas/EndUser"}}}}}}
+      responses:
+        "200": {description: "The turn is being stopped, or none was working.", content: {application/json: {schema: {type: object, required: [session], properties: {session: {type: string}}}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/crews/{name}/sessions/{session}/waits/{waitId}/answer:
     parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {name: waitId, in: path, required: true, schema: {type: string}}]
@@ -6493,6 +6541,22 @@ components:
         session: {type: string}
         status: {enum: [idle, busy]}
         heldBy: {type: string, description: "The budget (`budget:NAME`) or freeze (`freeze:ID`) that is blocking the agent's model calls."}
+        waiting:
+          type: array
+          description: The tool calls that are held. The status stays `busy` while there are any.
+          items:
+            type: object
+            required: [key, callId, waitId, tool, for]
+            properties:
+              key: {type: string, description: The key of the message.}
+              callId: {type: string, description: "The session's own call, which may be a message to the agent whose call is held."}
+              waitId: {type: string}
+              tool: {type: string, description: The tool of the held call.}
+              for: {enum: [approval, confirmation, client, other]}
+              approvalId: {type: string}
+              run: {type: string, description: The run that holds the call.}
+              arguments: {description: The arguments of a call that waits for `confirmation` or `client`.}
+              sent: {type: boolean, description: "Whether the call may already have taken effect, so that it cannot be withdrawn."}
         transcript:
           type: array
           items:

@@ -90,7 +90,7 @@ final class WaitingTurnText {
         .filter(it -> !it.sent())
         .map(
             it ->
-                "The %s (waitId %s) still waits for %s and has not been done."
+                "The %s {\"waitId\":\"%s\"} still waits for %s and has not been done."
                     .formatted(
                         it.tool().isEmpty() ? "request" : "call of " + it.tool(),
                         it.waitId(),

@@ -4,20 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
-import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.runs.SessionLocator;
 import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.http.runs.WaitAnswerService;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
-import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.WaitAnswer;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
-import java.util.function.Function;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * A caller's own session with an agent or a crew, as a chat protocol uses it. Its events and errors
@@ -87,7 +83,7 @@ public final class ChatSession {
 
   /** Withdraws a call that waits. It fails with 409 if it is too late. */
   public void withdraw(String waitId) {
-    command(id(), to -> new SessionCommand.Withdraw(waitId, call.caller().id(), to));
+    chats.sources.sessions().withdraw(id(), waitId, call.caller().id());
   }
 
   /** Gives a confirmation or the result of a client tool. Repeating an answer is harmless. */
@@ -98,17 +94,11 @@ public final class ChatSession {
 
   /** Stops the turn that is working, if there is one. */
   public void interrupt() {
-    command(id(), to -> new SessionCommand.Interrupt(call.caller().id(), to));
-  }
-
-  private void command(
-      SessionId id, Function<ActorRef<SessionCommand.Heeded>, SessionCommand> command) {
-    Blocking.await(chats.sources.sessions().ask(id, command))
-        .refused()
-        .ifPresent(
-            it -> {
-              throw ProblemMapper.toProblem(it);
-            });
+    if (!chats.sources.modules().runs().allNodesHoldChats()) {
+      throw ProblemException.notReady(
+          "A turn can be stopped only once every node is upgraded.", RETRY_AFTER);
+    }
+    chats.sources.sessions().interrupt(id(), call.caller().id());
   }
 
   private SessionId id() {

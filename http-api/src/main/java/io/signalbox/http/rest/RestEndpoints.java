@@ -16,7 +16,7 @@ import io.signalbox.http.rest.access.RevocationRoutes;
 import io.signalbox.http.rest.agent.AgentRoutes;
 import io.signalbox.http.rest.agent.AgentSessionRoutes;
 import io.signalbox.http.rest.agent.ToolRoutes;
-import io.signalbox.http.rest.agent.WaitAnswerRoutes;
+import io.signalbox.http.rest.agent.WaitRoutes;
 import io.signalbox.http.rest.apply.ResourceFileRoutes;
 import io.signalbox.http.rest.approval.ApprovalLinkRoutes;
 import io.signalbox.http.rest.approval.ApprovalRoutes;
@@ -194,7 +194,7 @@ public record RestEndpoints(
                 .endpoints(),
             new AgentSessionRoutes(modules, sessions, sharedServices.journals(), follower)
                 .endpoints(),
-            new WaitAnswerRoutes(chats).endpoints(),
+            new WaitRoutes(chats).endpoints(),
             new WebChatRoutes(chats, follower).endpoints(),
             new CrewRoutes(modules).endpoints(),
             new OwnerRoutes(modules).endpoints(),

@@ -75,6 +75,8 @@ public final class NamespaceScopeGuard {
           "POST /v1/agents/{name}/sessions/{session}/fork",
           "POST /v1/agents/{name}/sessions/{session}/rewind",
           "POST /v1/agents/{name}/sessions/{session}/waits/{waitId}/answer",
+          "POST /v1/agents/{name}/sessions/{session}/waits/{waitId}/withdraw",
+          "POST /v1/agents/{name}/sessions/{session}/interrupt",
           "POST /v1/agents/{name}/sessions/{session}/messages",
           "POST /v1/agents/{name}/tokens",
           "GET /v1/grants",

@@ -8,7 +8,6 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
-import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.rest.support.FeedFollower;
@@ -33,9 +32,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * The routes for following, exporting, forking and rewinding an agent session, and for managing its
@@ -184,8 +181,8 @@ public record AgentSessionRoutes(
       throw ProblemException.conflict("A fork must have a different name from its source session.");
     }
     Blocking.await(
-        sendCommand(to, replyTo -> new SessionCommand.Continue(from, call.caller().id(), replyTo))
-            .thenApply(_ -> to));
+        sessions.command(
+            to, replyTo -> new SessionCommand.Continue(from, call.caller().id(), replyTo)));
     return ApiResponse.ok(Map.of("session", name));
   }
 
@@ -218,20 +215,8 @@ public record AgentSessionRoutes(
     return requireAgent(call, action == Mailbox.Act.EDIT ? AccessLevel.FULL : AccessLevel.CONTROL)
         .thenCompose(
             id ->
-                sendCommand(id, to -> new SessionCommand.Steer(steered, to))
+                sessions
+                    .command(id, to -> new SessionCommand.Steer(steered, to))
                     .thenCompose(_ -> mailbox(id)));
-  }
-
-  private CompletionStage<Void> sendCommand(
-      SessionId id, Function<ActorRef<SessionCommand.Heeded>, SessionCommand> command) {
-    return sessions
-        .ask(id, command)
-        .thenAccept(
-            it ->
-                it.refused()
-                    .ifPresent(
-                        refusal -> {
-                          throw ProblemMapper.toProblem(refusal);
-                        }));
   }
 }
