@@ -28,7 +28,7 @@ public record WaitRoutes(ChatSessions chats) {
   }
 
   private static HttpEndpoint post(String path, Function<ApiCall, ApiResponse> handler) {
-    return HttpEndpoint.post(SESSION_PATH + path, HttpEndpoint.blocking(handler::apply))
+    return HttpEndpoint.post(SESSION_PATH + path, HttpEndpoint.blocking(handler))
         .requiresPermission("agent:{name}:message")
         .forBrowsers();
   }
