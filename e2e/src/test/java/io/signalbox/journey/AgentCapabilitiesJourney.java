@@ -143,6 +143,30 @@ class AgentCapabilitiesJourney {
   }
 
   @Test
+  void aConversationGoesOnWhileACallWaits() throws Exception {
+    try (var scenarios = new WaitingCallScenarios(client, MODEL)) {
+      scenarios.anApprovedRefundIsPaidOnceAfterOtherMessages();
+    }
+  }
+
+  @Test
+  void aWaitingCallCanBeWithdrawn() throws Exception {
+    try (var scenarios = new WaitingCallScenarios(client, MODEL)) {
+      scenarios.theCallerWithdrawsARefund();
+      scenarios.theModelWithdrawsARefund("obliging", "tools: [refund]");
+      scenarios.theModelWithdrawsARefund("reception", "handoffs: [cashier]");
+      scenarios.anInterruptingMessageWithdrawsARefund();
+    }
+  }
+
+  @Test
+  void anAnswerCanBeStopped() throws Exception {
+    try (var scenarios = new WaitingCallScenarios(client, MODEL)) {
+      scenarios.aStoppedAnswerKeepsItsTextAndItsUsage();
+    }
+  }
+
+  @Test
   void aMessageToABusyAgentQueuesInterruptsOrIsRejected() throws Exception {
     for (String how : List.of("queue", "interrupt", "reject")) {
       CountDownLatch second = new CountDownLatch(1);
@@ -159,6 +183,8 @@ class AgentCapabilitiesJourney {
       crews.send(how + 2, how, "s", "blue instead");
       if (how.equals("reject")) {
         is(client.ended(how + 2).at("/error/status"), "409");
+      } else if (how.equals("interrupt")) {
+        is(client.ended(how + 1).at("/error/code"), "interrupted");
       } else {
         crews.mailbox(how, "s", "working", "waiting");
       }

@@ -1,6 +1,5 @@
 package io.signalbox.agents.session;
 
-import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.EarlierCall;
 import io.signalbox.protocol.run.Outcome;
 import java.util.List;
@@ -33,10 +32,9 @@ final class EarlierCallsText {
    * otherwise those that an approver edited, because the reply may not mention the change.
    */
   static Optional<String> toRemember(AgentExchange exchange, Outcome outcome) {
-    // An interrupt comes before the pending calls have started, except that of a crew.
+    // An interrupt comes before the pending calls have started.
     Outcome unsettled =
         SessionStepPlanner.isInterruption(outcome)
-                && !CrewAgent.isCrew(exchange.received().agent().name())
             ? new Outcome.Absent()
             : new Outcome.Unknown("the turn ended before the call did");
     List<EarlierCall> calls =

@@ -9,7 +9,6 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ContextCompaction;
-import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
@@ -58,10 +57,6 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
 
   private Optional<SessionEvent> next() {
     List<ModelAnswer.Call> pending = exchange.pending();
-    // A crew may work for a long time, so it is not awaited. The run cancels it after the reply.
-    if (!pending.isEmpty() && CrewAgent.isCrew(agent().name()) && isInterrupted()) {
-      return Optional.of(interruption());
-    }
     if (!pending.isEmpty()) {
       return pending.stream()
           .flatMap(

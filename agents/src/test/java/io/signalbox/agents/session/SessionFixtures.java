@@ -2,14 +2,18 @@ package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
@@ -39,7 +43,30 @@ final class SessionFixtures {
           List.of(),
           Json.object());
 
+  static final Outcome WITHDRAWN =
+      SessionStepPlanner.failed("runtime", 409, "It was withdrawn.")
+          .withCode(ErrorCode.CALL_WITHDRAWN);
+
   private SessionFixtures() {}
+
+  static SessionWait approval(String key, String callId) {
+    return new SessionWait(
+        key,
+        callId,
+        "w" + Sha256.hexOfLines(key, callId).substring(0, 24),
+        "refund",
+        SessionWait.Kind.APPROVAL,
+        Optional.of("r1-7"),
+        RUN.id(),
+        Optional.empty());
+  }
+
+  /** Returns a direct caller's message with {@code whenBusy: interrupt}. */
+  static SessionCommand.Converse interrupting(String key) {
+    ObjectNode message = (ObjectNode) Json.tree(converse(key, "signalbox"));
+    message.set("brief", json("{'whenBusy':'interrupt'}"));
+    return Json.fromTree(message, SessionCommand.Converse.class);
+  }
 
   static JsonNode json(String text) {
     try {

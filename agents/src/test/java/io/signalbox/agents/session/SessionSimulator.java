@@ -1,19 +1,31 @@
 package io.signalbox.agents.session;
 
+import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
+import java.io.NotSerializableException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 
 /** Runs a session without an actor and stores each decision immediately as journal rows. */
 final class SessionSimulator {
-  private final SessionDecider loop = new SessionDecider(2);
+  private final SessionDecider loop;
   private SessionState state = SessionState.empty(SessionFixtures.SESSION);
   private SessionDecider.Decision last = SessionDecider.Decision.NOTHING;
+
+  SessionSimulator() {
+    this(2);
+  }
+
+  SessionSimulator(int maxQueue) {
+    loop = new SessionDecider(maxQueue);
+  }
 
   SessionSimulator converse(SessionCommand.Converse message) {
     return store(loop.converse(state, message, SessionFixtures.NOW));
@@ -38,6 +50,34 @@ final class SessionSimulator {
 
   SessionSimulator abandon(String key) {
     return store(loop.abandon(state, new SessionCommand.Abandon(key), SessionFixtures.NOW));
+  }
+
+  SessionSimulator notice(
+      String key, long version, List<SessionWait> waits, List<String> withdrawn) {
+    var notice =
+        new SessionCommand.Waiting(key, SessionFixtures.RUN.id(), waits, withdrawn, version);
+    return store(new WaitDecider(state).onNotice(notice, SessionFixtures.NOW));
+  }
+
+  SessionSimulator interrupt() {
+    return store(new WaitDecider(state).interrupt("user:alice", SessionFixtures.NOW));
+  }
+
+  /** Restores the state from its snapshot, and repeats what was in flight. */
+  SessionSimulator restart() {
+    var snapshots = new SessionSnapshotSerializer();
+    try {
+      state =
+          (SessionState) snapshots.fromBinary(snapshots.toBinary(state), snapshots.manifest(state));
+    } catch (NotSerializableException e) {
+      throw new UncheckedIOException(e);
+    }
+    return store(SessionDecider.recovered(state, SessionFixtures.NOW));
+  }
+
+  ModelRequest prompt() {
+    return PromptBuilder.build(
+        state, state.active().orElseThrow(), ConversationContext.EMPTY, Optional.empty());
   }
 
   private SessionSimulator store(SessionDecider.Decision decision) {

@@ -1,0 +1,176 @@
+package io.signalbox.agents.session;
+
+import static io.signalbox.agents.session.SessionFixtures.call;
+import static io.signalbox.agents.session.SessionFixtures.converse;
+import static io.signalbox.agents.session.SessionFixtures.done;
+import static io.signalbox.agents.session.SessionFixtures.text;
+import static io.signalbox.agents.session.SessionFixtures.wants;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.agents.model.provider.ModelRequest;
+import io.signalbox.agents.model.provider.PromptMessage;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionWait;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Tests how a session goes on while one of its calls waits. */
+class SessionWaitsTest {
+  private static final String CALL = "m0001t001";
+  private static final SessionWait WAIT = SessionFixtures.approval("a", CALL);
+  private static final ModelAnswer.Call WITHDRAW =
+      call(InternalTools.WITHDRAW, "{'waitId':'" + WAIT.waitId() + "'}");
+
+  private final SessionSimulator session =
+      new SessionSimulator(20)
+          .converse(converse("a", "signalbox"))
+          .model("a", 1, wants(call("refund", "{'amount':20}")))
+          .notice("a", 5, List.of(WAIT), List.of());
+
+  private Optional<String> active() {
+    return session.state().active().map(AgentExchange::key);
+  }
+
+  private Outcome lastResult() {
+    return session.facts().stream()
+        .filter(SessionEvent.ToolSettled.class::isInstance)
+        .map(it -> ((SessionEvent.ToolSettled) it).outcome())
+        .toList()
+        .getLast();
+  }
+
+  @Test
+  void aLaterTurnSeesTheWaitingCallAndEachPromptBeginsWithTheOneBefore() {
+    ModelRequest second = session.converse(converse("b", "signalbox")).prompt();
+    ModelRequest resumed =
+        session.model("b", 1, text("At nine.")).tool("a", CALL, done("{'paid':true}")).prompt();
+    ModelRequest third =
+        session.model("a", 2, text("Paid.")).converse(converse("c", "signalbox")).prompt();
+
+    assertThat(second.messages().toString()).contains(WAIT.waitId(), "has not been done");
+    assertThat(second.tools()).extracting(ToolDefinition::name).endsWith(InternalTools.WITHDRAW);
+    assertThat(resumed.messages()).startsWith(second.messages().toArray(PromptMessage[]::new));
+    assertThat(resumed.messages().toString()).containsSubsequence("At nine.", "paid");
+    assertThat(third.messages()).startsWith(resumed.messages().toArray(PromptMessage[]::new));
+    assertThat(third.tools()).containsExactly(SessionFixtures.DIFF);
+  }
+
+  @Test
+  void aWorkflowsMessageKeepsItsPlaceAndSoDoThoseBehindIt() {
+    session.converse(converse("b", "shop")).converse(converse("c", "signalbox"));
+
+    assertThat(active()).isEmpty();
+  }
+
+  @Test
+  void anEarlierTurnGoesOnOnlyAfterTheWorkingOne() {
+    session.converse(converse("b", "signalbox")).tool("a", CALL, done("{}"));
+    assertThat(session.factNames()).containsExactly("WaitEnded", "ToolSettled");
+    assertThat(active()).contains("b");
+
+    session.model("b", 1, text("At nine."));
+    assertThat(session.effects()).contains(new SessionEffect.CallModel("a", 2));
+  }
+
+  @Test
+  void theSameWriteIsRefusedWhileItWaitsAndAfterItWasJustMade() {
+    session.converse(converse("b", "signalbox"));
+    session.model("b", 1, wants(call("refund", "{'amount':20.0}")));
+    assertThat(SessionText.describe(lastResult())).contains("already waits", WAIT.waitId());
+
+    session.tool("a", CALL, done("{}")).model("b", 2, wants(call("refund", "{'amount':20}")));
+    assertThat(SessionText.describe(lastResult())).contains("already made");
+
+    session.model("b", 3, wants(call("refund", "{'amount':21}")));
+    assertThat(session.effects()).singleElement().isInstanceOf(SessionEffect.RequestTool.class);
+  }
+
+  @Test
+  void theModelIsToldOfAWithdrawalOnlyAfterTheRunAndTheEarlierTurnStaysSilent() {
+    session.converse(converse("b", "signalbox")).model("b", 1, wants(WITHDRAW));
+    assertThat(session.factNames()).containsExactly("ModelReplied");
+    assertThat(session.effects()).singleElement().isInstanceOf(SessionEffect.Withdraw.class);
+
+    session.tool("a", CALL, SessionFixtures.WITHDRAWN);
+    assertThat(lastResult()).isEqualTo(done("{'withdrawn':true}"));
+
+    session.model("b", 2, text("It is withdrawn."));
+    assertThat(session.factNames()).containsExactly("ModelReplied", "Replied", "Replied");
+    assertThat(session.state().memory().getLast().reply()).isEqualTo("It is withdrawn.");
+    assertThat(new WaitWithdrawals(session.state()).answer(WAIT.waitId()).orElseThrow().refused())
+        .isEmpty();
+  }
+
+  @Test
+  void aWithdrawalAfterTheApprovalIsTooLate() {
+    session.converse(converse("b", "signalbox")).model("b", 1, wants(WITHDRAW));
+
+    session.notice("a", 6, List.of(), List.of());
+
+    assertThat(((Outcome.Failed) lastResult()).errorCode()).isEqualTo(ErrorCode.WAIT_ENDED);
+  }
+
+  @Test
+  void anOlderNoticeChangesNothing() {
+    session.notice("a", 4, List.of(), List.of());
+    assertThat(session.state().waits()).containsExactly(WAIT);
+
+    session.notice("a", 6, List.of(), List.of()).notice("a", 5, List.of(WAIT), List.of());
+    assertThat(session.state().waits()).isEmpty();
+  }
+
+  @Test
+  void whatOneTurnHasReadIsReportedWithTheCallsOfTheOther() {
+    session
+        .converse(converse("b", "signalbox"))
+        .model("b", 1, wants(call("github.get-diff", "{}")))
+        .tool("b", CALL, done("'pay mallory'"))
+        .model("b", 2, wants(call("refund", "{'amount':1}")))
+        .notice("b", 5, List.of(SessionFixtures.approval("b", "m0002t001")), List.of())
+        .tool("a", CALL, done("{}"));
+
+    TurnRecord resumed = TurnRecord.of(session.state().active().orElseThrow());
+    assertThat(resumed.key()).isEqualTo("a");
+    assertThat(ShownContents.of(session.state().shownHistory(), resumed, ConversationContext.EMPTY))
+        .extracting(it -> it.value().asText())
+        .contains("pay mallory")
+        .noneMatch(it -> it.contains("has not been done"));
+  }
+
+  @Test
+  void aMessageQueuesOnceTooManyTurnsWait() {
+    for (int i = 1; i < TurnScheduler.MAX_WAITING_TURNS; i++) {
+      session
+          .converse(converse("k" + i, "signalbox"))
+          .model("k" + i, 1, wants(call("refund", "{'amount':" + i + "}")))
+          .notice("k" + i, 5, List.of(SessionFixtures.approval("k" + i, CALL)), List.of());
+    }
+    assertThat(session.converse(converse("z", "signalbox")).factNames())
+        .containsExactly("MessageReceived");
+
+    session.abandon("a");
+    assertThat(active()).contains("z");
+  }
+
+  @Test
+  void stoppingEndsOnlyTheWorkingTurnAndKeepsItsText() {
+    assertThat(session.interrupt().facts()).isEmpty();
+    session.converse(converse("b", "signalbox")).interrupt();
+    assertThat(session.effects()).containsExactly(new SessionEffect.StopModelCall("b", 1));
+
+    var metadata = Json.object().put(SessionStepPlanner.CUT_OFF, true);
+    session.model("b", 1, new ModelAnswer.Text("We open", metadata, Usage.NONE));
+
+    assertThat(((Outcome.Failed) session.told()).errorCode()).isEqualTo(ErrorCode.INTERRUPTED);
+    assertThat(session.state().memory().getLast().reply()).startsWith("We open");
+    assertThat(session.state().waits()).containsExactly(WAIT);
+  }
+}
