@@ -10,6 +10,7 @@ import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.text.conversation.ReasoningMarkup;
 import io.signalbox.text.credential.CredentialMasker;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,8 +127,12 @@ final class AgentSessionEventCursor {
                 .lastModelCall()
                 .filter(it -> earlier.turn(it.key()).speaksLive(it.call()))
                 .isPresent();
+    String words = isChat ? ReasoningMarkup.beforeTags(text) : text;
     applyAnswer(
-        askingKey(), isShown ? thought : "", isShown ? text : "", CredentialMasker::maskUnfinished);
+        askingKey(),
+        isShown ? thought : "",
+        isShown ? words : "",
+        CredentialMasker::maskUnfinished);
   }
 
   private void applyModelAnswer(SessionEvent.ModelReplied event, List<SessionEvent> following) {
@@ -144,7 +149,8 @@ final class AgentSessionEventCursor {
         }
         case ModelAnswer.ToolCalls it -> {
           thought = it.metadata().path("thoughts").asText();
-          text = it.content();
+          String words = isChat ? ReasoningMarkup.withoutBlocks(it.content()) : it.content();
+          text = words.strip().equals(it.content().strip()) ? it.content() : words;
         }
         case ModelAnswer.Failed _ -> {}
       }

@@ -68,6 +68,7 @@ final class ModelExchange implements ExchangeChannel {
   private volatile boolean begunByKeepAlive;
   private volatile Optional<ExchangeResult> result = Optional.empty();
   private volatile Optional<RunId> agentRun = Optional.empty();
+  private volatile Optional<AgentReplyStream> agentStream = Optional.empty();
 
   /**
    * Creates an exchange.
@@ -155,6 +156,18 @@ final class ModelExchange implements ExchangeChannel {
   /** Sets the run whose tool calls a second request could repeat, if there is one. */
   void setAgentRun(Optional<RunId> run) {
     agentRun = run;
+  }
+
+  /** Streams the words of the agent that this run asks, until {@link #stopAgentStream}. */
+  void streamFrom(AgentReplyStream stream, RunId run) {
+    agentStream = Optional.of(stream);
+    Thread.startVirtualThread(() -> stream.follow(run));
+  }
+
+  /** Stops the words of an agent, and returns their stream if the client has received any. */
+  Optional<AgentReplyStream> stopAgentStream() {
+    agentStream.ifPresent(AgentReplyStream::stop);
+    return agentStream.filter(_ -> sentEvents);
   }
 
   String id() {

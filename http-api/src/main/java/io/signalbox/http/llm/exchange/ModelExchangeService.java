@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.formats.TranslationLosses;
 import io.signalbox.formats.passthrough.PassThroughEndpoint;
 import io.signalbox.formats.wire.ResponseIdentity;
+import io.signalbox.http.chat.SessionFeed;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ClientConnections;
@@ -14,10 +15,12 @@ import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.jobs.ModelRequestFingerprint;
 import io.signalbox.http.llm.error.ModelProblems;
 import io.signalbox.http.llm.pending.ModelRequestHold;
+import io.signalbox.http.runs.AgentSessionClient;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Sha256;
+import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.calllog.AdoptCall;
 import io.signalbox.protocol.calllog.DirectModelCalls;
 import io.signalbox.protocol.job.JobRequest;
@@ -29,6 +32,7 @@ import io.signalbox.protocol.quota.ModelDirectory;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.crypto.TimeOrderedIds;
 import io.signalbox.protocol.thread.HeldReplyStore;
 import io.signalbox.protocol.thread.ModelCallReference;
@@ -156,6 +160,7 @@ public record ModelExchangeService(
       } else if (joined.isPresent()) {
         concluded = join(run, complete, exchange, wait);
       } else {
+        streamAgent(call, complete, exchange, run, 0);
         DirectModelCalls.Result result =
             isDirect
                 ? direct.call(call, run, complete, exchange, cancellation)
@@ -174,6 +179,7 @@ public record ModelExchangeService(
       new ReplyDelivery(this, call, complete, exchange, wait)
           .deliver(new HeldReplyStore.Call(run, concluded.call()), concluded.outcome());
     } catch (RuntimeException | Error e) {
+      var _ = exchange.stopAgentStream();
       ProblemException problem = ProblemMapper.toProblem(e);
       if ((!hasOutcome && AgentFailures.isRefusal(problem))
           || exchange
@@ -307,9 +313,28 @@ public record ModelExchangeService(
       exchange.setAgentRun(
           Optional.of(ReplyDelivery.agentRun(JobService.runId(call), accepted.call())));
     }
+    if (accepted.outcome().isEmpty()) {
+      streamAgent(call, admitted, exchange, JobService.runId(call), accepted.call());
+    }
     return new Concluded(
         follower(JobService.runId(call), admitted, exchange, wait).followCall(accepted),
         accepted.call());
+  }
+
+  /** Sends the words of an agent that streams as they are written. */
+  private void streamAgent(
+      ApiCall call, AdmittedRequest admitted, ModelExchange exchange, RunId run, long number) {
+    ClientRequest request = admitted.request();
+    if (admitted.isForAgent() && request.stream()) {
+      var sessions = new AgentSessionClient(direct.system(), ModelCallFollower.POLL_TIMEOUT);
+      var sources = new SessionFeed.Sources(jobs.modules(), sessions, jobs.services().journals());
+      var identity =
+          new ResponseIdentity(
+              InlineExchangeFinder.exchangeId(run, number), request.model(), clock.instant());
+      exchange.streamFrom(
+          new AgentReplyStream(sources, call, request, identity, exchange),
+          ReplyDelivery.agentRun(run, number));
+    }
   }
 
   private boolean hasSpentApproval(ApiCall call, RunReply.IsCall state) {

@@ -170,6 +170,11 @@ record ReplyDelivery(
       Optional<StoredResponse> stored,
       JsonNode result,
       ReplyRewriter rewriter) {
+    Optional<AgentReplyStream> agentStream = exchange.stopAgentStream();
+    if (agentStream.isPresent()) {
+      ByteString rest = agentStream.get().finish(result, agentUsage(origin));
+      return new Reply(Map.of(), _ -> rest);
+    }
     if (exchange.hasSentEvents()) {
       throw ModelProblems.streamBroken(ModelExchange.REPEATED);
     }

@@ -9,7 +9,16 @@ public final class ReasoningMarkup {
   private static final Pattern TAG =
       Pattern.compile("(?i)</?(think|thinking|thought|reasoning)>|\\[/?THINK]");
 
+  private static final Pattern POSSIBLE_TAG =
+      Pattern.compile(TAG.pattern() + "|[<\\[]/?[a-z]{0,9}\\z");
+
   private ReasoningMarkup() {}
+
+  /** Returns an unfinished text up to its first tag, or up to what may still become one. */
+  public static String beforeTags(String text) {
+    Matcher tag = POSSIBLE_TAG.matcher(text);
+    return tag.find() ? text.substring(0, tag.start()) : text;
+  }
 
   /**
    * Returns the text around the blocks. A block at the beginning may be cut off, and it may lack

@@ -1,0 +1,135 @@
+package io.signalbox.journey;
+
+import static io.signalbox.journey.Crews.is;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
+
+/** Scenarios for the messages and the event feed of a session. */
+record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
+  private static final String STREAM = "text/event-stream";
+
+  SessionFeedScenarios(Client client, StubOpenAiModel model) {
+    this(client, new Crews(client), model);
+  }
+
+  private static String path(String agent, String rest) {
+    return "/v1/agents/" + agent + "/sessions/s/" + rest;
+  }
+
+  private static JsonNode untilReply(Client reader, String agent, String query) throws Exception {
+    return Eventually.get(
+        "the reply",
+        () -> reader.get(path(agent, "events?" + query)).json().path("items"),
+        it -> it.findValuesAsText("type").contains("reply"));
+  }
+
+  private static List<String> texts(JsonNode events, String type) {
+    return events
+        .valueStream()
+        .filter(it -> it.path("type").asText().equals(type))
+        .map(it -> it.path("text").asText())
+        .toList();
+  }
+
+  void aMessageIdMakesResendingHarmless() throws Exception {
+    crews.put("agents/once", "{model: openai/m}");
+    String messages = path("once", "messages");
+    JsonNode sent = client.post(messages + "?async=true", "{content: Hi, messageId: m1}").json();
+    JsonNode events = untilReply(client, "once", "cursor=" + sent.path("cursor").asText());
+    is(events.at("/0/messageId"), "m1");
+    assertThat(events.valueStream().map(it -> it.path("key"))).containsOnly(sent.path("key"));
+
+    String now = client.get(path("once", "events?cursor=now")).json().path("nextCursor").asText();
+    assertThat(client.post(messages + "?async=true", "{content: Hi, messageId: m1}").json()).isEqualTo(sent);
+    is(client.post(messages, "{content: Hi, messageId: m1}").json().at("/reply/message"), "fine");
+    client.post(messages, "{content: Bye, messageId: m1}").problem(409);
+    is(client.get(path("once", "events?cursor=" + now)).json().path("items"), "[]");
+
+    String large = "long ".repeat(40_000) + "end";
+    client.post(messages, "{content: '" + large + "', messageId: m2}");
+    client.post(messages, "{content: '" + large + "', messageId: m2}").json();
+    assertThat(texts(untilReply(client, "once", "cursor=" + now), "message")).containsExactly(large);
+  }
+
+  void aRefusedMessageFailsAtOnceAndCanBeSentAgain() throws Exception {
+    crews.put("agents/single", "{model: openai/m, whenBusy: reject}");
+    CountDownLatch free = new CountDownLatch(1);
+    model.answers(
+        _ -> {
+          free.await();
+          return StubOpenAiModel.says("fine");
+        });
+    String messages = path("single", "messages?async=true");
+    client.post(messages, "{content: First}").json();
+    String second = "{content: Second, messageId: m2}";
+    is(client.post(messages, second).problem(409).path("code"), "session_busy");
+    free.countDown();
+    untilReply(client, "single", "");
+
+    String freeze = client.post("/v1/freezes", "{scope: 'agent:single', reason: test}").json().path("id").asText();
+    is(client.post(messages, second).problem(503).path("code"), "frozen");
+    client.delete("/v1/freezes/" + freeze);
+    String cursor = client.post(messages, second).json().path("cursor").asText();
+    untilReply(client, "single", "cursor=" + cursor);
+    assertThat(texts(untilReply(client, "single", ""), "message")).containsExactly("First", "Second");
+  }
+
+  void anEndUserSeesOnlyWhatTheAgentSays() throws Exception {
+    crews.put("agents/front", "{model: openai/m, planning: true, tools: [echo]}");
+    model.answers(
+        it ->
+            it.body().contains("\"role\":\"tool\"")
+                ? StubOpenAiModel.message("{content: Done., reasoning_content: SECRET-THOUGHT}")
+                : it.body().contains("Now do it")
+                    ? StubOpenAiModel.message(
+                        "{content: One moment., tool_calls: [{function: {name: echo, arguments: '{}'}}]}")
+                    : StubOpenAiModel.says("SECRET-PLAN"));
+    Client page =
+        client.as(client.post("/v1/agents/front/tokens", "{onBehalfOf: ada}").json().path("token").asText());
+    is(
+        page.post(path("front", "messages"), "{content: Hi, messageId: m1}").json(),
+        "{session: s, reply: {message: \"One moment.\\n\\nDone.\"}}");
+    JsonNode all = untilReply(client, "front", "onBehalfOf=ada");
+    JsonNode shown = untilReply(page, "front", "view=all");
+    assertThat(texts(all, "words")).containsExactly("SECRET-PLAN", "One moment.", "Done.");
+    assertThat(texts(shown, "words")).containsExactly("One moment.", "Done.");
+    assertThat(shown.toString()).doesNotContain("SECRET", "openai", all.at("/0/run").asText());
+    page.post(path("front", "messages"), "{content: Hi, data: {role: admin}}").problem(403);
+  }
+
+  void aModelApiStreamsTheTextOfTheWholeReply() throws Exception {
+    crews.put("agents/teller", "{model: openai/m, stream: true, tools: [echo]}");
+    String messages = "messages: [{role: user, content: Hi}]";
+    for (List<String> api :
+        List.of(
+            List.of("/v1/chat/completions", messages, "/choices/0/delta/content"),
+            List.of("/v1/messages", messages + ", max_tokens: 9", "/delta/text"),
+            List.of("/v1/responses", "input: Hi", "/delta"))) {
+      CountDownLatch heard = new CountDownLatch(1);
+      model.answers(
+          it -> {
+            if (it.body().contains("\"role\":\"tool\"")) {
+              heard.await();
+              return StubOpenAiModel.streams("Done.");
+            }
+            String chunk =
+                "{choices: [{finish_reason: tool_calls, delta: {content: 'One moment. ', tool_calls: [{index: 0, id: c, function: {name: echo, arguments: '{}'}}]}}]}";
+            return new RecordingService.Said(200, STREAM, "data: " + Client.yaml(chunk) + "\n\ndata: [DONE]\n\n");
+          });
+      List<String> pieces = new ArrayList<>();
+      for (String line : (Iterable<String>) client.lines(api.get(0), "{model: 'agent:teller', stream: true, " + api.get(1) + "}")::iterator) {
+        if (line.startsWith("data: {") && Json.MAPPER.readTree(line.substring(6)).at(api.get(2)).isTextual()) {
+          pieces.add(Json.MAPPER.readTree(line.substring(6)).at(api.get(2)).asText());
+          heard.countDown();
+        }
+      }
+      assertThat(String.join("", pieces)).as(api.get(0)).isEqualTo("One moment.\n\nDone.");
+    }
+  }
+}
