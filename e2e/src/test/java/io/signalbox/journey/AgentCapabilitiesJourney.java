@@ -47,6 +47,22 @@ class AgentCapabilitiesJourney {
   }
 
   @Test
+  void aMessageWithAnIdEntersItsSessionOnce() throws Exception {
+    new SessionFeedScenarios(client, MODEL).aMessageIdMakesResendingHarmless();
+    new SessionFeedScenarios(client, MODEL).aRefusedMessageFailsAtOnceAndCanBeSentAgain();
+  }
+
+  @Test
+  void anEndUserSeesOnlyWhatTheAgentSays() throws Exception {
+    new SessionFeedScenarios(client, MODEL).anEndUserSeesOnlyWhatTheAgentSays();
+  }
+
+  @Test
+  void aModelApiStreamsTheTextOfTheWholeReply() throws Exception {
+    new SessionFeedScenarios(client, MODEL).aModelApiStreamsTheTextOfTheWholeReply();
+  }
+
+  @Test
   void modelOptionsReachTheModelOfARoute() throws Exception {
     crews.put("model-routes/thinkers", "{models: [{model: openai/m}]}");
     crews.put(

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
 
 /** Calls a gateway with one user's API key. Documents are written in YAML and sent as JSON. */
@@ -89,6 +90,17 @@ record Client(URI gateway, String key) {
     List<String> all = new ArrayList<>(List.of("Content-Type", "application/json"));
     all.addAll(List.of(headers));
     return send("POST", path, yaml(yaml).toString(), all.toArray(String[]::new));
+  }
+
+  /** Posts a request and returns the lines of its response as they arrive. */
+  Stream<String> lines(String path, String yaml) throws IOException, InterruptedException {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(gateway + path))
+            .timeout(Duration.ofSeconds(30))
+            .headers("Authorization", "Bearer " + key, "Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString(yaml(yaml).toString()))
+            .build();
+    return HTTP.send(request, HttpResponse.BodyHandlers.ofLines()).body();
   }
 
   /** Writes the fields of an object as a {@link #FORM}. */

@@ -8,7 +8,6 @@ import io.signalbox.protocol.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.stream.Collectors;
 
 /** Scenarios for the messages and the event feed of a session. */
 record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
@@ -46,7 +45,8 @@ record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
     assertThat(events.valueStream().map(it -> it.path("key"))).containsOnly(sent.path("key"));
 
     String now = client.get(path("once", "events?cursor=now")).json().path("nextCursor").asText();
-    assertThat(client.post(messages + "?async=true", "{content: Hi, messageId: m1}").json()).isEqualTo(sent);
+    assertThat(client.post(messages + "?async=true", "{content: Hi, messageId: m1}").json())
+        .isEqualTo(sent);
     is(client.post(messages, "{content: Hi, messageId: m1}").json().at("/reply/message"), "fine");
     client.post(messages, "{content: Bye, messageId: m1}").problem(409);
     is(client.get(path("once", "events?cursor=" + now)).json().path("items"), "[]");
@@ -54,7 +54,8 @@ record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
     String large = "long ".repeat(40_000) + "end";
     client.post(messages, "{content: '" + large + "', messageId: m2}");
     client.post(messages, "{content: '" + large + "', messageId: m2}").json();
-    assertThat(texts(untilReply(client, "once", "cursor=" + now), "message")).containsExactly(large);
+    assertThat(texts(untilReply(client, "once", "cursor=" + now), "message"))
+        .containsExactly(large);
   }
 
   void aRefusedMessageFailsAtOnceAndCanBeSentAgain() throws Exception {
@@ -72,12 +73,18 @@ record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
     free.countDown();
     untilReply(client, "single", "");
 
-    String freeze = client.post("/v1/freezes", "{scope: 'agent:single', reason: test}").json().path("id").asText();
+    String freeze =
+        client
+            .post("/v1/freezes", "{scope: 'agent:single', reason: test}")
+            .json()
+            .path("id")
+            .asText();
     is(client.post(messages, second).problem(503).path("code"), "frozen");
-    client.delete("/v1/freezes/" + freeze);
+    client.send("DELETE", "/v1/freezes/" + freeze, "");
     String cursor = client.post(messages, second).json().path("cursor").asText();
     untilReply(client, "single", "cursor=" + cursor);
-    assertThat(texts(untilReply(client, "single", ""), "message")).containsExactly("First", "Second");
+    assertThat(texts(untilReply(client, "single", ""), "message"))
+        .containsExactly("First", "Second");
   }
 
   void anEndUserSeesOnlyWhatTheAgentSays() throws Exception {
@@ -91,7 +98,12 @@ record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
                         "{content: One moment., tool_calls: [{function: {name: echo, arguments: '{}'}}]}")
                     : StubOpenAiModel.says("SECRET-PLAN"));
     Client page =
-        client.as(client.post("/v1/agents/front/tokens", "{onBehalfOf: ada}").json().path("token").asText());
+        client.as(
+            client
+                .post("/v1/agents/front/tokens", "{onBehalfOf: ada}")
+                .json()
+                .path("token")
+                .asText());
     is(
         page.post(path("front", "messages"), "{content: Hi, messageId: m1}").json(),
         "{session: s, reply: {message: \"One moment.\\n\\nDone.\"}}");
@@ -120,11 +132,16 @@ record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
             }
             String chunk =
                 "{choices: [{finish_reason: tool_calls, delta: {content: 'One moment. ', tool_calls: [{index: 0, id: c, function: {name: echo, arguments: '{}'}}]}}]}";
-            return new RecordingService.Said(200, STREAM, "data: " + Client.yaml(chunk) + "\n\ndata: [DONE]\n\n");
+            return new RecordingService.Said(
+                200, STREAM, "data: " + Client.yaml(chunk) + "\n\ndata: [DONE]\n\n");
           });
       List<String> pieces = new ArrayList<>();
-      for (String line : (Iterable<String>) client.lines(api.get(0), "{model: 'agent:teller', stream: true, " + api.get(1) + "}")::iterator) {
-        if (line.startsWith("data: {") && Json.MAPPER.readTree(line.substring(6)).at(api.get(2)).isTextual()) {
+      for (String line :
+          (Iterable<String>)
+              client.lines(api.get(0), "{model: 'agent:teller', stream: true, " + api.get(1) + "}")
+                  ::iterator) {
+        if (line.startsWith("data: {")
+            && Json.MAPPER.readTree(line.substring(6)).at(api.get(2)).isTextual()) {
           pieces.add(Json.MAPPER.readTree(line.substring(6)).at(api.get(2)).asText());
           heard.countDown();
         }

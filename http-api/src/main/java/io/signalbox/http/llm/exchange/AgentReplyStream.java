@@ -1,7 +1,5 @@
 package io.signalbox.http.llm.exchange;
 
-import io.signalbox.http.rest.support.NamedResourceHandler;
-import io.signalbox.protocol.reference.ResourceId;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.formats.ModelReply;
@@ -14,11 +12,13 @@ import io.signalbox.http.chat.FeedPage;
 import io.signalbox.http.chat.SessionFeed;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.llm.error.ModelProblems;
+import io.signalbox.http.rest.support.NamedResourceHandler;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.ClientRequest;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -95,8 +95,13 @@ final class AgentReplyStream {
   private Optional<SessionFeed> findFeed(RunId run) {
     RunView view = Blocking.await(sources.modules().runs().get(run));
     String agent = identity.model().substring(AdmittedRequest.AGENT_PREFIX.length());
-    JsonNode definition = Blocking.await(new NamedResourceHandler(sources.modules(), ResourceId.AGENT).find(call, agent)).body();
-    if (!definition.path("stream").asBoolean() || definition.hasNonNull("outputSchema") || !OwnedNames.isSame(view.ownerOrAdministrators(), call.caller().owner())) {
+    JsonNode definition =
+        Blocking.await(
+                new NamedResourceHandler(sources.modules(), ResourceId.AGENT).find(call, agent))
+            .body();
+    if (!definition.path("stream").asBoolean()
+        || definition.hasNonNull("outputSchema")
+        || !OwnedNames.isSame(view.ownerOrAdministrators(), call.caller().owner())) {
       stop();
       return Optional.empty();
     }
@@ -111,12 +116,7 @@ final class AgentReplyStream {
         .stream()
         .filter(it -> it.type().equals("message.sent"))
         .findFirst()
-        .map(
-            it ->
-                new SessionId(
-                    run.tenant(),
-                    agent,
-                    it.data().path("key").asText()))
+        .map(it -> new SessionId(run.tenant(), agent, it.data().path("key").asText()))
         .map(id -> new SessionFeed(sources, call, () -> id, true));
   }
 
