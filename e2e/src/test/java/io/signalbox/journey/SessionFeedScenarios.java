@@ -87,6 +87,25 @@ record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
         .containsExactly("First", "Second");
   }
 
+  void aGuardrailsDecisionReachesTheSender() throws Exception {
+    crews.put("agents/guarded", "{model: openai/m}");
+    crews.put("guardrails/guarded", """
+        agents: [guarded]
+        checks:
+          - {detector: words, any: [forbidden], 'on': [input], action: block}
+          - {detector: words, any: [doubtful], 'on': [input], action: ask}
+        approvers: ['role:admin']
+        """);
+    String messages = path("guarded", "messages?async=true");
+    is(client.post(messages, "{content: forbidden}").problem(403).path("code"), "guardrail_blocked");
+    String doubtful = "{content: doubtful, messageId: m1}";
+    JsonNode held = client.post(messages, doubtful).problem(409);
+    is(held.path("code"), "approval_pending");
+    crews.decide(held.path("run").asText(), "approve", "Fine.");
+    assertThat(texts(untilReply(client, "guarded", ""), "message")).containsExactly("doubtful");
+    client.post(messages, doubtful).expect(202);
+  }
+
   void anEndUserSeesOnlyWhatTheAgentSays() throws Exception {
     crews.put("agents/front", "{model: openai/m, planning: true, tools: [echo]}");
     model.answers(

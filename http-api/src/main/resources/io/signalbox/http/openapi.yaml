@@ -2024,9 +2024,9 @@ paths:
     post:
       operationId: sendMessage
       summary: Send a message to an agent
-      description: Returns the agent's reply, or 202 if the reply is not ready yet.
+      description: Returns the reply, or 202 if the reply is not ready yet. The responses to a browser token have no `run`, `waitingFor` or `metadata`.
       tags: [agents]
-      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}, {name: async, in: query, description: "Responds with 202 as soon as the session has the message, and fails if the message is refused or held before that.", schema: {type: boolean}}]
       requestBody:
         required: true
         content:
@@ -2034,7 +2034,7 @@ paths:
             schema:
               type: object
               additionalProperties: false
-              properties: {content: {type: string, description: The text. It may be empty or absent only if there are attachments or data.}, data: {}, onBehalfOf: {$ref: "#/components/schemas/EndUser"}, attachments: {$ref: "#/components/schemas/Attachments"}}
+              properties: {content: {type: string, description: The text. It may be empty or absent only if there are attachments or data.}, data: {}, messageId: {type: string, pattern: "^[!-~]{1,128}$", description: "The client's own ID. Sending it again returns the first message's turn, or 409 if the content differs."}, clientTools: {$ref: "#/components/schemas/ClientTools"}, onBehalfOf: {$ref: "#/components/schemas/EndUser"}, attachments: {$ref: "#/components/schemas/Attachments"}}
       responses:
         "200":
           description: The agent's reply.
@@ -2057,11 +2057,11 @@ paths:
     get:
       operationId: followSession
       summary: Follow the events of a session
-      description: "Returns text, reasoning, tool calls and replies after a cursor. With `Accept: text/event-stream`, streams them live."
+      description: "Returns text, reasoning, tool calls and replies after a cursor, which may be `now`. With `Accept: text/event-stream`, streams them live."
       tags: [agents]
-      parameters: [{$ref: "#/components/parameters/Cursor"}, {name: Last-Event-ID, in: header, schema: {type: string}}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
+      parameters: [{$ref: "#/components/parameters/Cursor"}, {name: view, in: query, description: "With `chat`, the words are exactly what the agent says. A browser token always gets this view.", schema: {type: string, enum: [all, chat]}}, {name: Last-Event-ID, in: header, schema: {type: string}}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
       responses:
-        "200": {description: The events., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [id, type], properties: {id: {type: string}, type: {type: string}, key: {type: string}, text: {type: string}}}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}, text/event-stream: {schema: {type: string}}}}
+        "200": {description: The events., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/SessionFeedEvent"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}, text/event-stream: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/agents/{name}/sessions/{session}/export:
     parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
@@ -2731,6 +2731,47 @@ paths:
       requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {onBehalfOf: {$ref: "#/components/schemas/EndUser"}}}}}}
       responses:
         "200": {description: "The turn is being stopped, or none was working.", content: {application/json: {schema: {type: object, required: [session], properties: {session: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/crews/{name}/sessions/{session}/messages:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    post:
+      operationId: sendCrewMessage
+      summary: Send a message to a crew
+      description: Returns the reply, or 202 if the reply is not ready yet. The responses to a browser token have no `run`, `waitingFor` or `metadata`.
+      tags: [crews]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}, {name: async, in: query, description: "Responds with 202 as soon as the session has the message, and fails if the message is refused or held before that.", schema: {type: boolean}}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties: {content: {type: string, description: The text. It may be empty or absent only if there are attachments or data.}, data: {}, messageId: {type: string, pattern: "^[!-~]{1,128}$", description: "The client's own ID. Sending it again returns the first message's turn, or 409 if the content differs."}, clientTools: {$ref: "#/components/schemas/ClientTools"}, onBehalfOf: {$ref: "#/components/schemas/EndUser"}, attachments: {$ref: "#/components/schemas/Attachments"}}
+      responses:
+        "200":
+          description: The crew's reply.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [reply, session, run]
+                properties:
+                  reply: {type: object, properties: {message: {type: string}, data: {}, attachments: {$ref: "#/components/schemas/Attachments"}, metadata: {type: object}}}
+                  session: {type: string}
+                  run: {type: string}
+        "202": {$ref: "#/components/responses/Pending"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/crews/{name}/sessions/{session}/events:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    get:
+      operationId: followCrewSession
+      summary: Follow the events of a chat with a crew
+      description: "Returns text, reasoning, tool calls and replies after a cursor, which may be `now`. With `Accept: text/event-stream`, streams them live."
+      tags: [crews]
+      parameters: [{$ref: "#/components/parameters/Cursor"}, {name: view, in: query, description: "With `chat`, the words are exactly what the agent says. A browser token always gets this view.", schema: {type: string, enum: [all, chat]}}, {name: Last-Event-ID, in: header, schema: {type: string}}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
+      responses:
+        "200": {description: The events., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/SessionFeedEvent"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}, text/event-stream: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/crews/{name}/sessions/{session}/waits/{waitId}/answer:
     parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {name: waitId, in: path, required: true, schema: {type: string}}]
@@ -6190,6 +6231,51 @@ components:
         status: {$ref: "#/components/schemas/RunStatus"}
         approvalId: {type: string}
         waitingFor: {type: array, items: {$ref: "#/components/schemas/WaitingFor"}}
+        key: {type: string, description: "For a message with `async`, the key of its turn."}
+        cursor: {type: string, description: "For a message with `async`, the cursor before its first event."}
+    SessionFeedEvent:
+      type: object
+      description: An event of a session. The events of different turns can interleave. Ignore types that you do not know.
+      required: [id, type]
+      properties:
+        id: {type: string, description: The cursor after this event.}
+        type:
+          type: string
+          description: |
+            - `message`: The session has accepted a message, which begins a turn.
+            - `asking`: A model call begins.
+            - `thoughts`, `words`: The next piece of the model's reasoning or text.
+            - `discard`: The turn's words and thoughts since its last `asking` are void.
+            - `toolCalls`: The model has requested tools.
+            - `waiting`, `waitEnded`: A call is held, or is no longer held.
+            - `toolResult`: A call has ended.
+            - `progress`: The members of a crew who are working have changed.
+            - `reply`: The turn has ended.
+            - `abandoned`: The turn has ended because its run no longer needs the reply.
+            - `undelivered`: A one-way message has failed.
+            - `continued`: The session was rewound or forked, and continues after the turn `key`.
+            - `erased`: The content of all earlier events was erased.
+        key: {type: string, description: The key of the turn.}
+        text: {type: string, description: "In `message`, `thoughts` and `words`."}
+        messageId: {type: string, description: "In `message`, the ID that the client gave it."}
+        run: {type: string, description: "In `message`, the run that sent it."}
+        purpose: {type: string, description: "In `asking`: `reply`, `plan` or `summary`."}
+        again: {type: boolean, description: "In `asking`, whether the call is repeated because its node stopped."}
+        calls: {type: array, description: "In `toolCalls`. An ID is unique only within its turn.", items: {type: object, required: [id, tool], properties: {id: {type: string}, tool: {type: string}, arguments: {}}}}
+        callId: {type: string, description: "In `waiting`, `waitEnded` and `toolResult`."}
+        waitId: {type: string, description: "In `waiting` and `waitEnded`."}
+        tool: {type: string, description: "In `waiting`, the tool of the held call."}
+        for: {type: string, description: "In `waiting`: `approval`, `confirmation`, `client` or `other`."}
+        approvalId: {type: string, description: "In `waiting`, the approval that staff must decide."}
+        arguments: {description: "In `waiting`, the arguments that the end user confirms or the client runs."}
+        withdrawn: {type: boolean, description: "In `waitEnded`, whether the call was withdrawn."}
+        speakers: {type: array, description: "In `progress`.", items: {type: object, required: [member], properties: {member: {type: string}, text: {type: string}}}}
+        outcome: {type: string, description: "In `toolResult` and `reply`: `succeeded`, `failed`, `unknown` or `absent`."}
+        result: {description: "The tool's result or the agent's reply, if the outcome is `succeeded`."}
+        status: {type: integer, description: The HTTP status of a failed outcome.}
+        code: {type: string, description: The error code of a failed or unknown outcome.}
+        detail: {type: string, description: The explanation of a failed or unknown outcome.}
+        why: {type: string, description: "In `undelivered`."}
     Attachments:
       type: array
       description: Images and files. Each has either `data` or `url`.

@@ -1,5 +1,6 @@
 package io.signalbox.http.chat;
 
+import io.signalbox.http.runs.RunStarter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.core.ApiCall;
@@ -43,24 +44,35 @@ public final class ChatSession {
    * is refused or held before it reaches the session.
    */
   public SessionFeed.TurnStart send(ChatMessage message) {
-    MessageDelivery.Result result = deliver(message);
+    MessageDelivery.Result result = deliver(message, true);
     return result.turn().orElseThrow(() -> notDelivered(result.run()));
   }
 
   /** Like {@link #send}, but returns the message's run even if the message is refused or held. */
   public RunId start(ChatMessage message) {
-    return new RunId(call.tenant(), deliver(message).run().id());
+    return new RunId(call.tenant(), deliver(message, false).run().id());
   }
 
-  private MessageDelivery.Result deliver(ChatMessage message) {
+  private MessageDelivery.Result deliver(ChatMessage message, boolean refusesFrozen) {
     JsonNode input = message.toInput(call, agent, name, chats.sources.modules());
     return chats.inOrder(
         call,
         agent,
         name,
-        deadline ->
-            new MessageDelivery(chats.sources.modules(), chats.starter, call, feed, input, deadline)
-                .deliver(message));
+        deadline -> {
+          if (refusesFrozen) {
+            requireUnfrozen(input);
+          }
+          return new MessageDelivery(chats.sources.modules(), chats.starter, call, feed, input, deadline).deliver(message);
+        });
+  }
+
+  private void requireUnfrozen(JsonNode input) {
+    try {
+      Blocking.await(chats.starter.requireUnfrozen(call, RunStarter.StartRequest.builtin("ask-agent", input)));
+    } catch (ProblemException e) {
+      throw call.browser().isPresent() ? EndUserView.problem(e) : e;
+    }
   }
 
   /** Returns the next events after the cursor, without waiting for any. */
@@ -113,8 +125,8 @@ public final class ChatSession {
               ProblemException.conflict(
                       "This message was answered before the session was erased. Use another messageId.")
                   .withCode(ErrorCode.CONTENT_ERASED);
-          case WAITING, SUSPENDED -> held(run);
-          case PENDING, RUNNING ->
+          case PENDING, RUNNING, WAITING, SUSPENDED ->
+              MessageDelivery.isHeld(run) ? held(run) :
               ProblemException.notReady(
                   "The session has not accepted the message yet. Send it again with the same messageId.",
                   RETRY_AFTER);

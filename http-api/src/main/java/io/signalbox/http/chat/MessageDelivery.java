@@ -114,14 +114,18 @@ record MessageDelivery(
     }
   }
 
+  /** A run that holds a call can still have the status of a running one. */
+  static boolean isHeld(RunView run) {
+    return run.status() == RunStatus.SUSPENDED || !run.waitingFor().isEmpty();
+  }
+
   private Result await(RunId id, long rows) {
     Duration delay = FIRST_DELAY;
     while (true) {
       // The run is read first, because the message is in the journal before the run can go on.
       RunView run = Blocking.await(modules.runs().get(id));
       Optional<SessionFeed.TurnStart> turn = feed.findTurn(id, rows);
-      boolean isUnderway = run.status() == RunStatus.PENDING || run.status() == RunStatus.RUNNING;
-      if (turn.isPresent() || !isUnderway || System.nanoTime() - deadline > 0) {
+      if (turn.isPresent() || run.status().ended() || isHeld(run) || System.nanoTime() - deadline > 0) {
         return new Result(run, turn);
       }
       Blocking.pause(delay);

@@ -42,14 +42,15 @@ public final class SessionFeed {
   private Optional<Owner> owner = Optional.empty();
   private long locatedAt = System.nanoTime();
   private Optional<AgentSessionEventCursor> position = Optional.empty();
-  private boolean isAtEnd;
+  private long locatedRows;
+ private boolean isAtEnd;
 
   /** The parts of the gateway from which feeds are read. */
   public record Sources(
       ModuleClients modules, AgentSessionClient sessions, SessionJournalReader journals) {}
 
-  /** A message's turn, and the cursor before its first event. */
-  public record TurnStart(String key, String cursor) {}
+  /** A message's turn, its run, and the cursor before its first event. */
+ public record TurnStart(String key, RunId run, String cursor) {}
 
   /**
    * Creates a feed.
@@ -97,10 +98,7 @@ public final class SessionFeed {
     FeedCredentialMask mask = new FeedCredentialMask(isOwn());
     if (cursor.rows() < live.rows()) {
       List<SessionEventBatch> rows = readRows(cursor.rows());
-      if (rows.stream()
-              .flatMap(it -> it.facts().stream())
-              .anyMatch(it -> it instanceof SessionEvent.SessionErased)
-          && hasChangedHands()) {
+      if (rows.stream().anyMatch(SessionFeed::isErasure) && hasChangedHands()) {
         return new FeedPage(List.of(new FeedEvent.Erased("0")), "0");
       }
       rows.forEach(cursor::applyRow);
@@ -159,7 +157,7 @@ public final class SessionFeed {
         for (SessionEvent event : batch.facts()) {
           if (event instanceof SessionEvent.MessageReceived it && it.run().equals(run)) {
             return Optional.of(
-                new TurnStart(shownKey(it.key()), AgentSessionEventCursor.after(row)));
+                new TurnStart(shownKey(it.key()), run, AgentSessionEventCursor.after(row)));
           }
         }
         row++;
@@ -176,13 +174,14 @@ public final class SessionFeed {
     SessionCommand.Live live =
         Blocking.await(sources.sessions().ask(id, SessionCommand.Listen::new));
     if (owner.isEmpty()
-        && (live.rows() > 0 || System.nanoTime() - locatedAt > LOOKUP_INTERVAL.toNanos())) {
+        && (live.rows() != locatedRows || System.nanoTime() - locatedAt > LOOKUP_INTERVAL.toNanos())) {
       SessionId before = id;
       // Access is checked after the owner is known, so that no other owner can come between.
       Optional<Owner> found = sources.journals().findOwner(before);
       id = locate.get();
       locatedAt = System.nanoTime();
-      if (!id.equals(before)) {
+ locatedRows = id.equals(before) ? live.rows() : 0;
+ if (!id.equals(before)) {
         return listen();
       }
       owner = found;
@@ -199,8 +198,13 @@ public final class SessionFeed {
     id = locate.get();
     boolean hasChanged = !id.equals(before);
     owner = hasChanged ? Optional.empty() : found;
-    isAtEnd = false;
-    return hasChanged;
+    locatedRows = 0;
+ isAtEnd = false; return hasChanged;
+  }
+
+  /** A row that was deleted has no events. */
+  private static boolean isErasure(SessionEventBatch row) {
+    return row.facts().stream().allMatch(SessionEvent.SessionErased.class::isInstance);
   }
 
   private String shownKey(String key) {

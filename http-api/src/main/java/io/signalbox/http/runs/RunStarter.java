@@ -115,13 +115,17 @@ public final class RunStarter {
 
   /** Starts a run for a caller that will wait for its end, or fails with 503 if it is frozen. */
   public CompletionStage<RunView> startUnlessFrozen(ApiCall call, StartRequest startRequest) {
+    return requireUnfrozen(call, startRequest).thenCompose(_ -> start(call, startRequest));
+  }
+
+  /** Fails with 503 if a freeze would hold the run. */
+  public CompletionStage<Void> requireUnfrozen(ApiCall call, StartRequest startRequest) {
     return models
         .rules(call.tenant())
-        .thenCompose(
+        .thenAccept(
             rules -> {
               FreezeGuard.requireUnfrozen(rules.limits(), startRequest);
               FreezeGuard.requireUnfrozen(rules.limits(), call.caller());
-              return start(call, startRequest);
             });
   }
 

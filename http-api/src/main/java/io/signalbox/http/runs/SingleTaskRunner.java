@@ -1,5 +1,6 @@
 package io.signalbox.http.runs;
 
+import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -23,6 +24,7 @@ import java.util.function.Function;
  */
 public final class SingleTaskRunner {
   private static final Duration DEFAULT_RETRY_AFTER = Duration.ofSeconds(10);
+ private static final Set<ErrorCode> CONFLICTS = Set.of(ErrorCode.CONFLICT, ErrorCode.SESSION_BUSY, ErrorCode.INTERRUPTED);
 
   private final ModuleClients modules;
   private final RunStarter starter;
@@ -107,7 +109,7 @@ public final class SingleTaskRunner {
       // Clients retry a 502, which cannot help here. The title would blame the connection.
       return ProblemException.invalid(error.detail().orElse(detail));
     }
-    if (kind.equals("runtime") && error.errorCode() == ErrorCode.CONFLICT) {
+    if (kind.equals("runtime") && CONFLICTS.contains(error.errorCode())) {
       return ProblemException.conflict(error.detail().orElse(detail));
     }
     if (kind.equals("validation")) {

@@ -104,15 +104,7 @@ public record AgentRoutes(
         QueryParameters.choice(call, "async", List.of("true", "false")).equals(Optional.of("true"));
     ChatMessage message = ChatMessage.parse(fields);
     if (isAsync) {
-      return Blocking.runOnVirtualThread(
-          () -> {
-            SessionFeed.TurnStart turn = chats.open(call, session).send(message);
-            return ApiResponse.accepted(
-                Json.object()
-                    .put("session", session)
-                    .put("key", turn.key())
-                    .put("cursor", turn.cursor()));
-          });
+      return Blocking.runOnVirtualThread(() -> acceptedResponse(call, chats.open(call, session).send(message)));
     }
     Function<RunView, ApiResponse> onReply = run -> replyResponse(run, session);
     CompletionStage<ApiResponse> response =
@@ -131,6 +123,14 @@ public record AgentRoutes(
     return call.browser().isPresent()
         ? response.thenApply(it -> forEndUser(it, session))
         : response;
+  }
+
+  private static ApiResponse acceptedResponse(ApiCall call, SessionFeed.TurnStart turn) {
+    ObjectNode body = Json.object().put("key", turn.key()).put("cursor", turn.cursor()).put("status", "running");
+    if (call.browser().isEmpty()) {
+      body.put("run", turn.run().id()).putArray("waitingFor");
+    }
+    return ApiResponse.accepted(body);
   }
 
   private static ApiResponse replyResponse(RunView run, String session) {
