@@ -4,8 +4,10 @@ import json
 
 import pytest
 import typescript_package
-from signalbox import Client, SignalboxError, job
+from signalbox import Client, Session, SignalboxError, job
 from signalbox.jobs import _read_result
+
+CASHIER = [{"tool": "shop.refund", "arguments": {"order": "chat"}}, {"reply": "Done."}]
 
 
 def test_a_job_outlives_a_failure_and_ends_with_its_block(admin, shop):
@@ -32,6 +34,21 @@ def test_the_note_about_edited_arguments_is_apart_from_the_text(gateway, admin):
     assert result.edited_arguments == {"order": "edited"}
     assert result.notes == ('An approver changed the arguments of this call to: {"order":"edited"}',)
     assert result.for_model == f"{result.text}\n{result.notes[0]}"
+
+
+def test_a_session_is_followed_while_its_call_waits_and_is_withdrawn(admin):
+    admin.put_agent("cashier", {"model": "scripted/demo", "tools": ["shop.refund"], "script": CASHIER})
+    chat = Session("cashier", "python", on_behalf_of="Zoë", client=admin)
+    turn = chat.send("Refund it.", message_id="m1")
+    assert chat.send("Refund it.", message_id="m1") == turn
+    wait = next(it for it in chat.events(turn["cursor"]) if it["type"] == "waiting")
+    with pytest.raises(SignalboxError):
+        chat.answer(wait["waitId"], {"confirmed": True})
+    chat.withdraw(wait["waitId"])
+    assert next(chat.events(wait["id"]))["withdrawn"]
+    chat.interrupt()
+    page = Session("cashier", "python", client=Client(admin.url, chat.browser_token()["token"]))
+    assert "approvalId" not in next(it for it in page.events() if it["type"] == "waiting")
 
 
 REPEATED = "This call was not made again. The result is that of an equal, earlier call in this job."

@@ -8,7 +8,7 @@ import { ClientFactory, DefaultAgentCardResolver, JsonRpcTransportFactory } from
 import { createOpenAI } from '@ai-sdk/openai'
 import { embed, generateText, stepCountIs, streamText } from 'ai'
 import OpenAI from 'openai'
-import { Client, data, job, replay } from 'signalbox'
+import { Client, Session, data, job, replay } from 'signalbox'
 import { tools } from 'signalbox/ai'
 
 const { SIGNALBOX_URL: url, SIGNALBOX_KEY: apiKey, ADMIN_KEY: key } = process.env
@@ -39,6 +39,20 @@ for (const baseURL of [`${url}/v1`, `${url}/jobs/node/v1`]) {
     assert.deepEqual((await embed({ model: provider.embedding('e'), value: 'ab' })).embedding, [0.5, 2])
   })
 }
+
+test('a session is followed from the cursor of its message, also with a browser token', async () => {
+  const chat = new Session('porter', 'node', { onBehalfOf: 'Zoë', client: new Client({ key }) })
+  const turn = await chat.send('Hello', { messageId: 'm1' })
+  const page = new Session('porter', 'node', { client: new Client({ key: (await chat.browserToken()).token }) })
+  for (const reader of [chat, page]) {
+    const events = []
+    for await (const event of reader.events(turn.cursor)) if (events.push(event) && event.type === 'reply') break
+    assert.deepEqual([events[0].messageId, events.find((it) => it.type === 'words').text], ['m1', CLEAR])
+  }
+  await chat.interrupt()
+  await assert.rejects(chat.withdraw('none'), { status: 404 })
+  await assert.rejects(chat.answer('none', { confirmed: true }), { status: 404 })
+})
 
 test('an approval is a request of the AI SDK, and the job waits for it', async () => {
   const admin = new Client({ key })

@@ -8,7 +8,7 @@ import httpx
 
 from .models import HistoryEvent
 from .operations import Operations
-from .wire import content, segment
+from .wire import content, lines, segment
 
 ENDED = ("completed", "faulted", "cancelled")
 
@@ -24,7 +24,7 @@ class Client(Operations):
             try:
                 with self.http.stream("GET", f"/v1/runs/{segment(run)}/history", headers=headers) as response:
                     if response.status_code == 200:
-                        for line in _lines(response):
+                        for line in lines(response):
                             last_seen = time.monotonic()
                             if line.startswith("data:"):
                                 event: HistoryEvent = json.loads(line.removeprefix("data:"))
@@ -38,11 +38,3 @@ class Client(Operations):
             if self.get_run(run)["status"] in ENDED and not self.history(run, after=after, limit=1)["items"]:
                 return
             time.sleep(1)
-
-
-def _lines(response: httpx.Response) -> Iterator[str]:
-    # httpx's iter_lines also splits at U+2028, which JSON strings may contain.
-    rest = ""
-    for text in response.iter_text():
-        *whole, rest = (rest + text).split("\n")
-        yield from whole

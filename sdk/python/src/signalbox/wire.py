@@ -4,6 +4,7 @@ import os
 import re
 import time
 import uuid
+from collections.abc import Iterator
 from typing import Any
 from urllib.parse import quote
 
@@ -50,6 +51,14 @@ def content(response: httpx.Response) -> Any:
     if not response.is_success:
         raise SignalboxError(response.status_code, response.json() if is_json else {"detail": response.text})
     return response.json() if is_json else response.text or None
+
+
+def lines(response: httpx.Response) -> Iterator[str]:
+    """Yields the lines of a stream. httpx's iter_lines also splits at U+2028, which JSON strings may contain."""
+    rest = ""
+    for text in response.iter_text():
+        *whole, rest = (rest + text).split("\n")
+        yield from whole
 
 
 class Wire:
