@@ -50,7 +50,7 @@ public final class SessionFeed {
       ModuleClients modules, AgentSessionClient sessions, SessionJournalReader journals) {}
 
   /** A message's turn, its run, and the cursor before its first event. */
- public record TurnStart(String key, RunId run, String cursor) {}
+  public record TurnStart(String key, RunId run, String cursor) {}
 
   /**
    * Creates a feed.

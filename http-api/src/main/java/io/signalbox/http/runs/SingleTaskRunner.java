@@ -1,6 +1,5 @@
 package io.signalbox.http.runs;
 
-import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -15,6 +14,7 @@ import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.WorkflowError;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -24,7 +24,8 @@ import java.util.function.Function;
  */
 public final class SingleTaskRunner {
   private static final Duration DEFAULT_RETRY_AFTER = Duration.ofSeconds(10);
- private static final Set<ErrorCode> CONFLICTS = Set.of(ErrorCode.CONFLICT, ErrorCode.SESSION_BUSY, ErrorCode.INTERRUPTED);
+  private static final Set<ErrorCode> CONFLICTS =
+      Set.of(ErrorCode.CONFLICT, ErrorCode.SESSION_BUSY, ErrorCode.INTERRUPTED);
 
   private final ModuleClients modules;
   private final RunStarter starter;

@@ -104,7 +104,8 @@ public record AgentRoutes(
         QueryParameters.choice(call, "async", List.of("true", "false")).equals(Optional.of("true"));
     ChatMessage message = ChatMessage.parse(fields);
     if (isAsync) {
-      return Blocking.runOnVirtualThread(() -> acceptedResponse(call, chats.open(call, session).send(message)));
+      return Blocking.runOnVirtualThread(
+          () -> acceptedResponse(call, chats.open(call, session).send(message)));
     }
     Function<RunView, ApiResponse> onReply = run -> replyResponse(run, session);
     CompletionStage<ApiResponse> response =
@@ -126,7 +127,8 @@ public record AgentRoutes(
   }
 
   private static ApiResponse acceptedResponse(ApiCall call, SessionFeed.TurnStart turn) {
-    ObjectNode body = Json.object().put("key", turn.key()).put("cursor", turn.cursor()).put("status", "running");
+    ObjectNode body =
+        Json.object().put("key", turn.key()).put("cursor", turn.cursor()).put("status", "running");
     if (call.browser().isEmpty()) {
       body.put("run", turn.run().id()).putArray("waitingFor");
     }
