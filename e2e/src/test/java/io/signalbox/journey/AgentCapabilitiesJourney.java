@@ -50,7 +50,7 @@ class AgentCapabilitiesJourney {
   void aMessageWithAnIdEntersItsSessionOnce() throws Exception {
     new SessionFeedScenarios(client, MODEL).aMessageIdMakesResendingHarmless();
     new SessionFeedScenarios(client, MODEL).aRefusedMessageFailsAtOnceAndCanBeSentAgain();
- new SessionFeedScenarios(client, MODEL).aGuardrailsDecisionReachesTheSender();
+    new SessionFeedScenarios(client, MODEL).aGuardrailsDecisionReachesTheSender();
   }
 
   @Test

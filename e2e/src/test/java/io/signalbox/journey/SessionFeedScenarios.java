@@ -89,7 +89,9 @@ record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
 
   void aGuardrailsDecisionReachesTheSender() throws Exception {
     crews.put("agents/guarded", "{model: openai/m}");
-    crews.put("guardrails/guarded", """
+    crews.put(
+        "guardrails/guarded",
+        """
         agents: [guarded]
         checks:
           - {detector: words, any: [forbidden], 'on': [input], action: block}
@@ -97,7 +99,9 @@ record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
         approvers: ['role:admin']
         """);
     String messages = path("guarded", "messages?async=true");
-    is(client.post(messages, "{content: forbidden}").problem(403).path("code"), "guardrail_blocked");
+    is(
+        client.post(messages, "{content: forbidden}").problem(403).path("code"),
+        "guardrail_blocked");
     String doubtful = "{content: doubtful, messageId: m1}";
     JsonNode held = client.post(messages, doubtful).problem(409);
     is(held.path("code"), "approval_pending");

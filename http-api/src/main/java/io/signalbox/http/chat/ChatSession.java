@@ -1,10 +1,10 @@
 package io.signalbox.http.chat;
 
-import io.signalbox.http.runs.RunStarter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.runs.RunStarter;
 import io.signalbox.http.runs.SessionLocator;
 import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.http.runs.WaitAnswerService;
@@ -63,13 +63,16 @@ public final class ChatSession {
           if (refusesFrozen) {
             requireUnfrozen(input);
           }
-          return new MessageDelivery(chats.sources.modules(), chats.starter, call, feed, input, deadline).deliver(message);
+          return new MessageDelivery(
+                  chats.sources.modules(), chats.starter, call, feed, input, deadline)
+              .deliver(message);
         });
   }
 
   private void requireUnfrozen(JsonNode input) {
     try {
-      Blocking.await(chats.starter.requireUnfrozen(call, RunStarter.StartRequest.builtin("ask-agent", input)));
+      Blocking.await(
+          chats.starter.requireUnfrozen(call, RunStarter.StartRequest.builtin("ask-agent", input)));
     } catch (ProblemException e) {
       throw call.browser().isPresent() ? EndUserView.problem(e) : e;
     }
@@ -126,10 +129,11 @@ public final class ChatSession {
                       "This message was answered before the session was erased. Use another messageId.")
                   .withCode(ErrorCode.CONTENT_ERASED);
           case PENDING, RUNNING, WAITING, SUSPENDED ->
-              MessageDelivery.isHeld(run) ? held(run) :
-              ProblemException.notReady(
-                  "The session has not accepted the message yet. Send it again with the same messageId.",
-                  RETRY_AFTER);
+              MessageDelivery.isHeld(run)
+                  ? held(run)
+                  : ProblemException.notReady(
+                      "The session has not accepted the message yet. Send it again with the same messageId.",
+                      RETRY_AFTER);
         };
     return call.browser().isPresent()
         ? EndUserView.problem(problem)

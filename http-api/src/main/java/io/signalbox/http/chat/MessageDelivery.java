@@ -125,7 +125,10 @@ record MessageDelivery(
       // The run is read first, because the message is in the journal before the run can go on.
       RunView run = Blocking.await(modules.runs().get(id));
       Optional<SessionFeed.TurnStart> turn = feed.findTurn(id, rows);
-      if (turn.isPresent() || run.status().ended() || isHeld(run) || System.nanoTime() - deadline > 0) {
+      if (turn.isPresent()
+          || run.status().ended()
+          || isHeld(run)
+          || System.nanoTime() - deadline > 0) {
         return new Result(run, turn);
       }
       Blocking.pause(delay);

@@ -43,7 +43,7 @@ public final class SessionFeed {
   private long locatedAt = System.nanoTime();
   private Optional<AgentSessionEventCursor> position = Optional.empty();
   private long locatedRows;
- private boolean isAtEnd;
+  private boolean isAtEnd;
 
   /** The parts of the gateway from which feeds are read. */
   public record Sources(
@@ -174,14 +174,15 @@ public final class SessionFeed {
     SessionCommand.Live live =
         Blocking.await(sources.sessions().ask(id, SessionCommand.Listen::new));
     if (owner.isEmpty()
-        && (live.rows() != locatedRows || System.nanoTime() - locatedAt > LOOKUP_INTERVAL.toNanos())) {
+        && (live.rows() != locatedRows
+            || System.nanoTime() - locatedAt > LOOKUP_INTERVAL.toNanos())) {
       SessionId before = id;
       // Access is checked after the owner is known, so that no other owner can come between.
       Optional<Owner> found = sources.journals().findOwner(before);
       id = locate.get();
       locatedAt = System.nanoTime();
- locatedRows = id.equals(before) ? live.rows() : 0;
- if (!id.equals(before)) {
+      locatedRows = id.equals(before) ? live.rows() : 0;
+      if (!id.equals(before)) {
         return listen();
       }
       owner = found;
@@ -199,7 +200,8 @@ public final class SessionFeed {
     boolean hasChanged = !id.equals(before);
     owner = hasChanged ? Optional.empty() : found;
     locatedRows = 0;
- isAtEnd = false; return hasChanged;
+    isAtEnd = false;
+    return hasChanged;
   }
 
   /** A row that was deleted has no events. */
