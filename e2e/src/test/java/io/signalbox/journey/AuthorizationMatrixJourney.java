@@ -54,6 +54,7 @@ class AuthorizationMatrixJourney {
           "PUT /v1/searches/{name}",
           "DELETE /v1/searches/{name}",
           "GET /v1/agents/{name}/sessions",
+          "GET /v1/crews/{name}/sessions",
           "GET /v1/cluster",
           "GET /v1/tools",
           "GET /v1/tools/{name}",
@@ -235,7 +236,7 @@ class AuthorizationMatrixJourney {
       soft.assertThat(reply.status()).as("only its own: %s", route).isEqualTo(404);
       return;
     }
-    if (route.toString().matches("GET /v1/(runs|agents/\\{name}/sessions)(/[^/]+)?")) {
+    if (route.toString().matches("GET /v1/(runs|(agents|crews)/\\{name}/sessions)(/[^/]+)?")) {
       soft.assertThat(reply.status())
           .as("only its own: %s", route)
           .isEqualTo(route.pattern().endsWith("}") ? 404 : 200);

@@ -109,6 +109,39 @@ interface CrewChatScenarios {
   }
 
   @Test
+  default void bothChatProtocolsCarryTheResultOfACrewOnce() throws Exception {
+    crews().agent("greeter", "script: [{reply: Welcome}]");
+    crews().put("crews/greets", "{process: swarm, members: [greeter]}");
+    String path = "/v1/crews/greets/";
+    String ui =
+        client()
+            .post(
+                path + "chat",
+                "{id: s, messages: [{id: m1, role: user, parts: [{type: text, text: Hi}]}]}")
+            .expect(200)
+            .response()
+            .body();
+    assertThat(ui)
+        .containsOnlyOnce("Welcome")
+        .contains("text-delta", "[DONE]")
+        .doesNotContain("crew.greets");
+    String agUi =
+        client()
+            .post(
+                path + "ag-ui",
+                "{threadId: t, runId: r, messages: [{id: m1, role: user, content: Hi}]}")
+            .expect(200)
+            .response()
+            .body();
+    assertThat(agUi)
+        .containsOnlyOnce("Welcome")
+        .contains("RUN_FINISHED")
+        .doesNotContain("crew.greets");
+    assertThat(client().get(path + "chat/s").expect(200).json().findValuesAsText("text"))
+        .containsExactly("Hi", "Welcome");
+  }
+
+  @Test
   default void aChatNeedsTheRightToStartTheCrewAndNoOtherWayLeadsToItsAgent() throws Exception {
     crews().put("crews/open", "{process: swarm, members: [a]}");
     crews().put("roles/starter", "bindings: [{permissions: ['run:start'], namespace: crews}]");

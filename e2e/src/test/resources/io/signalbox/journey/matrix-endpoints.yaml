@@ -12,6 +12,7 @@ continues:
   POST /v1/agents/{name}/chat: REST
   POST /v1/crews/{name}/ag-ui: REST
   POST /v1/crews/{name}/chat: REST
+  POST /v1/crews/{name}/sessions/{session}/messages: REST
   POST /v1/agents/{name}/sessions/{session}/mailbox: REST
   POST /v1/agents/{name}/sessions/{session}/waits/{waitId}/answer: REST
   POST /v1/crews/{name}/sessions/{session}/waits/{waitId}/answer: REST
@@ -248,6 +249,9 @@ unrelated:
     /v1/crews/{name}/ag-ui/{session}: GET
     /v1/crews/{name}/chat/{session}: GET
     /v1/crews/{name}/chat/{session}/stream: GET
+    /v1/crews/{name}/sessions: GET
+    /v1/crews/{name}/sessions/{session}: GET DELETE
+    /v1/crews/{name}/sessions/{session}/events: GET
     /v1/agents/{name}/sessions: GET
     /v1/agents/{name}/sessions/{session}: GET DELETE
     /v1/agents/{name}/sessions/{session}/events: GET

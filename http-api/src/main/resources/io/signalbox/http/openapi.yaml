@@ -2708,6 +2708,40 @@ paths:
       responses:
         "200": {description: A page of crews., content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Crew"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/crews/{name}/sessions:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    get:
+      operationId: listCrewSessions
+      summary: List the chat sessions of a crew
+      description: Lists the sessions that the caller may read, most recently active first.
+      tags: [crews]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}, {name: replays, in: query, description: Also lists the sessions of replays and trials., schema: {type: boolean}}, {$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
+      responses:
+        "200":
+          description: A page of sessions.
+          content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [session, lastAt], properties: {session: {type: string}, owner: {$ref: "#/components/schemas/ContentOwner"}, replay: {type: string}, lastAt: {type: string, format: date-time}}}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/crews/{name}/sessions/{session}:
+    parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}]
+    get:
+      operationId: getCrewSession
+      summary: Get a chat session of a crew
+      description: Returns the status, transcript and usage of a session.
+      tags: [crews]
+      parameters: [{$ref: "#/components/parameters/NamedOwner"}, {$ref: "#/components/parameters/OnBehalfOf"}]
+      responses:
+        "200": {description: The session., content: {application/json: {schema: {$ref: "#/components/schemas/Session"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: deleteCrewSession
+      summary: Delete a chat session of a crew
+      description: Deletes the history of an idle session. A caller needs no permission for the sessions of its end users. A later message starts a new session with the same name.
+      tags: [crews]
+      parameters:
+        - {$ref: "#/components/parameters/NamedOwner"}
+        - {$ref: "#/components/parameters/OnBehalfOf"}
+        - {name: reason, in: query, description: The reason that the audit log records., schema: {type: string}}
+      responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}
   /v1/crews/{name}/sessions/{session}/waits/{waitId}/withdraw:
     parameters: [{$ref: "#/components/parameters/Name"}, {$ref: "#/components/parameters/Session"}, {name: waitId, in: path, required: true, schema: {type: string}}]
     post:
