@@ -12,6 +12,7 @@ import { Notice } from '../ui/Notice'
 import { StatusBadge } from '../ui/StatusBadge'
 import { heading } from '../workflow/names'
 import css from './Chat.module.css'
+import { SenderWait } from './SenderWait'
 import { useJournals } from './useJournals'
 import { useKeepInView } from './useKeepInView'
 import { usePendingApprovals } from './usePendingApprovals'
@@ -66,6 +67,9 @@ export function Chat({ agent, session, open }: { agent: string; session: string;
       {attached.load && <p><Button onPress={attached.load}>Load images and files</Button></p>}
       {approvals.filter(({ id }) => !shownApprovals.includes(id)).map(({ id, what }) => (
         <p key={id}><StatusBadge state="asks" word={false} small /> Waiting for approval: <Link to="/approvals/$id" params={{ id }}>{what}</Link></p>
+      ))}
+      {data?.waiting?.filter((it) => it.for === 'confirmation' || it.for === 'client').map((it) => (
+        <SenderWait key={it.waitId} agent={agent} session={name} wait={it} isOwn={!query.owner} />
       ))}
       {connection && <p><StatusBadge state="asks" word={false} small /> Waiting for an account to be connected: <Link to="/runs/$id" params={{ id: connection.run }}>Open the run</Link></p>}
       {say.isPending && approvals.length === 0 && !connection && <p><StatusBadge state="running" word={`${heading(agent)} is working`} small /></p>}

@@ -107,6 +107,9 @@ class AgentJourney {
   }
 
   @Test
+void anOperationOfAServiceCanNeedAConfirmation() throws Exception { new ChatRequestScenarios(client).anOperationOfAServiceCanNeedAConfirmation(); }
+
+@Test
   void anUnknownAgentIs404() throws Exception {
     client.post("/v1/agents/nobody/sessions/s/messages", "{content: Hello}").problem(404);
   }
