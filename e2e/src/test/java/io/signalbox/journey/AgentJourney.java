@@ -107,9 +107,11 @@ class AgentJourney {
   }
 
   @Test
-void anOperationOfAServiceCanNeedAConfirmation() throws Exception { new ChatRequestScenarios(client).anOperationOfAServiceCanNeedAConfirmation(); }
+  void anOperationOfAServiceCanNeedAConfirmation() throws Exception {
+    new ChatRequestScenarios(client).anOperationOfAServiceCanNeedAConfirmation();
+  }
 
-@Test
+  @Test
   void anUnknownAgentIs404() throws Exception {
     client.post("/v1/agents/nobody/sessions/s/messages", "{content: Hello}").problem(404);
   }

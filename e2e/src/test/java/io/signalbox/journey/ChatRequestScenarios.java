@@ -70,22 +70,27 @@ record ChatRequestScenarios(Client admin) {
   }
 
   void anOperationOfAServiceCanNeedAConfirmation() throws Exception {
-try (RecordingService shop = openShop()) {
-admin.put("/v1/openapi-services/shop", """
+    try (RecordingService shop = openShop()) {
+      admin
+          .put(
+              "/v1/openapi-services/shop",
+              """
             baseUrl: '%s'
             operations: [pay]
             tools: {pay: {confirm: true}}
             document: {openapi: 3.0.3, info: {title: Shop, version: '1'},
               paths: {/refund: {post: {operationId: pay, responses: {'200': {description: Paid}}}}}}
-            """.formatted(shop.url())).expect(201);
+            """
+                  .formatted(shop.url()))
+          .expect(201);
 
-JsonNode direct = admin.post("/v1/tools/shop.pay/call", "arguments: {}").problem(403);
-assertThat(direct.path("rule").asText()).isEqualTo("confirmation");
-assertThat(shop.received("/refund")).isEmpty();
-}
-}
+      JsonNode direct = admin.post("/v1/tools/shop.pay/call", "arguments: {}").problem(403);
+      assertThat(direct.path("rule").asText()).isEqualTo("confirmation");
+      assertThat(shop.received("/refund")).isEmpty();
+    }
+  }
 
-void aMemberOfACrewAsksInTheChatOfTheCrew() throws Exception {
+  void aMemberOfACrewAsksInTheChatOfTheCrew() throws Exception {
     try (RecordingService shop = openShop()) {
       tool("credit", shop, "");
       agent("credits", "tools: [credit]", REFUND.formatted("credit"));

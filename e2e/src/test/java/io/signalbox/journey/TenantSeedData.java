@@ -202,6 +202,8 @@ final class TenantSeedData {
             Map.entry("cluster/address", "127.0.0.1:4"),
             Map.entry("audit/name", MARKER + "-hold"),
             Map.entry("agents/session", MARKER + "-session"),
+            Map.entry("agents/waitId", MARKER + "-wait"),
+            Map.entry("crews/waitId", MARKER + "-wait"),
             Map.entry("freezes/id", freeze),
             Map.entry("model-routes/name", MARKER + "-route"),
             Map.entry("secrets/name", MARKER + "-secret"),
@@ -489,6 +491,9 @@ final class TenantSeedData {
               "{threadId: own, runId: own, messages: []}";
           case "POST /v1/agents/{name}/chat", "POST /v1/crews/{name}/chat" ->
               "{id: own, messages: [{id: own, role: user, parts: [{type: text, text: hello}]}]}";
+          case "POST /v1/agents/{name}/sessions/{session}/waits/{waitId}/answer",
+              "POST /v1/crews/{name}/sessions/{session}/waits/{waitId}/answer" ->
+              "{confirmed: true}";
           case "POST /v1/agents/{name}/rollback" -> "{version: 1}";
           case "POST /v1/agents/{name}/sessions/{session}/messages" -> "{content: hello}";
           case "POST /v1/agents/{name}/sessions/{session}/fork" -> "{session: own, through: none}";
