@@ -20,6 +20,7 @@ import io.signalbox.http.jobs.SuiteCaseSource;
 import io.signalbox.http.rest.apply.KindDescription;
 import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -40,7 +41,7 @@ public final class EvaluationExtension implements Extension {
 
   @Override
   public Optional<SuiteCaseSource> suiteCases(ExtensionContext node, RouteContext api) {
-    return Optional.of(suiteAccess(node, api)::loadForReplay);
+    return Optional.of(suiteAccess(node, api));
   }
 
   @Override
@@ -60,6 +61,12 @@ public final class EvaluationExtension implements Extension {
     SecretStore secrets = new SecretStore(node.agents().tools().secrets(), clock);
     CheckExpressions expressions = new CheckExpressions(modules, clock);
 
+    TextReviewer reviewer =
+        new TextReviewer(
+            access.store().decisions(),
+            new ModelJudge(jobs.starter(), modules.runs(), api.models(), access.store()),
+            AuditTrail.of(node.system()),
+            clock);
     TrialRunner trials =
         new TrialRunner(
             access,
@@ -67,12 +74,11 @@ public final class EvaluationExtension implements Extension {
             jobs,
             new SubjectExecutor(
                 jobs, new TrialJobClient(jobs, api.models(), api.tools()), access.store(), clock),
-            new TrialGrader(
-                expressions,
-                new ModelJudge(jobs.starter(), modules.runs(), api.models(), access.store())));
+            new TrialGrader(expressions, reviewer));
     EvaluationLookup lookup = new EvaluationLookup(evaluations, trials);
     EvaluationDriver driver = new EvaluationDriver(node.system(), evaluations, api.hasAccess());
     DraftService drafts = new DraftService(modules, new DraftStore(node.database()));
+    TrialRoutes trialRoutes = new TrialRoutes(lookup, trials);
     Runnable requireUpgradedCluster = jobs.replays()::requireSupport;
     return Stream.of(
             new SuiteRoutes(
@@ -87,7 +93,8 @@ public final class EvaluationExtension implements Extension {
                 .endpoints(),
             new EvaluationRoutes(lookup, trials, drafts, driver, requireUpgradedCluster)
                 .endpoints(),
-            new TrialRoutes(lookup, trials).endpoints(),
+            trialRoutes.endpoints(),
+            new DecisionRoutes(trialRoutes, access, jobs, reviewer).endpoints(),
             new ModelComparisonRoutes(lookup, trials, driver, callLog).endpoints(),
             new ModelComparisonListRoutes(evaluations, callLog).endpoints(),
             new DraftRoutes(ResourceId.AGENT, drafts, requireUpgradedCluster, clock).endpoints(),

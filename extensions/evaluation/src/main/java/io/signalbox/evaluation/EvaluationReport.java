@@ -6,6 +6,7 @@ import io.signalbox.evaluation.store.Evaluation;
 import io.signalbox.evaluation.store.EvaluationStore;
 import io.signalbox.evaluation.store.Trial;
 import io.signalbox.evaluation.store.TrialCounts;
+import io.signalbox.evaluation.store.TrialReview;
 import io.signalbox.protocol.Json;
 import java.util.List;
 import java.util.Optional;
@@ -53,8 +54,12 @@ record EvaluationReport(Evaluation evaluation, List<EvaluationStore.Tally> talli
     };
   }
 
+  private List<EvaluationStore.Tally> counted() {
+    return tallies.stream().filter(it -> !it.wereLeftOut()).toList();
+  }
+
   private Optional<String> findShortfall() {
-    List<EvaluationStore.Tally> counted = tallies.stream().filter(it -> !it.wereLeftOut()).toList();
+    List<EvaluationStore.Tally> counted = counted();
     return counted.isEmpty() && !tallies.isEmpty()
         ? Optional.of("The client skipped every trial.")
         : count(counted)
@@ -100,6 +105,11 @@ record EvaluationReport(Evaluation evaluation, List<EvaluationStore.Tally> talli
     json.put("status", evaluation.status().text());
     detail().ifPresent(it -> json.put("detail", it));
     json.put("passed", evaluation.status() == Evaluation.Status.COMPLETED && detail().isEmpty());
+    if (evaluation.status() == Evaluation.Status.COMPLETED
+        && count(counted()).score().awaitsDecisions(settings.minPassRate())) {
+      json.put("undecided", true);
+    }
+    TrialWarnings.summarize(tallies).forEach(it -> json.withArray("warnings").add(it));
     ObjectNode trials = json.putObject("trials").put("total", counts.total());
     Stream.of(Trial.Status.values()).forEach(it -> trials.put(it.text(), counts.of(it)));
     addRate(json, counts);
@@ -152,7 +162,7 @@ record EvaluationReport(Evaluation evaluation, List<EvaluationStore.Tally> talli
         .result()
         .content()
         .filter(_ -> showsContent)
-        .ifPresent(it -> json.setAll((ObjectNode) it));
+        .ifPresent(it -> json.<ObjectNode>setAll((ObjectNode) it).remove(TrialReview.FIELD));
     trial.duration().ifPresent(it -> json.put("durationMs", it.toMillis()));
     return json.put("costMicros", trial.result().costMicros());
   }

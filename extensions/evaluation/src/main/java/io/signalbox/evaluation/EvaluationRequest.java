@@ -2,6 +2,7 @@ package io.signalbox.evaluation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.evaluation.store.Evaluation;
+import io.signalbox.evaluation.store.TextRules;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.protocol.recording.ReplayOptions;
 import io.signalbox.protocol.support.json.JsonFieldReader;
@@ -36,6 +37,7 @@ record EvaluationRequest(Evaluation.Settings settings, Set<String> cases) {
     if (!options.standIns().isEmpty()) {
       fields.addError("standIns", "belong to a case");
     }
+    TextRules.refuse(fields);
     boolean isRecording = subject.kind() == Evaluation.Kind.RECORDING;
     if (isRecording
         && !List.of(ReplayOptions.LIVE, ReplayOptions.RECORDED).contains(options.model())) {

@@ -143,6 +143,10 @@ record EvaluationRoutes(
                             ? Stream.of(judge.model())
                             : Stream.empty()))
         .forEach(it -> trials.subjects().client().models().requireModel(call, it));
+    suite
+        .rules()
+        .judge()
+        .ifPresent(it -> trials.subjects().client().models().requireModel(call, it));
     if (settings.subject().name().isEmpty()) {
       TrialJobClient.requirePermission(call);
     }

@@ -78,7 +78,8 @@ final class JunitReport {
   }
 
   /**
-   * A trial that could not run is an error, because CI systems count a skipped test as a success.
+   * A trial that could not run or is undecided is an error, because CI systems count a skipped test
+   * as a success.
    */
   private static void appendOutcome(StringBuilder xml, JsonNode trial) {
     String status = trial.path("status").asText();
@@ -115,7 +116,9 @@ final class JunitReport {
   private static String describe(JsonNode check) {
     return "%s %s%s: %s"
         .formatted(
-            check.path("passed").asBoolean() ? "Passed" : "Failed",
+            check.path("passed").asBoolean()
+                ? "Passed"
+                : check.path("verdict").asText().equals("undecided") ? "Undecided" : "Failed",
             check.path("name").asText(),
             check.has("opinionOf")
                 ? " (the opinion of the model " + check.path("opinionOf").asText() + ")"

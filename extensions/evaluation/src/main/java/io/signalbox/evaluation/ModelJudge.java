@@ -5,24 +5,26 @@ import io.signalbox.evaluation.store.SuiteStore;
 import io.signalbox.evaluation.suite.SuiteCheck;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.llm.ModelRequestService;
 import io.signalbox.http.runs.RunEntityClient;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.replay.TextDifference;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * Asks a model for its opinion of a trial, in a run that the evaluation's budget pays for. Methods
- * block.
+ * Asks a model for its opinion of a trial or of two texts, in a run of the caller. Methods block.
  */
 record ModelJudge(
     RunStarter starter, RunEntityClient runs, ModelRequestService models, SuiteStore suites) {
@@ -38,6 +40,22 @@ record ModelJudge(
    */
   record Answer(CheckResult result, long costMicros, Optional<ErrorCode> failure) {}
 
+  /**
+   * What a model has said.
+   *
+   * @param passed absent if it gave no verdict, and {@code reasons} then says why
+   */
+  record Opinion(
+      Optional<Boolean> passed, String reasons, long costMicros, Optional<ErrorCode> failure) {
+    Opinion {
+      reasons = CheckResult.shorten(reasons);
+    }
+
+    static Opinion none(String reason, long costMicros, ErrorCode code) {
+      return new Opinion(Optional.empty(), reason, costMicros, Optional.of(code));
+    }
+  }
+
   Answer ask(
       ApiCall call,
       RunId run,
@@ -46,19 +64,63 @@ record ModelJudge(
       SuiteCheck.Judge judge,
       JsonNode work) {
     models.requireModel(call, judge.model());
+    JudgePrompt prompt = newPrompt();
+    Opinion opinion;
     if (work.toString().length() > MAX_WORK_LENGTH) {
-      return unanswered(
-          check,
-          "The work has more than " + MAX_WORK_LENGTH + " characters.",
+      opinion =
+          Opinion.none(
+              "The work has more than " + MAX_WORK_LENGTH + " characters.",
+              0,
+              ErrorCode.LIMIT_EXCEEDED);
+    } else if (!suites.registerCopy(run, caseId)) {
+      opinion = Opinion.none("The case was erased.", 0, ErrorCode.SUITE_CASE_UNUSABLE);
+    } else {
+      opinion = send(call, run, prompt, prompt.request(judge, work));
+    }
+    CheckResult result =
+        opinion.passed().isPresent()
+            ? new CheckResult(
+                check.type(),
+                check.name(),
+                opinion.passed().get(),
+                opinion.reasons(),
+                Optional.of(judge.model()))
+            : CheckResult.of(
+                check,
+                false,
+                "The judge %s gave no opinion. %s".formatted(judge.model(), opinion.reasons()));
+    return new Answer(result, opinion.costMicros(), opinion.failure());
+  }
+
+  /** Asks whether two texts mean the same. The caller has registered the run as their copy. */
+  Opinion compare(ApiCall call, RunId run, String model, TextDifference text) {
+    if (text.recorded().length() + text.replayed().length() > MAX_WORK_LENGTH) {
+      return Opinion.none(
+          "The texts have more than " + MAX_WORK_LENGTH + " characters.",
           0,
           ErrorCode.LIMIT_EXCEEDED);
     }
-    if (!suites.registerCopy(run, caseId)) {
-      return unanswered(check, "The case was erased.", 0, ErrorCode.SUITE_CASE_UNUSABLE);
+    JudgePrompt prompt = newPrompt();
+    try {
+      models.requireModel(call, model);
+      return send(call, run, prompt, prompt.request(model, text));
+    } catch (ProblemException | RefusalException e) {
+      ProblemException problem = ProblemMapper.toProblem(e);
+      return Opinion.none(problem.detail(), 0, codeOf(problem));
     }
-    JudgePrompt prompt = new JudgePrompt(UUID.randomUUID().toString().substring(0, 8));
-    JsonNode input =
-        Json.object().put("model", judge.model()).set("request", prompt.request(judge, work));
+  }
+
+  private static JudgePrompt newPrompt() {
+    return new JudgePrompt(UUID.randomUUID().toString().substring(0, 8));
+  }
+
+  private static ErrorCode codeOf(ProblemException problem) {
+    return ErrorCode.parse(problem.errorCodeId()).orElse(ErrorCode.UNAVAILABLE);
+  }
+
+  private Opinion send(ApiCall call, RunId run, JudgePrompt prompt, JsonNode request) {
+    String model = request.path("model").asText();
+    JsonNode input = Json.object().put("model", model).set("request", request);
     RunView asked =
         TrialRuns.await(
             starter.startAs(
@@ -70,16 +132,14 @@ record ModelJudge(
     long cost = asked.usage().costMicros();
     if (asked.status() != RunStatus.COMPLETED) {
       new TrialRuns(runs).cancel(call, run.id(), "The judge did not answer.");
-      ProblemException problem = SingleTaskRunner.toProblem(asked);
-      ErrorCode code = ErrorCode.parse(problem.errorCodeId()).orElse(ErrorCode.UNAVAILABLE);
+      ErrorCode code = codeOf(SingleTaskRunner.toProblem(asked));
       // The usual remedy for a budget, a lower max_tokens, is not open to the author of a check.
-      return unanswered(
-          check,
+      return Opinion.none(
           code == ErrorCode.BUDGET_EXCEEDED
               ? "A budget refused its request to %s. Raise the budget, lower parallelism, or choose a cheaper model that has a price."
-                  .formatted(judge.model())
+                  .formatted(model)
               : TrialRuns.describeFailure(asked)
-                  .replaceFirst("^" + Pattern.quote(judge.model() + ": "), ""),
+                  .replaceFirst("^" + Pattern.quote(model + ": "), ""),
           cost,
           code);
     }
@@ -89,33 +149,21 @@ record ModelJudge(
             .map(it -> it.at("/choices/0/message/content").asText(""))
             .orElse("");
     return prompt
-        .read(reply)
-        .map(
-            it ->
-                new Answer(
-                    new CheckResult(
-                        check.type(),
-                        check.name(),
-                        it.passed(),
-                        it.reasons(),
-                        Optional.of(judge.model())),
-                    cost,
-                    Optional.empty()))
+        .readDoubt(reply)
+        .map(it -> Opinion.none("It is unsure. " + it, cost, ErrorCode.INVALID_REQUEST))
+        .or(
+            () ->
+                prompt
+                    .read(reply)
+                    .map(
+                        it ->
+                            new Opinion(
+                                Optional.of(it.passed()), it.reasons(), cost, Optional.empty())))
         .orElseGet(
             () ->
-                unanswered(
-                    check,
-                    "Its reply does not end with a verdict: " + CheckResult.shorten(reply),
+                Opinion.none(
+                    "Its reply does not end with a verdict: " + reply,
                     cost,
                     ErrorCode.INVALID_REQUEST));
-  }
-
-  private static Answer unanswered(
-      SuiteCheck check, String reason, long costMicros, ErrorCode code) {
-    String judge = check.rule() instanceof SuiteCheck.Judge it ? "judge " + it.model() : "judge";
-    return new Answer(
-        CheckResult.of(check, false, "The %s gave no opinion. %s".formatted(judge, reason)),
-        costMicros,
-        Optional.of(code));
   }
 }

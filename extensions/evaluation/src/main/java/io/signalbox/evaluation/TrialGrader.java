@@ -4,8 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.evaluation.store.DecisionStore;
 import io.signalbox.evaluation.store.Evaluation;
+import io.signalbox.evaluation.store.TextRules;
 import io.signalbox.evaluation.store.Trial;
+import io.signalbox.evaluation.store.TrialReview;
 import io.signalbox.evaluation.suite.CheckExpressions;
 import io.signalbox.evaluation.suite.SuiteCheck;
 import io.signalbox.http.core.ApiCall;
@@ -17,21 +20,34 @@ import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.RecordedHistory;
 import io.signalbox.protocol.recording.ReplayOptions;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.replay.ReplayVerdict;
 import io.signalbox.replay.ReplayWarning;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 
 /** Evaluates the checks of a trial whose agent has finished. Methods block. */
-record TrialGrader(CheckExpressions expressions, ModelJudge judge) {
+record TrialGrader(CheckExpressions expressions, TextReviewer reviewer) {
+  private static final Duration JUDGE_TIME = Duration.ofMinutes(5);
+
+  /**
+   * A trial has its own error or warning for the first two, and other cases may use an exclusion.
+   */
+  private static final Set<String> UNREPORTED =
+      Set.of(ReplayWarning.MODEL_FAILED, ReplayWarning.NOTHING_COMPARED, "unused-exclusions");
+
   static final String OVER_BUDGET = "A budget did not cover a model call of this trial.";
   static final String NO_CHECKS =
       "Neither the suite nor the case has a check. Add one, such as sameEffects.";
 
   /**
-   * Returns the result of the trial.
+   * Returns the result of the trial. The store completes its review with the decisions on its
+   * texts.
    *
    * @param failure why the agent did not end normally
    */
@@ -40,13 +56,63 @@ record TrialGrader(CheckExpressions expressions, ModelJudge judge) {
       Evaluation evaluation,
       Trial trial,
       List<SuiteCheck> checks,
+      TextRules rules,
       TrialWork work,
       Optional<String> failure) {
+    // The review reports the verdict in place of the check sameEffects.
+    List<SuiteCheck> others =
+        checks.stream()
+            .filter(it -> !rules.isReview() || !it.rule().equals(new SuiteCheck.SameEffects(false)))
+            .toList();
+    Trial.Result checked =
+        runChecks(call, evaluation, trial, others, work, failure, rules.isReview());
+    if (checked.status() != Trial.Status.PASSED && checked.status() != Trial.Status.FAILED) {
+      return checked;
+    }
+    ObjectNode content = (ObjectNode) checked.content().orElseThrow();
+    Map<Trial.Note, String> warnings = TrialWarnings.of(work, checks, rules);
+    warnings.values().forEach(content.withArray("warnings")::add);
+    long cost = checked.costMicros();
+    if (rules.isReview()) {
+      TrialReview review = work.review(checks, rules);
+      content.set(TrialReview.FIELD, Json.tree(review));
+      if (rules.judge().isPresent()
+          && checked.status() == Trial.Status.PASSED
+          && review.verdict() == ReplayVerdict.SAME) {
+        TextReviewer.Judgement judgement =
+            reviewer.ask(
+                call,
+                new TextReviewer.Subject(
+                    TrialRuns.runId(evaluation, trial),
+                    new DecisionStore.OfCase(evaluation.suite().orElseThrow(), trial.caseId())),
+                work.comparison().texts(),
+                rules.judge().get(),
+                TrialRuns.name(evaluation, trial) + ".judge-",
+                JUDGE_TIME);
+        cost += judgement.costMicros();
+        judgement.warnings().forEach(content.withArray("warnings")::add);
+      }
+    }
+    if (content.path("warnings").isEmpty()) {
+      content.remove("warnings");
+    }
+    return new Trial.Result(
+        checked.status(), checked.detail(), cost, Optional.of(content), warnings.keySet());
+  }
+
+  private Trial.Result runChecks(
+      ApiCall call,
+      Evaluation evaluation,
+      Trial trial,
+      List<SuiteCheck> checks,
+      TrialWork work,
+      Optional<String> failure,
+      boolean isReview) {
     ObjectNode content = Json.object();
     ArrayNode results = content.putArray("checks");
-    // A failed model call is the trial's error, so a warning would only repeat it.
+
     work.comparison().warnings().stream()
-        .filter(it -> !it.code().equals(ReplayWarning.MODEL_FAILED))
+        .filter(it -> !UNREPORTED.contains(it.code()))
         .forEach(it -> content.withArray("warnings").add(it.message()));
     content.put("reworded", work.comparison().rewordedTexts().size());
     work.findUnknownTools(checks).forEach(it -> content.withArray("warnings").add(it));
@@ -111,7 +177,7 @@ record TrialGrader(CheckExpressions expressions, ModelJudge judge) {
                                     .filter(it -> it.response().isEmpty())
                                     .isEmpty())
                         .map(it -> "The last model call failed: " + it.detail()))
-            .or(() -> Optional.of(NO_CHECKS).filter(_ -> checks.isEmpty()));
+            .or(() -> Optional.of(NO_CHECKS).filter(_ -> checks.isEmpty() && !isReview));
     if (error.isPresent()) {
       return result(
           Trial.Status.ERROR,
@@ -120,7 +186,8 @@ record TrialGrader(CheckExpressions expressions, ModelJudge judge) {
           content.put("detail", CheckResult.shorten(error.get())));
     }
     // A judge cannot save a trial, so it is paid only for one that has passed everything else.
-    for (int i = 0; i < checks.size() && failed.isEmpty(); i++) {
+    boolean isDifferent = isReview && work.comparison().verdict() == ReplayVerdict.DIFFERENT;
+    for (int i = 0; i < checks.size() && failed.isEmpty() && !isDifferent; i++) {
       if (checks.get(i).rule() instanceof SuiteCheck.Judge rule) {
         RunId run =
             new RunId(
@@ -129,7 +196,7 @@ record TrialGrader(CheckExpressions expressions, ModelJudge judge) {
                     + ".judge-"
                     + UUID.randomUUID().toString().substring(0, 8));
         ModelJudge.Answer answer =
-            judge.ask(call, run, trial.caseId(), checks.get(i), rule, work.forJudge());
+            reviewer.judge().ask(call, run, trial.caseId(), checks.get(i), rule, work.forJudge());
         cost += answer.costMicros();
         add.accept(answer.result());
         if (answer.failure().isPresent()) {

@@ -13,8 +13,10 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.replay.ReplayComparison;
 import io.signalbox.text.credential.CredentialMasker;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +30,7 @@ import java.util.stream.Stream;
  * The routes that report trials, and those with which a client runs the trials of its own agent.
  */
 record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
-  private static final String TRIAL = EvaluationRoutes.EVALUATION + "/trials/{trial}";
+  static final String TRIAL = EvaluationRoutes.EVALUATION + "/trials/{trial}";
   private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
   List<HttpEndpoint> endpoints() {
@@ -37,7 +39,9 @@ record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
             .requiresPermission(EvaluationRoutes.READ),
         HttpEndpoint.get(EvaluationRoutes.EVALUATION + "/junit", HttpEndpoint.blocking(this::junit))
             .requiresPermission(EvaluationRoutes.READ),
-        HttpEndpoint.get(TRIAL + "/comparison", HttpEndpoint.blocking(this::compare))
+        HttpEndpoint.get(
+                TRIAL + "/comparison",
+                HttpEndpoint.blocking(call -> ApiResponse.ok(compare(requireComparable(call)))))
             .requiresPermission(EvaluationRoutes.READ),
         HttpEndpoint.post(TRIAL + "/start", HttpEndpoint.blocking(this::start))
             .requiresPermission(EvaluationRoutes.EVALUATE),
@@ -107,7 +111,8 @@ record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
     return saved;
   }
 
-  private ApiResponse compare(ApiCall call) {
+  /** Returns the run of the trial in the path, if the caller may read its comparison. */
+  RunId requireComparable(ApiCall call) {
     Evaluation evaluation = lookup.require(call);
     Trial trial = require(call, evaluation);
     SuiteCase saved = requireReadableCase(call, trial);
@@ -120,8 +125,14 @@ record TrialRoutes(EvaluationLookup lookup, TrialRunner trials) {
       throw SuiteAccess.unusable(saved);
     }
 
-    return ApiResponse.ok(
-        trials.jobs().replays().compare(call.tenant(), TrialRuns.runId(evaluation, trial)));
+    return new RunId(call.tenant(), TrialRuns.runId(evaluation, trial));
+  }
+
+  ReplayComparison compare(RunId run) {
+    return trials
+        .jobs()
+        .replays()
+        .compare(run.tenant(), run.id(), trials.access().review(run.tenant(), run.id()));
   }
 
   private Evaluation requireExternal(ApiCall call) {

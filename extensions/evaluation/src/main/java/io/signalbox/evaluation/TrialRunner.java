@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.signalbox.evaluation.store.Evaluation;
 import io.signalbox.evaluation.store.EvaluationStore;
+import io.signalbox.evaluation.store.Suite;
 import io.signalbox.evaluation.store.SuiteCase;
 import io.signalbox.evaluation.store.Trial;
 import io.signalbox.evaluation.suite.CaseContent;
@@ -19,10 +20,10 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.quota.EvaluationRuns;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.ReplayOptions;
+import io.signalbox.replay.ComparisonOptions;
 import io.signalbox.replay.RecordingComparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Starts trials as replays of their cases, and stores their results. Methods block. */
 record TrialRunner(
@@ -113,12 +114,18 @@ record TrialRunner(
 
   /** Such a trial cannot pass, so no model is paid for it. */
   private boolean lacksChecks(ApiCall call, Evaluation evaluation, Trial trial) {
-    return access.require(call, evaluation.suite().orElseThrow()).checks().isEmpty()
+    Suite suite = suiteOf(call, evaluation);
+    return suite.checks().isEmpty()
+        && !suite.rules().isReview()
         && access
             .store()
             .loadContent(call.tenant(), trial.caseId())
             .filter(it -> CaseContent.fromJson(it).checks().isEmpty())
             .isPresent();
+  }
+
+  private Suite suiteOf(ApiCall call, Evaluation evaluation) {
+    return access.require(call, evaluation.suite().orElseThrow());
   }
 
   private Optional<String> findObstacle(Evaluation evaluation) {
@@ -163,7 +170,10 @@ record TrialRunner(
                 evaluation.settings().subject().kind() == Evaluation.Kind.RECORDING
                     ? HostedRecordings.withoutTaintDecisions(it.parseRecording())
                     : it.parseRecording(),
-                it.options(evaluation.settings().model(), evaluation.settings().liveReads())));
+                it.options(
+                    evaluation.settings().model(),
+                    evaluation.settings().liveReads(),
+                    suiteOf(call, evaluation).rules())));
   }
 
   /** Leaves out a trial that its client does not run, and cancels its job if it has one. */
@@ -202,20 +212,19 @@ record TrialRunner(
       Optional<String> failure) {
     Trial trial = started.trial();
     Recording replayed = jobs.replays().replayed(call.tenant(), TrialRuns.runId(evaluation, trial));
+    Suite suite = suiteOf(call, evaluation);
+    ComparisonOptions options = ComparisonOptions.NONE.excluding(suite.rules().exclude());
     TrialWork work =
         new TrialWork(
             started.content().input(),
             started.recording(),
             replayed,
-            RecordingComparator.compare(started.recording(), replayed),
+            RecordingComparator.compare(started.recording(), replayed, List.of(), options),
             result.or(replayed::result).orElse(NullNode.getInstance()));
-    List<SuiteCheck> checks =
-        Stream.of(
-                access.require(call, evaluation.suite().orElseThrow()).checks(),
-                started.content().checks())
-            .flatMap(it -> SuiteCheck.parse(it).stream())
-            .toList();
+    List<SuiteCheck> checks = started.content().checksIn(suite);
     store.finishTrial(
-        evaluation.id(), trial, grader.grade(call, evaluation, trial, checks, work, failure));
+        evaluation.id(),
+        trial,
+        grader.grade(call, evaluation, trial, checks, suite.rules(), work, failure));
   }
 }

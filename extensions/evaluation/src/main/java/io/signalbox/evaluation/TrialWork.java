@@ -4,15 +4,22 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.evaluation.store.TextRules;
+import io.signalbox.evaluation.store.TrialReview;
 import io.signalbox.evaluation.suite.SuiteCheck;
 import io.signalbox.formats.ModelReply;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
+import io.signalbox.replay.ComparisonOptions;
 import io.signalbox.replay.RecordedMessages;
+import io.signalbox.replay.RecordingComparator;
 import io.signalbox.replay.ReplayComparison;
+import io.signalbox.replay.ReplayVerdict;
+import io.signalbox.replay.TextDecision;
 import java.math.BigDecimal;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -59,6 +66,31 @@ record TrialWork(
                     reworded.size(),
                     reworded.size() == 1 ? "effect is" : "effects are",
                     reworded.getFirst().summary()));
+  }
+
+  /** Returns what decisions can still change. The comparison must have been made without any. */
+  TrialReview review(List<SuiteCheck> checks, TextRules rules) {
+    TextDecision accepted =
+        new TextDecision(ReplayVerdict.SAME, "", Optional.empty(), Instant.EPOCH, Optional.empty());
+    Map<String, TextDecision> all = new HashMap<>();
+    comparison.texts().forEach(it -> all.put(it.id(), accepted));
+    ReplayComparison atBest =
+        all.isEmpty()
+            ? comparison
+            : RecordingComparator.compare(
+                recorded, replayed, List.of(), new ComparisonOptions(rules.exclude(), all));
+    return new TrialReview(
+        checks.stream()
+            .filter(it -> it.rule().equals(new SuiteCheck.SameEffects(false)))
+            .map(SuiteCheck::name)
+            .findFirst()
+            .orElse("sameEffects"),
+        atBest.verdict(),
+        CheckResult.shorten(atBest.reason()),
+        comparison.texts().stream()
+            .map(it -> new TrialReview.Text(it.id(), TrialWarnings.describe(it)))
+            .distinct()
+            .toList());
   }
 
   /**

@@ -27,7 +27,8 @@ public record CaseContentCodec(Optional<ContentCipher> key) {
   private static final byte PLAIN = 0;
   private static final byte ENCRYPTED = 1;
 
-  private static String keyId(String caseId) {
+  /** Returns the ID of the content key of a case. */
+  public static String keyId(String caseId) {
     return "suite-case|" + caseId;
   }
 
@@ -59,6 +60,20 @@ public record CaseContentCodec(Optional<ContentCipher> key) {
             tenant,
             id);
     return stored.isEmpty() ? Optional.empty() : load(connection, keys, id).decode(stored.get());
+  }
+
+  /** Returns the decisions on texts that are kept under a content key, unless they are erased. */
+  public static Optional<JsonNode> loadDecisions(
+      Connection connection, ContentKeyStore keys, String keyId) throws SQLException {
+    Optional<byte[]> stored =
+        Sql.first(
+            connection,
+            "select content from text_decisions where holder = ?",
+            row -> row.getBytes("content"),
+            keyId);
+    return stored.isEmpty()
+        ? Optional.empty()
+        : new CaseContentCodec(keys.of(connection, keyId)).decode(stored.get());
   }
 
   public byte[] encode(JsonNode content) {

@@ -26,6 +26,7 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
       """
       with gone as (select unnest(cast(? as text[])) as id),
         keys as (delete from content_key where persistence_id in (select 'suite-case|' || id from gone)),
+        decisions as (delete from text_decisions where holder in (select 'suite-case|' || id from gone)),
         sources as (delete from suite_case_source where case_id in (select id from gone)),
         results as (update evaluation_trial set result = null where case_id in (select id from gone))
       update suite_case_copy set due = now(), actor = ?, reason = ?
@@ -133,7 +134,9 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
   private Stream<JsonNode> loadContents(ContentKeyStore keys, String id) throws SQLException {
     List<byte[]> turns = Sql.query(connection, COMPARED_TURNS, row -> row.getBytes("result"), id);
     if (turns.isEmpty()) {
-      return CaseContentCodec.loadContent(connection, keys, tenant, id).stream();
+      return Stream.concat(
+          CaseContentCodec.loadContent(connection, keys, tenant, id).stream(),
+          CaseContentCodec.loadDecisions(connection, keys, CaseContentCodec.keyId(id)).stream());
     }
     CaseContentCodec codec = CaseContentCodec.load(connection, keys, id);
     return turns.stream().flatMap(it -> codec.decode(it).stream());

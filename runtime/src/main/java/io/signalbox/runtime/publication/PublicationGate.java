@@ -36,7 +36,7 @@ public record PublicationGate(Connection connection, DefinitionKey key) {
       """
       (cast(o.settings ->> 'repeats' as integer) >= r.min_repeats
         or exists (select from evaluation_trial t where t.evaluation = o.id
-          having bool_or(t.status = 'skipped')
+          having bool_or(t.status in ('skipped', 'undecided'))
             or cast(count(*) filter (where t.status = 'passed') as float8) / nullif(count(*), 0) < r.min_pass_rate))
       """;
 
@@ -69,7 +69,8 @@ public record PublicationGate(Connection connection, DefinitionKey key) {
   private static final String SCORE =
       """
       select count(*) as total, count(*) filter (where status = 'passed') as passed,
-        count(*) filter (where status in ('passed', 'failed', 'error')) as judged
+        count(*) filter (where status in ('passed', 'failed', 'error')) as judged,
+        count(*) filter (where status = 'undecided') as undecided
       from evaluation_trial where evaluation = ?
       """;
 
@@ -284,7 +285,12 @@ public record PublicationGate(Connection connection, DefinitionKey key) {
         Sql.single(
             connection,
             SCORE,
-            row -> new TrialScore(row.getInt("total"), row.getInt("judged"), row.getInt("passed")),
+            row ->
+                new TrialScore(
+                    row.getInt("total"),
+                    row.getInt("judged"),
+                    row.getInt("passed"),
+                    row.getInt("undecided")),
             latest.get().id());
     int repeats = latest.get().repeats();
     return score

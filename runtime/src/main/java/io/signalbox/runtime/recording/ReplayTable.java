@@ -23,8 +23,11 @@ public record ReplayTable(Connection connection) {
       """
       with gone as (update replay set content = null where tenant = ? and %s returning tenant, id, runs),
         claims as (delete from replay_claim c using gone g where (c.tenant, c.replay) = (g.tenant, g.id)),
-        keys as (delete from content_key k using gone g
-                 where k.persistence_id = 'replay|' || g.tenant || '|' || g.id)
+        holders as (select 'replay|' || tenant || '|' || id as id from gone),
+        decisions as (delete from text_decisions where holder in (select id from holders)),
+        judges as (update suite_case_copy set due = now(), actor = 'system:retention', reason = 'Its replay was erased.'
+                   where case_id in (select id from holders) and due is null),
+        keys as (delete from content_key where persistence_id in (select id from holders))
       select unnest(runs) as run from gone
       """;
 
@@ -33,7 +36,8 @@ public record ReplayTable(Connection connection) {
     return "session " + session.agent() + "/" + session.session();
   }
 
-  private static String keyId(RunId id) {
+  /** Returns the ID of the content key of a replay. */
+  public static String keyId(RunId id) {
     return "replay|" + id.text();
   }
 

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Stores evaluations and their trials. One driver at a time holds the lease of a running
@@ -23,7 +24,7 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
   public record Lease(String driver, Duration length) {}
 
   /**
-   * The trials of one case that have the same status.
+   * The trials of one case that have the same status and notes.
    *
    * @param skipReason why they were skipped, which is the same for all of them
    */
@@ -32,7 +33,12 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
       Trial.Status status,
       int trials,
       long costMicros,
-      Optional<String> skipReason) {
+      Optional<String> skipReason,
+      Set<Trial.Note> notes) {
+    public Tally {
+      notes = Set.copyOf(notes);
+    }
+
     /** Returns whether the client of an external agent chose not to run these trials. */
     public boolean wereLeftOut() {
       return skipReason.equals(Optional.of(Trial.LEFT_OUT));
@@ -234,7 +240,7 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
    * result that arrives after an interruption is dropped, because the stopping node may have caused
    * it. The trial then runs again.
    */
-  public void finishTrial(String id, Trial trial, Trial.Result result) {
+  public void finishTrial(String id, Trial trial, Trial.Result found) {
     database.callOrRefuse(
         connection -> {
           boolean hasCase =
@@ -246,6 +252,14 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
           if (!lock(connection, id)) {
             return 0;
           }
+          // The lock on the case makes a decision either count here or grade this result again.
+          Trial.Result result =
+              found.content().filter(it -> it.has(TrialReview.FIELD)).isEmpty()
+                  ? found
+                  : TrialReview.grade(
+                      found,
+                      DecisionStore.load(connection, keys, CaseContentCodec.keyId(trial.caseId()))
+                          .byText());
           byte[] content =
               hasCase && result.content().isPresent()
                   ? CaseContentCodec.load(connection, keys, trial.caseId())
@@ -254,12 +268,14 @@ public record EvaluationStore(Database database, ContentKeyStore keys) {
           Sql.update(
               connection,
               "update evaluation_trial set status = ?, detail = nullif(?, ''), cost_micros = cost_micros + ?, ended_at = now(),"
-                  + " result = nullif(?, cast('' as bytea)) where evaluation = ? and number = ? and attempt = ? and "
+                  + " result = nullif(?, cast('' as bytea)), notes = ?, reviewed = ? where evaluation = ? and number = ? and attempt = ? and "
                   + IS_OPEN,
               result.status().text(),
               result.detail().orElse(""),
               result.costMicros(),
               content,
+              result.notes().stream().map(Trial.Note::name).sorted().toList(),
+              result.content().filter(it -> it.has(TrialReview.FIELD)).isPresent(),
               id,
               trial.number(),
               trial.attempt());

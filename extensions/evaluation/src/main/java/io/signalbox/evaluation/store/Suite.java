@@ -1,5 +1,6 @@
 package io.signalbox.evaluation.store;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.util.List;
@@ -9,13 +10,14 @@ import java.util.List;
  *
  * @param checks the checks that apply to every case
  * @param unusableCases the cases that are erased or missing
- * @param revision changes with every change of the checks or cases
+ * @param revision changes with every change of the checks, rules or cases
  * @param requiredBy the agents and crews that must pass the suite, as {@code KIND/NAME}
  */
 public record Suite(
     String name,
     String description,
     JsonNode checks,
+    @JsonUnwrapped TextRules rules,
     int cases,
     int unusableCases,
     String revision,

@@ -1,9 +1,12 @@
 package io.signalbox.evaluation.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.erasure.CaseContentCodec;
 import io.signalbox.runtime.storage.Sql;
@@ -95,6 +98,17 @@ record SuiteCaseTable(Connection connection, ContentKeyStore keys, String tenant
                 codec.encode(content),
                 id)
             > 0;
+  }
+
+  /** Stores an imported case and the decisions in its file, and returns whether one has changed. */
+  boolean storeImported(String suite, NewSuiteCase imported) throws SQLException {
+    String id = upsert(suite, imported);
+    ObjectNode content = Json.object().setAll((ObjectNode) imported.content());
+    TextDecisions decisions = TextDecisions.readFile(JsonFieldReader.of(content));
+    boolean hasChanged = storeContent(id, content.without(TextDecisions.FIELD));
+    return DecisionStore.change(
+            connection, keys, new DecisionStore.OfCase(suite, id), it -> it.withImported(decisions))
+        || hasChanged;
   }
 
   /**

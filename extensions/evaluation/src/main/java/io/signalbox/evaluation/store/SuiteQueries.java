@@ -11,7 +11,7 @@ import java.util.List;
 final class SuiteQueries {
   private static final String SELECT =
       """
-      select name, description, checks, revision, updated_at,
+      select name, description, checks, text_rules, revision, updated_at,
         (select count(*) from suite_case c where c.tenant = s.tenant and c.suite = s.name) as cases,
         (select count(*) from suite_case c where c.tenant = s.tenant and c.suite = s.name and status <> 'ready') as unusable,
         array(select kind || '/' || r.name from required_suite r where r.tenant = s.tenant and r.suite = s.name order by 1) as required_by
@@ -30,6 +30,7 @@ final class SuiteQueries {
                 row.getString("name"),
                 row.getString("description"),
                 Sql.json(row, "checks", JsonNode.class),
+                TextRules.fromJson(Sql.json(row, "text_rules", JsonNode.class)),
                 row.getInt("cases"),
                 row.getInt("unusable"),
                 row.getString("revision"),

@@ -24,21 +24,27 @@ import java.util.function.UnaryOperator;
  * erased with any of its sources. Methods block, and fail with {@link RefusalException}.
  */
 public record SuiteStore(Database database, ContentKeyStore keys) {
-  /** The description and the checks of a suite. */
-  public record Definition(String description, JsonNode checks) {}
+  /** The description and the conditions of a suite. */
+  public record Definition(String description, JsonNode checks, TextRules rules) {}
 
   private static final String INSERT =
-      "insert into suite values (?, ?, ?, cast(? as json), gen_random_uuid(), ?) on conflict (tenant, name) do ";
+      "insert into suite values (?, ?, ?, cast(? as json), gen_random_uuid(), ?, now(), cast(? as json)) on conflict (tenant, name) do ";
 
   private static final String UPDATE =
       """
       update set description = excluded.description, checks = excluded.checks, updated_at = now(),
+        text_rules = excluded.text_rules,
         revision = case when cast(suite.checks as jsonb) = cast(excluded.checks as jsonb)
+            and cast(suite.text_rules as jsonb) = cast(excluded.text_rules as jsonb)
           then suite.revision else excluded.revision end
       """;
 
   /** Covers the time between reading the clock here and starting the transaction. */
   private static final Duration CLOCK_MARGIN = Duration.ofSeconds(1);
+
+  public DecisionStore decisions() {
+    return new DecisionStore(database, keys);
+  }
 
   public Optional<Suite> find(String tenant, String suite) {
     return database.callOrRefuse(it -> SuiteQueries.query(it, "name = ?", tenant, suite)).stream()
@@ -79,7 +85,8 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
         suite,
         definition.description(),
         definition.checks().toString(),
-        ContentCipher.generate().key());
+        ContentCipher.generate().key(),
+        definition.rules().toJson().toString());
   }
 
   /** Deletes a suite that nothing requires, with its cases, evaluations and copies. */
@@ -260,7 +267,7 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
       throws SQLException {
     boolean hasChanged = false;
     for (NewSuiteCase it : cases) {
-      hasChanged |= table.storeContent(table.upsert(suite, it), it.content());
+      hasChanged |= table.storeImported(suite, it);
     }
     return hasChanged;
   }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One execution of one case within an evaluation, or one turn of a model comparison.
@@ -29,6 +30,8 @@ public record Trial(
     PASSED,
     FAILED,
     ERROR,
+    /** Only in a suite with {@code text: review}: no check failed, and a text needs a decision. */
+    UNDECIDED,
     SKIPPED;
 
     @JsonValue
@@ -41,6 +44,13 @@ public record Trial(
     }
   }
 
+  /** Something that the result of a trial does not show. Its name is stored. */
+  public enum Note {
+    CHECKS_NOTHING,
+    TEXTS_UNCHECKED,
+    ANSWER_CHANGED
+  }
+
   /**
    * What is known about a trial.
    *
@@ -48,7 +58,21 @@ public record Trial(
    * @param content the findings that may quote the case, and are therefore erased with it
    */
   public record Result(
-      Status status, Optional<String> detail, long costMicros, Optional<JsonNode> content) {
+      Status status,
+      Optional<String> detail,
+      long costMicros,
+      Optional<JsonNode> content,
+      Set<Note> notes) {
+    public Result {
+      notes = Set.copyOf(notes);
+    }
+
+    /** Creates a result without notes. */
+    public Result(
+        Status status, Optional<String> detail, long costMicros, Optional<JsonNode> content) {
+      this(status, detail, costMicros, content, Set.of());
+    }
+
     /** Creates a result without cost or content. */
     public static Result of(Status status, String detail) {
       return new Result(status, Optional.of(detail), 0, Optional.empty());

@@ -20,7 +20,7 @@ public record TrialCounts(Map<Trial.Status, Integer> byStatus) {
     return byStatus.values().stream().mapToInt(it -> it).sum();
   }
 
-  /** Returns the number of trials that were run to an end. */
+  /** Returns the number of trials that were run to an end and are decided. */
   public int judged() {
     return of(Trial.Status.PASSED) + of(Trial.Status.FAILED) + of(Trial.Status.ERROR);
   }
@@ -32,6 +32,6 @@ public record TrialCounts(Map<Trial.Status, Integer> byStatus) {
   }
 
   public TrialScore score() {
-    return new TrialScore(total(), judged(), of(Trial.Status.PASSED));
+    return new TrialScore(total(), judged(), of(Trial.Status.PASSED), of(Trial.Status.UNDECIDED));
   }
 }

@@ -5,7 +5,10 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.evaluation.store.NewSuiteCase;
+import io.signalbox.evaluation.store.Suite;
 import io.signalbox.evaluation.store.SuiteCase;
+import io.signalbox.evaluation.store.TextDecisions;
+import io.signalbox.evaluation.store.TextRules;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
@@ -14,6 +17,7 @@ import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.ReplayOptions;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.replay.RecordedMessages;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -24,13 +28,24 @@ import java.util.stream.Stream;
  *
  * @param input the value that the evaluated agent is given
  * @param checks those that apply in addition to the suite's
+ * @param decisions empty except on the way to or from a file, because they are stored apart
  */
-public record CaseContent(JsonNode input, JsonNode checks, JsonNode standIns, JsonNode recording) {
+public record CaseContent(
+    JsonNode input, JsonNode checks, JsonNode standIns, JsonNode recording, JsonNode decisions) {
   /** The file of a case must fit into one request. */
   private static final int MAX_LENGTH = 8 << 20;
 
   private static final Set<String> FIELDS_BESIDE_MESSAGE =
       Set.of("data", "attachments", RecordedFailure.FIELD);
+
+  /** Creates content without decisions. */
+  public CaseContent(JsonNode input, JsonNode checks, JsonNode standIns, JsonNode recording) {
+    this(input, checks, standIns, recording, Json.MAPPER.createArrayNode());
+  }
+
+  CaseContent withDecisions(JsonNode others) {
+    return new CaseContent(input, checks, standIns, recording, others);
+  }
 
   /** Creates the content of a new case. */
   public static CaseContent of(Recording recording) {
@@ -46,15 +61,18 @@ public record CaseContent(JsonNode input, JsonNode checks, JsonNode standIns, Js
         stored.path("input"),
         stored.path("checks"),
         stored.path("standIns"),
-        stored.path("recording"));
+        stored.path("recording"),
+        stored.path(TextDecisions.FIELD));
   }
 
   public ObjectNode toJson() {
-    return Json.object()
-        .<ObjectNode>set("input", input)
-        .<ObjectNode>set("checks", checks)
-        .<ObjectNode>set("standIns", standIns)
-        .set("recording", recording);
+    ObjectNode json =
+        Json.object()
+            .<ObjectNode>set("input", input)
+            .<ObjectNode>set("checks", checks)
+            .<ObjectNode>set("standIns", standIns)
+            .set("recording", recording);
+    return decisions.isEmpty() ? json : json.set(TextDecisions.FIELD, decisions);
   }
 
   /**
@@ -67,6 +85,7 @@ public record CaseContent(JsonNode input, JsonNode checks, JsonNode standIns, Js
     Stream.of("model", "liveReads")
         .filter(it -> fields.any(it).isPresent())
         .forEach(it -> fields.addError(it, "is an option of an evaluation, not of a case"));
+    TextRules.refuse(fields);
     return new CaseContent(
         fields.any("input").orElse(input),
         fields.any("checks").filter(JsonNode::isArray).orElse(checks),
@@ -113,16 +132,28 @@ public record CaseContent(JsonNode input, JsonNode checks, JsonNode standIns, Js
             && item.propertyStream().allMatch(it -> FIELDS_BESIDE_MESSAGE.contains(it.getKey())));
   }
 
+  /** Returns a warning if any answer would pass this case in the suite. */
+  Optional<String> findEmptiness(Suite suite) {
+    return SuiteCheck.findEmptiness(checksIn(suite), suite.rules(), parseRecording());
+  }
+
+  /** Returns the checks of the suite, followed by those of this case. */
+  public List<SuiteCheck> checksIn(Suite suite) {
+    return Stream.of(suite.checks(), checks).flatMap(it -> SuiteCheck.parse(it).stream()).toList();
+  }
+
   public Recording parseRecording() {
     return Recording.parse(recording);
   }
 
-  /** Returns the options of a replay with this case's stand-ins. */
-  public ReplayOptions options(String model, boolean liveReads) {
+  /** Returns the options of a replay with this case's stand-ins and its suite's rules. */
+  public ReplayOptions options(String model, boolean liveReads, TextRules rules) {
     return new ReplayOptions(
         model,
         ReplayOptions.read(JsonFieldReader.of(Json.object().set("standIns", standIns))).standIns(),
-        liveReads);
+        liveReads,
+        Optional.of(ReplayOptions.REVIEW).filter(_ -> rules.isReview()),
+        Optional.of(rules.exclude()));
   }
 
   private static JsonNode inputOf(Recording recording) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.evaluation.store.NewSuiteCase;
 import io.signalbox.evaluation.store.SuiteCase;
 import io.signalbox.evaluation.store.SuiteStore;
+import io.signalbox.evaluation.store.TextRules;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ProblemException;
@@ -43,7 +44,7 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
 
   private static final Pattern GENERATED_ID = Pattern.compile("[0-9a-f-]{32,36}");
 
-  private record Saved(SuiteCase stored, Optional<String> warning) {}
+  private record Saved(SuiteCase stored, List<String> warnings) {}
 
   ApiResponse save(ApiCall call) {
     String suite = ResourceNames.requireValid("suite", call.path("name"));
@@ -59,8 +60,8 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
         Saved saved = save(call, suite, source);
         added.add(Json.tree(saved.stored()));
         saved
-            .warning()
-            .ifPresent(
+            .warnings()
+            .forEach(
                 it -> warnings.addObject().put("case", saved.stored().name()).put("detail", it));
       } catch (ProblemException | RefusalException e) {
         ProblemException problem = ProblemMapper.toProblem(e);
@@ -153,11 +154,17 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
     access.claim(call, suite);
     access
         .store()
-        .create(call.tenant(), suite, new SuiteStore.Definition("", SuiteCheck.standard()));
+        .create(
+            call.tenant(),
+            suite,
+            new SuiteStore.Definition("", SuiteCheck.standard(), TextRules.NONE));
     Duration age = Duration.ofNanos(System.nanoTime() - start);
     return new Saved(
         access.store().saveCase(call.tenant(), Optional.of(suite), saved, age),
-        RecordedFailure.findWarning(recording));
+        Stream.concat(
+                RecordedFailure.findWarning(recording).stream(),
+                content.findEmptiness(access.find(call, suite)).stream())
+            .toList());
   }
 
   /** A case is a lasting copy that a whole team reads, so reading the source is not enough. */

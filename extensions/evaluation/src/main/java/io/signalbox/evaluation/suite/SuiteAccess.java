@@ -1,21 +1,27 @@
 package io.signalbox.evaluation.suite;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.evaluation.store.DecisionStore;
 import io.signalbox.evaluation.store.Suite;
 import io.signalbox.evaluation.store.SuiteCase;
 import io.signalbox.evaluation.store.SuiteStore;
+import io.signalbox.evaluation.store.TextRules;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.jobs.JobService;
 import io.signalbox.http.jobs.SuiteCaseSource;
 import io.signalbox.http.runs.DefinitionGuard;
+import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.AccessLevel;
+import io.signalbox.protocol.quota.EvaluationRuns;
 import io.signalbox.protocol.recording.RecordedHistory;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.ReplayOptions;
 import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.replay.ComparisonOptions;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -24,7 +30,7 @@ import java.util.stream.Stream;
  * Finds suites and cases for a caller. The content of a case is shown only to a caller that may
  * read all content of its source's kind, because the source itself may be gone. Methods block.
  */
-public record SuiteAccess(SuiteStore store, DefinitionGuard guard) {
+public record SuiteAccess(SuiteStore store, DefinitionGuard guard) implements SuiteCaseSource {
   /** The permission to set a requirement, and to change a suite that is required. */
   public static final String GATE_PERMISSION = "admin:suite:write";
 
@@ -109,7 +115,8 @@ public record SuiteAccess(SuiteStore store, DefinitionGuard guard) {
   }
 
   /** Returns a case for a replay in the job of the request. */
-  public SuiteCaseSource.SavedCase loadForReplay(ApiCall call, String suite, String name) {
+  @Override
+  public SuiteCaseSource.SavedCase load(ApiCall call, String suite, String name) {
     if (!call.caller().rights().allowsInAllNamespaces("suite:read")) {
       throw ProblemException.notPermitted("suite:read");
     }
@@ -123,7 +130,27 @@ public record SuiteAccess(SuiteStore store, DefinitionGuard guard) {
         content.input().isTextual() && recording.input() instanceof ObjectNode input
             ? recording.withInput(input.deepCopy().set("task", content.input()))
             : recording,
-        content.options(ReplayOptions.LIVE, false).standIns());
+        content.options(ReplayOptions.LIVE, false, TextRules.NONE).standIns());
+  }
+
+  /** A trial's replay has the exclusions with which it was graded. Another one gets today's. */
+  @Override
+  public ComparisonOptions review(String tenant, String replayId) {
+    DecisionStore.Holder holder = store.decisions().findHolder(new RunId(tenant, replayId));
+    List<String> exclude =
+        holder instanceof DecisionStore.OfCase saved && !EvaluationRuns.isReserved(replayId)
+            ? store.find(tenant, saved.suite()).map(it -> it.rules().exclude()).orElse(List.of())
+            : List.of();
+    return new ComparisonOptions(exclude, store.decisions().load(holder).byText());
+  }
+
+  /** Fails if a node would pass a trial without its review, or keep a decision after an erasure. */
+  public static void requireReviewSupport(ModuleClients modules) {
+    if (!modules.runs().allNodesHoldChats()) {
+      throw ProblemException.conflict(
+              "A node of this cluster has an earlier version, which does not review texts. Finish the upgrade first.")
+          .withCode(ErrorCode.REPLAY_UNAVAILABLE);
+    }
   }
 
   public static ProblemException unusable(SuiteCase saved) {
@@ -137,7 +164,7 @@ public record SuiteAccess(SuiteStore store, DefinitionGuard guard) {
   }
 
   /** An author who could weaken a required suite could publish anything. */
-  void requireChangeable(ApiCall call, String name) {
+  public void requireChangeable(ApiCall call, String name) {
     List<String> requiredBy =
         store.find(call.tenant(), name).map(Suite::requiredBy).orElse(List.of());
     if (!requiredBy.isEmpty() && !call.caller().rights().allowsInAllNamespaces(GATE_PERMISSION)) {

@@ -1,8 +1,12 @@
 package io.signalbox.evaluation.suite;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.evaluation.store.TextRules;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.replay.TextDifference;
 import java.util.List;
 import java.util.Optional;
 
@@ -57,6 +61,29 @@ public record SuiteCheck(String type, String name, Rule rule) {
   /** Returns the checks of a suite that names none. */
   static JsonNode standard() {
     return Json.MAPPER.createArrayNode().add(Json.object().put("type", "sameEffects"));
+  }
+
+  /**
+   * Returns a warning if these checks pass whatever an agent answers, as long as it has no effect.
+   */
+  public static Optional<String> findEmptiness(
+      List<SuiteCheck> checks, TextRules rules, Recording recording) {
+    boolean comparesAnswer =
+        rules.isReview()
+            && !rules.exclude().contains(TextDifference.ANSWER)
+            && recording
+                .result()
+                .filter(it -> !it.isNull() && !it.equals(TextNode.valueOf("")))
+                .isPresent();
+    return comparesAnswer
+            || recording.toolSteps().anyMatch(it -> it.effect() || it.needsApproval())
+            || !checks.stream().allMatch(it -> it.rule() instanceof SameEffects)
+        ? Optional.empty()
+        : Optional.of(
+            "The case has no effect and no other check, so any answer passes. "
+                + (rules.isReview()
+                    ? "Add a check."
+                    : "Set text: review in the suite, or add a check."));
   }
 
   /** Reads a list that was validated when it was stored. */

@@ -86,8 +86,18 @@ record SuiteExporter(Pseudonymizer pseudonymizer, Pseudonymizer.Rules rules, Sui
         return page.put("nextCursor", progress.toCursor(suite, rules.key()));
       }
       String name = fileName(saved, replacer);
-      String text =
-          write(saved.name(), load.apply(saved), name, replacer, page.withArray("warnings")::add);
+      CaseContent content = load.apply(saved);
+      // A decision that was made after its case was searched may have a value that would stay.
+      if (!content.decisions().isEmpty()
+          && !progress
+              .values()
+              .keySet()
+              .containsAll(pseudonymizer.find(content.decisions(), rules).values().keySet())) {
+        throw ProblemException.conflict(
+            "A text of the case '%s' was decided during the export. Export the suite again."
+                .formatted(saved.name()));
+      }
+      String text = write(saved.name(), content, name, replacer, page.withArray("warnings")::add);
       addFile(page, SuiteFile.casePath(name), text);
       length += text.length();
       progress = progress.at(progress.scanned(), saved.name());
@@ -158,6 +168,7 @@ record SuiteExporter(Pseudonymizer pseudonymizer, Pseudonymizer.Rules rules, Sui
   private String manifest(List<SuiteCase> cases, Pseudonymizer.Replacer replacer) {
     ObjectNode fields = Json.object().put("name", suite.name());
     fields.setAll((ObjectNode) replacer.apply(definition()));
+    fields.setAll(suite.rules().toJson());
     List<String> names = cases.stream().map(it -> fileName(it, replacer)).sorted().toList();
     return SuiteFile.write(SuiteFile.SUITE_FORMAT, fields.set("cases", Json.tree(names)));
   }

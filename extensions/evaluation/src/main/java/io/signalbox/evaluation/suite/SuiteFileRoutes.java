@@ -1,11 +1,15 @@
 package io.signalbox.evaluation.suite;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.evaluation.pseudonym.Pseudonymizer;
+import io.signalbox.evaluation.store.DecisionStore;
 import io.signalbox.evaluation.store.NewSuiteCase;
 import io.signalbox.evaluation.store.Suite;
 import io.signalbox.evaluation.store.SuiteCase;
 import io.signalbox.evaluation.store.SuiteImport;
+import io.signalbox.evaluation.store.TextDecisions;
+import io.signalbox.evaluation.store.TextRules;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -50,7 +54,18 @@ public record SuiteFileRoutes(
     all.forEach(it -> SuiteAccess.requireReadable(call, it));
     ObjectNode page =
         new SuiteExporter(pseudonymizer, rules, suite)
-            .export(all, cursor, it -> access.load(call, it));
+            .export(
+                all,
+                cursor,
+                it ->
+                    access
+                        .load(call, it)
+                        .withDecisions(
+                            access
+                                .store()
+                                .decisions()
+                                .load(new DecisionStore.OfCase(suite.name(), it.id()))
+                                .toFile()));
     // A stored response for an Idempotency-Key would be a copy that erasure does not reach.
     return ApiResponse.ok(page)
         .withReplayBody(
@@ -86,25 +101,41 @@ public record SuiteFileRoutes(
     }
     fields.validate();
     access.requireChangeable(call, name);
+    List<NewSuiteCase> cases;
     if (appends) {
-      List<NewSuiteCase> cases =
+      cases =
           files.stream()
               .filter(it -> !it.path().equals(SuiteFile.MANIFEST))
               .map(SuiteFiles::readCase)
               .toList();
-      expressions.validate(call.tenant(), cases.stream().map(it -> it.content().path("checks")));
+      validate(call, Stream.empty(), TextRules.NONE, cases);
       access.store().importCases(call.tenant(), access.require(call, name).name(), cases);
     } else {
       SuiteImport suite = SuiteFiles.readSuite(files, hasMore, replaces).withRepeated(isRepeated);
-      expressions.validate(
-          call.tenant(),
-          Stream.concat(
-              Stream.of(suite.definition().checks()),
-              suite.cases().stream().map(it -> it.content().path("checks"))));
+      cases = suite.cases();
+      validate(call, Stream.of(suite.definition().checks()), suite.definition().rules(), cases);
       access.claim(call, name);
       access.store().importSuite(call.tenant(), name, suite, call.caller().id());
     }
-    return ApiResponse.ok(access.require(call, name));
+    Suite imported = access.require(call, name);
+    ObjectNode response = (ObjectNode) Json.tree(imported);
+    for (NewSuiteCase saved : cases) {
+      CaseContent.fromJson(saved.content())
+          .findEmptiness(imported)
+          .ifPresent(it -> response.withArrayProperty("warnings").add(saved.name() + ": " + it));
+    }
+    return ApiResponse.ok(response);
+  }
+
+  private void validate(
+      ApiCall call, Stream<JsonNode> checks, TextRules rules, List<NewSuiteCase> cases) {
+    expressions.validate(
+        call.tenant(),
+        Stream.concat(checks, cases.stream().map(it -> it.content().path("checks"))));
+    if (!rules.equals(TextRules.NONE)
+        || cases.stream().anyMatch(it -> it.content().has(TextDecisions.FIELD))) {
+      SuiteAccess.requireReviewSupport(expressions.modules());
+    }
   }
 
   private static SuiteFile readFile(JsonFieldReader fields) {

@@ -7,6 +7,8 @@ import io.signalbox.evaluation.store.Suite;
 import io.signalbox.evaluation.store.SuiteCase;
 import io.signalbox.evaluation.store.SuiteImport;
 import io.signalbox.evaluation.store.SuiteStore;
+import io.signalbox.evaluation.store.TextDecisions;
+import io.signalbox.evaluation.store.TextRules;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.RefusalException;
@@ -46,7 +48,7 @@ final class SuiteFiles {
                             "is missing, so these files are not an exported suite."));
     JsonFieldReader fields = manifest.read(SuiteFile.SUITE_FORMAT);
     fields.ignore("name");
-    SuiteStore.Definition definition = SuiteRoutes.readDefinition(fields);
+    SuiteStore.Definition definition = SuiteRoutes.readDefinition(fields, TextRules.NONE);
     Set<String> missing = new LinkedHashSet<>(fields.texts("cases"));
     if (fields.any("cases").isEmpty()
         || missing.size() > Suite.MAX_CASES
@@ -106,7 +108,10 @@ final class SuiteFiles {
     } catch (RefusalException e) {
       throw file.damaged("is damaged. " + e.refusal().detail());
     }
-    CaseContent content = CaseContent.of(parsed).edited(fields);
+    CaseContent content =
+        CaseContent.of(parsed)
+            .edited(fields)
+            .withDecisions(TextDecisions.readFile(fields).toFile());
     validate(file, fields);
     return content.toCase(
         path.group(1),

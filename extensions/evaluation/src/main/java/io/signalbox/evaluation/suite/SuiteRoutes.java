@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.evaluation.store.Suite;
 import io.signalbox.evaluation.store.SuiteCase;
 import io.signalbox.evaluation.store.SuiteStore;
+import io.signalbox.evaluation.store.TextRules;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -19,6 +20,7 @@ import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The routes for suites and their cases. */
@@ -58,7 +60,7 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
         Json::tree);
   }
 
-  static SuiteStore.Definition readDefinition(JsonFieldReader fields) {
+  static SuiteStore.Definition readDefinition(JsonFieldReader fields, TextRules before) {
     String description = fields.text("description").orElse("");
     if (description.length() > MAX_DESCRIPTION_LENGTH) {
       fields.addError("description", "may have at most " + MAX_DESCRIPTION_LENGTH + " characters");
@@ -66,7 +68,8 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
     SuiteCheck.read(fields);
     return new SuiteStore.Definition(
         description,
-        fields.any("checks").filter(JsonNode::isArray).orElseGet(SuiteCheck::standard));
+        fields.any("checks").filter(JsonNode::isArray).orElseGet(SuiteCheck::standard),
+        before.edited(fields));
   }
 
   private ApiResponse put(ApiCall call) {
@@ -74,16 +77,23 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
     JsonFieldReader fields = JsonFieldReader.of(call.json());
     fields.ignore(
         "name", "cases", "unusableCases", "revision", "requiredBy", "updatedAt", "warnings");
-    SuiteStore.Definition definition = readDefinition(fields);
+    Optional<Suite> before = access.store().find(call.tenant(), name);
+    SuiteStore.Definition definition =
+        readDefinition(fields, before.map(Suite::rules).orElse(TextRules.NONE));
     fields.validate();
+    if (!definition.rules().equals(TextRules.NONE)) {
+      SuiteAccess.requireReviewSupport(expressions.modules());
+    }
     access.requireChangeable(call, name);
     expressions.validate(call.tenant(), Stream.of(definition.checks()));
-    boolean isNew = access.store().find(call.tenant(), name).isEmpty();
+
     access.claim(call, name);
     access.store().put(call.tenant(), name, definition);
     JsonNode saved =
         withWarnings(call, (ObjectNode) Json.tree(access.require(call, name)), definition.checks());
-    return isNew ? ApiResponse.created("/v1/suites/" + name, saved) : ApiResponse.ok(saved);
+    return before.isEmpty()
+        ? ApiResponse.created("/v1/suites/" + name, saved)
+        : ApiResponse.ok(saved);
   }
 
   /** A check that a misspelled tool is not called would always pass. */
@@ -185,6 +195,9 @@ public record SuiteRoutes(SuiteAccess access, CaseSaver saver, CheckExpressions 
     checked
         .findFaultForAgent()
         .filter(_ -> checked.recording().at("/input/agent").isTextual())
+        .ifPresent(it -> response.withArrayProperty("warnings").add(it));
+    checked
+        .findEmptiness(access.find(call, call.path("name")))
         .ifPresent(it -> response.withArrayProperty("warnings").add(it));
     return ApiResponse.ok(withWarnings(call, response, checked.checks()));
   }

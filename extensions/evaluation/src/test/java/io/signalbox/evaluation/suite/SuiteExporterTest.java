@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.evaluation.pseudonym.Pseudonymizer;
 import io.signalbox.evaluation.store.Suite;
 import io.signalbox.evaluation.store.SuiteCase;
+import io.signalbox.evaluation.store.TextRules;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.encryption.ContentCipher;
@@ -93,7 +94,8 @@ class SuiteExporterTest {
             new SalutationPseudonymizer(),
             new Pseudonymizer.Rules(
                 "t", ContentCipher.of(new byte[32]), Set.of(), Set.of(), Set.of()),
-            new Suite("s", "", checks, cases.size(), 0, "r", List.of(), Instant.EPOCH))
+            new Suite(
+                "s", "", checks, TextRules.NONE, cases.size(), 0, "r", List.of(), Instant.EPOCH))
         .export(
             cases.keySet().stream()
                 .sorted()

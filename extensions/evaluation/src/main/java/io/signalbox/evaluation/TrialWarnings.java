@@ -1,0 +1,123 @@
+package io.signalbox.evaluation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.evaluation.store.EvaluationStore;
+import io.signalbox.evaluation.store.TextRules;
+import io.signalbox.evaluation.store.Trial;
+import io.signalbox.evaluation.suite.SuiteCheck;
+import io.signalbox.replay.ReplayComparison;
+import io.signalbox.replay.ReplayVerdict;
+import io.signalbox.replay.TextDifference;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Says what the result of a trial or an evaluation does not show. It is pure. */
+final class TrialWarnings {
+  private static final int MAX_ITEMS = 5;
+  private static final int EXCERPT_LENGTH = 100;
+  private static final int CONTEXT_LENGTH = 30;
+
+  private TrialWarnings() {}
+
+  /** Returns the warnings of a trial, by the notes under which its evaluation counts them. */
+  static Map<Trial.Note, String> of(TrialWork work, List<SuiteCheck> checks, TextRules rules) {
+    Map<Trial.Note, String> warnings = new EnumMap<>(Trial.Note.class);
+    SuiteCheck.findEmptiness(checks, rules, work.recorded())
+        .ifPresent(it -> warnings.put(Trial.Note.CHECKS_NOTHING, it));
+    if (rules.isReview()) {
+      return warnings;
+    }
+    ReplayComparison comparison = work.comparison();
+    List<String> texts =
+        comparison.texts().stream()
+            .filter(it -> !it.tool().equals(TextDifference.ANSWER))
+            .map(TextDifference::place)
+            .distinct()
+            .toList();
+    if (comparison.same() && !texts.isEmpty()) {
+      warnings.put(
+          Trial.Note.TEXTS_UNCHECKED,
+          "These texts differ from the recording, and their meaning was not checked: %s."
+              .formatted(list(texts)));
+    }
+    if (comparison.same() && comparison.verdict() == ReplayVerdict.DIFFERENT) {
+      warnings.merge(
+          Trial.Note.TEXTS_UNCHECKED,
+          "This difference was not checked. " + comparison.reason(),
+          (one, other) -> one + " " + other);
+    }
+    comparison
+        .answer()
+        .ifPresent(
+            it ->
+                warnings.put(
+                    Trial.Note.ANSWER_CHANGED,
+                    describe("The final answer", textOf(it.recorded()), textOf(it.replayed()))));
+    return warnings;
+  }
+
+  private static String textOf(JsonNode answer) {
+    return answer.isTextual() ? answer.textValue() : answer.toString();
+  }
+
+  static String describe(TextDifference text) {
+    boolean isAnswer = text.place().equals(TextDifference.ANSWER);
+    return describe(isAnswer ? "The final answer" : text.place(), text.recorded(), text.replayed());
+  }
+
+  /** Quotes both texts from shortly before their first difference. */
+  private static String describe(String subject, String recorded, String replayed) {
+    int[] one = recorded.codePoints().toArray();
+    int[] other = replayed.codePoints().toArray();
+    int from =
+        Math.max(one.length, other.length) <= EXCERPT_LENGTH
+            ? 0
+            : Math.max(0, Arrays.mismatch(one, other) - CONTEXT_LENGTH);
+    return "%s was \"%s\" and is now \"%s\"."
+        .formatted(subject, excerpt(one, from), excerpt(other, from));
+  }
+
+  private static String excerpt(int[] text, int from) {
+    int length = Math.min(EXCERPT_LENGTH, text.length - from);
+    return (from > 0 ? "..." : "")
+        + new String(text, from, length)
+        + (from + length < text.length ? "..." : "");
+  }
+
+  /** Returns the warnings of an evaluation. They name cases, and quote none. */
+  static List<String> summarize(List<EvaluationStore.Tally> tallies) {
+    return Stream.of(Trial.Note.values())
+        .<String>mapMulti(
+            (note, warnings) -> {
+              List<String> cases =
+                  tallies.stream()
+                      .filter(it -> it.notes().contains(note))
+                      .map(EvaluationStore.Tally::caseName)
+                      .distinct()
+                      .toList();
+              if (!cases.isEmpty()) {
+                warnings.accept(lead(note) + list(cases) + ".");
+              }
+            })
+        .toList();
+  }
+
+  private static String lead(Trial.Note note) {
+    return switch (note) {
+      case CHECKS_NOTHING ->
+          "These cases have no effect and no other check, so any answer passes: ";
+      case TEXTS_UNCHECKED ->
+          "The suite lacks text: review, so texts that differ were not checked in these cases: ";
+      case ANSWER_CHANGED -> "The final answer has changed in these cases: ";
+    };
+  }
+
+  private static String list(List<String> items) {
+    return items.stream().limit(MAX_ITEMS).collect(Collectors.joining(", "))
+        + (items.size() > MAX_ITEMS ? " and " + (items.size() - MAX_ITEMS) + " more" : "");
+  }
+}

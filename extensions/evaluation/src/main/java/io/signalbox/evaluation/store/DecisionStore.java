@@ -1,0 +1,148 @@
+package io.signalbox.evaluation.store;
+
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.RunId;
+import io.signalbox.replay.TextDecision;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.erasure.CaseContentCodec;
+import io.signalbox.runtime.recording.ReplayTable;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/**
+ * Stores the decisions on texts. They are encrypted with the key of their case, or of their replay
+ * if it has no case, and the core erases them with it. A change grades the case's trials again in
+ * the same transaction. Methods block, and fail with {@link RefusalException}.
+ */
+public record DecisionStore(Database database, ContentKeyStore keys) {
+  /** A row that is newer than its replay is left from a request that could not open it. */
+  private static final String CASE_OF_REPLAY =
+      """
+      select c.id, c.suite from replay r join suite_case_copy y on (y.tenant, y.run) = (r.tenant, r.id)
+        join suite_case c on c.id = y.case_id
+      where (r.tenant, r.id) = (?, ?) and y.created_at <= r.created_at and c.suite is not null
+      order by y.created_at desc limit 1
+      """;
+
+  /** The case or the replay with which decisions are kept. */
+  public sealed interface Holder {
+    /** Returns the ID of its content key. */
+    String key();
+  }
+
+  /** A case of a suite. */
+  public record OfCase(String suite, String id) implements Holder {
+    @Override
+    public String key() {
+      return CaseContentCodec.keyId(id);
+    }
+  }
+
+  /** A replay of something other than a case. */
+  public record OfReplay(RunId run) implements Holder {
+    @Override
+    public String key() {
+      return ReplayTable.keyId(run);
+    }
+  }
+
+  public Holder findHolder(RunId replay) {
+    return database
+        .callOrRefuse(
+            it ->
+                Sql.<Holder>first(
+                    it,
+                    CASE_OF_REPLAY,
+                    row -> new OfCase(row.getString("suite"), row.getString("id")),
+                    replay.tenant(),
+                    replay.id()))
+        .orElse(new OfReplay(replay));
+  }
+
+  public TextDecisions load(Holder holder) {
+    return database.callOrRefuse(it -> load(it, keys, holder.key()));
+  }
+
+  static TextDecisions load(Connection connection, ContentKeyStore keys, String key)
+      throws SQLException {
+    return CaseContentCodec.loadDecisions(connection, keys, key)
+        .map(it -> Json.MAPPER.convertValue(it, TextDecisions.class))
+        .orElse(TextDecisions.NONE);
+  }
+
+  /** Changes the decisions, or fails if their holder was erased. */
+  public void change(Holder holder, UnaryOperator<TextDecisions> change) {
+    database.callOrRefuse(
+        connection -> {
+          lock(connection, holder);
+          return change(connection, keys, holder, change);
+        });
+  }
+
+  /** Changes the decisions of a locked holder, and returns whether they are different now. */
+  static boolean change(
+      Connection connection,
+      ContentKeyStore keys,
+      Holder holder,
+      UnaryOperator<TextDecisions> change)
+      throws SQLException {
+    TextDecisions before = load(connection, keys, holder.key());
+    TextDecisions after = change.apply(before);
+    if (after.equals(before)) {
+      return false;
+    }
+    CaseContentCodec codec = new CaseContentCodec(keys.of(connection, holder.key()));
+    Sql.update(
+        connection,
+        "insert into text_decisions values (?, ?) on conflict (holder) do update set content = excluded.content",
+        holder.key(),
+        codec.encode(Json.tree(after)));
+    if (holder instanceof OfCase saved) {
+      Map<String, TextDecision> decisions = after.byText();
+      TrialQueries.regrade(connection, codec, saved.id(), it -> TrialReview.grade(it, decisions));
+    }
+    return true;
+  }
+
+  /** Notes that a judge's run is about to get the holder's texts, so that it is erased with it. */
+  public void registerCopy(Holder holder, RunId run) {
+    database.callOrRefuse(
+        connection -> {
+          lock(connection, holder);
+          return Sql.update(
+              connection,
+              "insert into suite_case_copy (tenant, run, case_id) values (?, ?, ?) on conflict do nothing",
+              run.tenant(),
+              run.id(),
+              holder instanceof OfCase saved ? saved.id() : holder.key());
+        });
+  }
+
+  /** The lock waits for an erasure, and for the trials that are storing their results. */
+  private static void lock(Connection connection, Holder holder) throws SQLException {
+    boolean exists =
+        switch (holder) {
+          case OfCase it ->
+              Sql.exists(
+                  connection,
+                  "select 1 from suite_case where id = ? and status = 'ready' for no key update",
+                  it.id());
+          case OfReplay(RunId run) ->
+              Sql.exists(
+                  connection,
+                  "select 1 from replay where tenant = ? and id = ? and content is not null for no key update",
+                  run.tenant(),
+                  run.id());
+        };
+    if (!exists) {
+      throw RefusalException.conflict("The recording of this replay was erased.")
+          .withCode(ErrorCode.CONTENT_ERASED);
+    }
+  }
+}

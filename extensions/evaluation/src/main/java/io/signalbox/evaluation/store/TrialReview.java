@@ -1,0 +1,109 @@
+package io.signalbox.evaluation.store;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.replay.ReplayVerdict;
+import io.signalbox.replay.TextDecision;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The part of a trial's comparison with which it is graded again after each decision, without its
+ * run. All methods are pure.
+ *
+ * @param name the name of the check that reports the verdict, which is the trial's first
+ * @param verdict together with {@code reason}, the comparison's outcome if all texts are accepted
+ */
+public record TrialReview(String name, ReplayVerdict verdict, String reason, List<Text> texts) {
+  /** The field of a trial's stored content. */
+  public static final String FIELD = "review";
+
+  /** A text that differs, with a short description of the change. */
+  public record Text(String id, String change) {}
+
+  private record Conclusion(ReplayVerdict verdict, String reason) {}
+
+  public TrialReview {
+    texts = List.copyOf(texts);
+  }
+
+  /** Returns the result that follows from these decisions. One without a review stays as it is. */
+  public static Trial.Result grade(Trial.Result result, Map<String, TextDecision> decisions) {
+    if (!(result.content().orElse(null) instanceof ObjectNode stored) || !stored.has(FIELD)) {
+      return result;
+    }
+    ObjectNode content = stored.deepCopy();
+    TrialReview review = Json.MAPPER.convertValue(content.get(FIELD), TrialReview.class);
+    Conclusion conclusion = review.conclude(decisions);
+    ArrayNode checks = content.withArray("checks");
+    if (checks.path(0).has("verdict")) {
+      checks.remove(0);
+    }
+    Optional<JsonNode> failed =
+        checks.valueStream().filter(it -> !it.path("passed").asBoolean()).findFirst();
+    ObjectNode own =
+        checks
+            .insertObject(0)
+            .put("type", "sameEffects")
+            .put("name", review.name)
+            .put("passed", conclusion.verdict() == ReplayVerdict.SAME)
+            .put("detail", conclusion.reason())
+            .set("verdict", Json.tree(conclusion.verdict()));
+    List<String> judges = review.findJudges(decisions);
+    if (!judges.isEmpty()) {
+      own.put("opinionOf", String.join(", ", judges));
+    }
+    content.put("undecidedTexts", review.select(ReplayVerdict.UNDECIDED, decisions).size());
+    content.remove("detail");
+    Trial.Status status = Trial.Status.PASSED;
+    Optional<String> detail = Optional.empty();
+    if (failed.isPresent() || conclusion.verdict() != ReplayVerdict.SAME) {
+      boolean isOpen = failed.isEmpty() && conclusion.verdict() == ReplayVerdict.UNDECIDED;
+      status = isOpen ? Trial.Status.UNDECIDED : Trial.Status.FAILED;
+      detail = Optional.of(isOpen ? "The verdict is undecided." : "A check failed.");
+      JsonNode cause = failed.orElse(own);
+      content.put("detail", cause.path("name").asText() + ": " + cause.path("detail").asText());
+    }
+    return new Trial.Result(
+        status, detail, result.costMicros(), Optional.of(content), result.notes());
+  }
+
+  private Conclusion conclude(Map<String, TextDecision> decisions) {
+    List<Text> rejected = select(ReplayVerdict.DIFFERENT, decisions);
+    List<Text> open = select(ReplayVerdict.UNDECIDED, decisions);
+    if (verdict != ReplayVerdict.DIFFERENT && !rejected.isEmpty()) {
+      return new Conclusion(
+          ReplayVerdict.DIFFERENT,
+          "A text was decided to be different. " + rejected.getFirst().change());
+    }
+    return verdict == ReplayVerdict.SAME && !open.isEmpty()
+        ? new Conclusion(
+            ReplayVerdict.UNDECIDED,
+            "A judge or a person must decide %d %s. %s"
+                .formatted(
+                    open.size(), open.size() == 1 ? "text" : "texts", open.getFirst().change()))
+        : new Conclusion(verdict, reason);
+  }
+
+  private List<Text> select(ReplayVerdict wanted, Map<String, TextDecision> decisions) {
+    return texts.stream()
+        .filter(
+            it ->
+                Optional.ofNullable(decisions.get(it.id()))
+                        .map(TextDecision::verdict)
+                        .orElse(ReplayVerdict.UNDECIDED)
+                    == wanted)
+        .toList();
+  }
+
+  private List<String> findJudges(Map<String, TextDecision> decisions) {
+    return texts.stream()
+        .flatMap(
+            it -> Optional.ofNullable(decisions.get(it.id())).flatMap(TextDecision::judge).stream())
+        .distinct()
+        .toList();
+  }
+}
