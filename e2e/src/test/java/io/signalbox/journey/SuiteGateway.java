@@ -83,6 +83,9 @@ final class SuiteGateway implements BeforeAllCallback, AfterAllCallback {
     }
     Matcher verdict = ACCEPT.matcher(request.body());
     if (verdict.find()) {
+  if (request.body().contains("UNSURE-")) {
+    return StubOpenAiModel.says(compareTexts(body.at("/messages/1").toString(), verdict.group()));
+  }
       return StubOpenAiModel.says(
           "Because. "
               + (body.at("/messages/1").toString().contains("Thank")
@@ -97,7 +100,14 @@ final class SuiteGateway implements BeforeAllCallback, AfterAllCallback {
                 .formatted(address.group(), body.path("model").asText().equals("cheap") ? 41 : 40));
   }
 
-  /** Acts as a user's agent, which adds a surcharge to the model's amount if it is given one. */
+  /** Stands in for a judge of two texts, which goes by single words. */
+private static String compareTexts(String texts, String accept) {
+  if (texts.contains("mumble")) { return "They are the same."; }
+  String word = texts.contains("perhaps") ? "UNSURE" : texts.contains("never") ? "REJECT" : "ACCEPT";
+  return "I have read both. " + accept.replace("ACCEPT", word);
+}
+
+/** Acts as a user's agent, which adds a surcharge to the model's amount if it is given one. */
   static void runAgent(Client client, String job, String input, int surcharge) throws Exception {
     ObjectNode request =
         (ObjectNode)

@@ -414,7 +414,7 @@ final class TenantSeedData {
     if (pattern.equals("/jobs/{job}/comparison")) {
       return pattern.replace("{job}", values.get("replays/job"));
     }
-    if (pattern.equals("/v1/runs/{id}/comparison")) {
+    if (pattern.matches("/v1/runs/\\{id}/(comparison|decisions)")) {
       return pattern.replace("{id}", values.get("replays/job") + ".job");
     }
     String kind = pattern.replaceFirst("^/(v1/)?", "").replaceFirst("/.*", "");

@@ -20,6 +20,8 @@ continues:
   PUT /v1/knowledge/{name}: REST
   POST /v1/evaluations/{id}/resume: EVALUATION
   POST /v1/evaluations/{id}/trials/{trial}/finish: JUDGE
+  POST /v1/evaluations/{id}/trials/{trial}/decisions: JUDGE
+  POST /v1/runs/{id}/decisions: JUDGE
 
 # These endpoints reach no tool, model, agent, workflow or memory. They are grouped by the reason.
 unrelated:

@@ -2189,7 +2189,7 @@ paths:
     put:
       operationId: putSuite
       summary: Create or update a suite
-      description: Sets the description and the checks that apply to every case. The cases stay.
+      description: Sets the description and the checks that apply to every case. The cases stay, and so do `text`, `judge` and `exclude` if the request lacks them.
       tags: [suites]
       requestBody:
         required: true
@@ -2200,6 +2200,9 @@ paths:
               properties:
                 description: {type: string, maxLength: 2000}
                 checks: {type: array, maxItems: 50, description: The default is one `sameEffects` check., items: {$ref: "#/components/schemas/SuiteCheck"}}
+                text: {enum: [review, unchecked], description: "With `review`, a trial passes only if its comparison has the verdict `same`. A new suite has `unchecked`."}
+                judge: {type: string, description: The model or route that decides the texts that differ. An empty text names none.}
+                exclude: {type: array, maxItems: 100, description: "The values that are not compared, such as `send_mail:/body` or `final:answer`.", items: {type: string}}
       responses:
         "200": {description: The suite., content: {application/json: {schema: {$ref: "#/components/schemas/Suite"}}}}
         "201": {description: The suite., content: {application/json: {schema: {$ref: "#/components/schemas/Suite"}}}}
@@ -2253,7 +2256,7 @@ paths:
                 required: [added, skipped]
                 properties:
                   added: {type: array, items: {$ref: "#/components/schemas/SuiteCase"}}
-                  warnings: {type: array, description: The saved cases whose work ended with a failure., items: {type: object, required: [case, detail], properties: {case: {type: string}, detail: {type: string}}}}
+                  warnings: {type: array, description: "The saved cases whose work ended with a failure, or that check nothing.", items: {type: object, required: [case, detail], properties: {case: {type: string}, detail: {type: string}}}}
                   skipped: {type: array, items: {type: object, required: [source, code, detail], properties: {source: {$ref: "#/components/schemas/SuiteCaseSource"}, code: {type: string}, detail: {type: string}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/suites/{name}/cases/{case}:
@@ -2460,6 +2463,28 @@ paths:
       tags: [suites]
       responses:
         "200": {description: The comparison., content: {application/json: {schema: {$ref: "#/components/schemas/Comparison"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/evaluations/{id}/trials/{trial}/decisions:
+    parameters: [{$ref: "#/components/parameters/RunId"}, {$ref: "#/components/parameters/TrialNumber"}]
+    post:
+      operationId: decideTrialText
+      summary: Decide a text of a trial
+      description: "Keeps the decision with the trial's case, and grades that case's trials again in all evaluations. The caller must be allowed to change the suite."
+      tags: [suites]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/TextDecisionRequest"}}}}
+      responses:
+        "200": {description: "The new comparison. It has the warning `judge-failed` for each text that a judge did not decide.", content: {application/json: {schema: {$ref: "#/components/schemas/Comparison"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/runs/{id}/decisions:
+    parameters: [{$ref: "#/components/parameters/RunId"}]
+    post:
+      operationId: decideReplayText
+      summary: Decide a text of a replay
+      description: "Keeps the decision with the replay. If it replays a case, the decision is kept with that case, and the caller must be allowed to change its suite."
+      tags: [suites]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/TextDecisionRequest"}}}}
+      responses:
+        "200": {description: "The new comparison. It has the warning `judge-failed` for each text that a judge did not decide.", content: {application/json: {schema: {$ref: "#/components/schemas/Comparison"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/evaluations/{id}/trials/{trial}/start:
     parameters: [{$ref: "#/components/parameters/RunId"}, {$ref: "#/components/parameters/TrialNumber"}]
@@ -6393,10 +6418,13 @@ components:
       required: [name, description, checks, cases, unusableCases, revision, requiredBy, updatedAt]
       properties:
         ownership: {$ref: "#/components/schemas/Ownership"}
-        warnings: {type: array, description: "After a `PUT`, the checks that name no registered tool.", items: {type: string}}
+        warnings: {type: array, description: "After a `PUT`, the checks that name no registered tool. After an import, the cases that check nothing.", items: {type: string}}
         name: {type: string}
         description: {type: string}
         checks: {type: array, items: {$ref: "#/components/schemas/SuiteCheck"}}
+        text: {enum: [review, unchecked], description: "With `review`, a trial passes only if its comparison has the verdict `same`. A new suite has `unchecked`."}
+        judge: {type: string, description: The model or route that decides the texts that differ. An empty text names none.}
+        exclude: {type: array, maxItems: 100, description: "The values that are not compared, such as `send_mail:/body` or `final:answer`.", items: {type: string}}
         cases: {type: integer}
         unusableCases: {type: integer, description: The cases that are erased or missing. They never pass.}
         revision: {type: string, description: It changes with every change of the checks or cases.}
@@ -6473,11 +6501,13 @@ components:
         budgetPerTrial: {type: boolean}
         status: {$ref: "#/components/schemas/EvaluationStatus"}
         detail: {type: string, description: "Why the evaluation was interrupted or cancelled, or why it did not pass."}
-        passed: {type: boolean, description: "True if it is completed, the gateway skipped no trial and the pass rate is at least `minPassRate`."}
+        passed: {type: boolean, description: "True if it is completed, no trial was skipped by the gateway or is undecided, and the pass rate is at least `minPassRate`."}
+        undecided: {type: boolean, description: True if it is completed and would pass if its undecided trials did.}
+        warnings: {type: array, description: "The cases that check nothing, have texts that were not checked, or have another final answer.", items: {type: string}}
         trials:
           type: object
           required: [total, pending, running, passed, failed, error, skipped]
-          properties: {total: {type: integer}, pending: {type: integer}, running: {type: integer}, passed: {type: integer}, failed: {type: integer}, error: {type: integer}, skipped: {type: integer}}
+          properties: {total: {type: integer}, pending: {type: integer}, running: {type: integer}, passed: {type: integer}, failed: {type: integer}, error: {type: integer}, undecided: {type: integer}, skipped: {type: integer}}
         passRate: {$ref: "#/components/schemas/PassRate"}
         cases:
           type: array
@@ -6486,6 +6516,15 @@ components:
         startedBy: {type: string}
         startedAt: {type: string, format: date-time}
         endedAt: {type: string, format: date-time}
+    TextDecisionRequest:
+      type: object
+      additionalProperties: false
+      description: It has either `text` and `verdict`, or `judge`.
+      properties:
+        text: {type: string, description: "The `id` of one of the comparison's `texts`. Without it, the judge is asked about all undecided texts."}
+        verdict: {enum: [same, different, undecided], description: "`undecided` removes the decision that counts."}
+        reason: {type: string, maxLength: 2000}
+        judge: {type: string, description: The model or route to ask. The caller pays for it.}
     Trial:
       type: object
       required: [number, case, repeat, status, costMicros]
@@ -6493,7 +6532,7 @@ components:
         number: {type: integer}
         case: {type: string}
         repeat: {type: integer}
-        status: {enum: [pending, running, passed, failed, error, skipped]}
+        status: {enum: [pending, running, passed, failed, error, undecided, skipped], description: "Only a suite with `text: review` has undecided trials."}
         detail: {type: string, description: Why the trial did not pass.}
         job: {type: string, description: "The replay job, if the subject is external or the recording."}
         run: {type: string}
@@ -6502,7 +6541,8 @@ components:
           items:
             type: object
             required: [type, name, passed, detail]
-            properties: {type: {type: string}, name: {type: string}, passed: {type: boolean}, detail: {type: string}, opinionOf: {type: string, description: The model whose opinion this result is.}}
+            properties: {type: {type: string}, name: {type: string}, passed: {type: boolean}, detail: {type: string}, opinionOf: {type: string, description: The model whose opinion this result is.}, verdict: {enum: [same, different, undecided], description: "The verdict of the comparison, with `text: review`."}}
+        undecidedTexts: {type: integer, description: "The number of texts that need a decision, with `text: review`."}
         warnings: {type: array, items: {type: string}}
         reworded: {type: integer, description: The number of effects whose free text has other words.}
         costMicros: {type: integer}

@@ -134,7 +134,7 @@ public final class EvalCommand extends ServerCommand {
       new EvaluationPrinter(out).print(evaluation, trials);
       printReadiness(client, subject);
     }
-    return evaluation.path("passed").booleanValue() ? 0 : 1;
+    return EvaluationPrinter.resultOf(evaluation).exitCode();
   }
 
   /** A requirement has its own pass rate and repeats, so its verdict can differ from this one. */

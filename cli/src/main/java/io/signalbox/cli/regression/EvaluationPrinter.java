@@ -1,5 +1,6 @@
 package io.signalbox.cli.regression;
 
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.cli.AnsiStyle;
 import io.signalbox.cli.DisplayFormat;
@@ -21,17 +22,17 @@ record EvaluationPrinter(TerminalWriter out) {
   void print(JsonNode evaluation, List<JsonNode> trials) {
     boolean hasRepeats = evaluation.path("repeats").asInt() > 1;
     List<JsonNode> warnings =
-        trials.stream().flatMap(it -> it.path("warnings").valueStream()).distinct().toList();
+        Stream.concat(Stream.of(evaluation), trials.stream()).flatMap(it -> it.path("warnings").valueStream()).distinct().toList();
     ComparisonPrinter.printWarnings(warnings.stream().limit(MAX_WARNINGS).toList());
     if (warnings.size() > MAX_WARNINGS) {
       TerminalWriter.standardError().println("--json lists all " + warnings.size() + " warnings.");
     }
     List<JsonNode> failed =
-        trials.stream().filter(it -> it.path("status").asText().matches("failed|error")).toList();
+        trials.stream().filter(it -> it.path("status").asText().matches("failed|error|undecided")).toList();
     failed.stream().limit(MAX_TRIALS).forEach(it -> printTrial(it, hasRepeats));
     if (failed.size() > MAX_TRIALS) {
       out.println(
-          "--json lists the other " + (failed.size() - MAX_TRIALS) + " trials that failed.");
+          "--json lists the other " + (failed.size() - MAX_TRIALS) + " trials that did not pass.");
     }
     if (hasRepeats) {
       TextTable table = new TextTable("CASE", "PASSED", "PASS RATE");
@@ -57,7 +58,7 @@ record EvaluationPrinter(TerminalWriter out) {
   private void printNotes(JsonNode evaluation, List<JsonNode> trials) {
     List<JsonNode> reworded =
         trials.stream().filter(it -> it.path("reworded").asInt() > 0).toList();
-    if (!reworded.isEmpty()) {
+    if (!reworded.isEmpty() && trials.stream().noneMatch(it -> it.has("undecidedTexts"))) {
       out.println(
           "Reworded effects: %d, first in %s. They fail only the check sameEffects with exactText."
               .formatted(
@@ -96,7 +97,8 @@ record EvaluationPrinter(TerminalWriter out) {
 
   private void printSummary(JsonNode evaluation, List<JsonNode> trials) {
     JsonNode counts = evaluation.path("trials");
-    // Refusals of one budget differ only in their figures, so the first one stands for the others.
+    int undecided = counts.path("undecided").asInt();
+// Refusals of one budget differ only in their figures, so the first one stands for the others.
     Set<String> causes = new HashSet<>();
     trials.stream()
         .filter(it -> it.path("status").asText().equals("skipped"))
@@ -105,21 +107,29 @@ record EvaluationPrinter(TerminalWriter out) {
         .limit(MAX_WARNINGS)
         .forEach(it -> out.println(AnsiStyle.YELLOW.apply("skipped"), " ", it));
     out.println(
-        "Trials: %d passed, %d failed, %d with an error, %d skipped. Cost: %s."
+        "Trials: %d passed, %d failed, %d with an error, %d skipped%s. Cost: %s."
             .formatted(
                 counts.path("passed").asInt(),
                 counts.path("failed").asInt(),
                 counts.path("error").asInt(),
-                counts.path("skipped").asInt(),
+                counts.path("skipped").asInt(), undecided > 0 ? ", " + undecided + " undecided" : "",
                 DisplayFormat.dollars(evaluation.path("costMicros").asLong())));
     out.println("Pass rate: " + rate(evaluation.path("passRate")) + ".");
-    String detail = evaluation.path("detail").asText("");
-    out.println(
-        evaluation.path("passed").booleanValue()
-            ? AnsiStyle.GREEN.apply("PASSED")
-            : AnsiStyle.RED.apply("FAILED"),
-        detail.isEmpty() ? "" : ": " + detail);
-  }
+if (undecided > 0) {
+  out.println("List and decide the texts with: ./signalbox suites review " + evaluation.path("id").asText());
+}
+printResult(evaluation);
+}
+
+void printResult(JsonNode evaluation) {
+  String detail = evaluation.path("detail").asText("");
+  out.println(resultOf(evaluation).label(), detail.isEmpty() ? "" : ": " + detail);
+}
+
+static ReplayResult resultOf(JsonNode evaluation) {
+  if (evaluation.path("passed").booleanValue()) { return ReplayResult.PASSED; }
+  return evaluation.path("undecided").booleanValue() ? ReplayResult.UNDECIDED : ReplayResult.FAILED;
+}
 
   private static String checkName(JsonNode check) {
     return check.path("name").asText()

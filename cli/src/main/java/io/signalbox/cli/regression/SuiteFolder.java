@@ -97,7 +97,8 @@ final class SuiteFolder {
       batches.getLast().add(file);
       size += length;
     }
-    JsonNode imported = CliJson.object();
+    ObjectNode imported = CliJson.object();
+List<JsonNode> warnings = new ArrayList<>();
     for (int i = 0; i < batches.size(); i++) {
       ObjectNode body =
           CliJson.object()
@@ -115,7 +116,8 @@ final class SuiteFolder {
             .put("base64", Base64.getEncoder().encodeToString(read(file)));
       }
       try {
-        imported = client.query("/v1/suites/" + CliPathEncoder.encode(suite) + "/import", body);
+        imported = client.query("/v1/suites/" + CliPathEncoder.encode(suite) + "/import", body).deepCopy();
+imported.path("warnings").forEach(warnings::add);
       } catch (CliException failure) {
         throw failure.problem().path("code").asText().matches("suite.file.*")
             ? failure
@@ -124,7 +126,8 @@ final class SuiteFolder {
             : failure;
       }
     }
-    return imported;
+if (!warnings.isEmpty()) { imported.putArray("warnings").addAll(warnings); }
+return imported;
   }
 
   /** Fails if an export would replace or remove files that belong to no export of this suite. */

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
       SaveCasesCommand.class,
       SuitesCommand.ShowSuiteCommand.class,
       SuitesCommand.SetChecksCommand.class,
-      ExportSuiteCommand.class,
+      SuiteRulesCommand.class, ReviewEvaluationCommand.class, ExportSuiteCommand.class,
       SuitesCommand.ImportSuiteCommand.class,
       SuitesCommand.DeleteSuiteCommand.class,
       SuitesCommand.DeleteEvaluationCommand.class
@@ -94,7 +94,8 @@ public final class SuitesCommand extends ServerCommand {
         return 0;
       }
       found.path("checks").forEach(it -> out.println("Check: " + it));
-      TextTable table = new TextTable("CASE", "STATUS", "SOURCE", "MODEL CALLS", "TOOL CALLS");
+      SuiteRulesCommand.print(out, found);
+TextTable table = new TextTable("CASE", "STATUS", "SOURCE", "MODEL CALLS", "TOOL CALLS");
       for (JsonNode it : cases) {
         table.row(
             it.path("name").asText(),
@@ -171,6 +172,7 @@ public final class SuitesCommand extends ServerCommand {
         printJson(imported);
       } else {
         out.println("Imported " + cases(imported.path("cases").asInt()) + " as " + suite + ".");
+ComparisonPrinter.printWarnings(imported.path("warnings"));
       }
       return 0;
     }

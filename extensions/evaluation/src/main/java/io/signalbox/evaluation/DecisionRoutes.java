@@ -82,7 +82,7 @@ record DecisionRoutes(
     }
     ObjectNode after = (ObjectNode) comparison.get();
     warnings.forEach(
-        it -> after.withArray("warnings").add(Json.tree(new ReplayWarning("not-judged", it))));
+        it -> after.withArray("warnings").add(Json.tree(new ReplayWarning("judge-failed", it))));
     // A stored response for an Idempotency-Key would be a copy that erasure does not reach.
     return ApiResponse.ok(after)
         .withReplayBody(Json.object().set("verdict", after.path("verdict")));

@@ -66,7 +66,7 @@ final class ModelComparisonReport {
                   case PENDING, RUNNING -> "pending";
                   case PASSED -> TurnReply.SAME;
                   case FAILED -> TurnReply.DIFFERENT;
-                  case ERROR, SKIPPED -> trial.status().text();
+                  case ERROR, UNDECIDED, SKIPPED -> trial.status().text();
                 });
     trial.result().detail().ifPresent(it -> json.put("detail", it));
     trial.result().content().ifPresent(it -> json.setAll((ObjectNode) it));

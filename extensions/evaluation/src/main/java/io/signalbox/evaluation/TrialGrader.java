@@ -36,10 +36,10 @@ record TrialGrader(CheckExpressions expressions, TextReviewer reviewer) {
   private static final Duration JUDGE_TIME = Duration.ofMinutes(5);
 
   /**
-   * A trial has its own error or warning for the first two, and other cases may use an exclusion.
+   * A trial has its own error or warning for most of these, and other cases may use an exclusion.
    */
   private static final Set<String> UNREPORTED =
-      Set.of(ReplayWarning.MODEL_FAILED, ReplayWarning.NOTHING_COMPARED, "unused-exclusions");
+      Set.of(ReplayWarning.MODEL_FAILED, ReplayWarning.NOTHING_COMPARED, "texts-not-checked", "unused-exclusions");
 
   static final String OVER_BUDGET = "A budget did not cover a model call of this trial.";
   static final String NO_CHECKS =

@@ -1,0 +1,154 @@
+package io.signalbox.cli.regression;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.cli.AnsiStyle;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliJson;
+import io.signalbox.cli.CliPathEncoder;
+import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.ServerCommand;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * The {@code suites review} command, which decides the texts of an evaluation and lists the open
+ * ones. It exits as {@code eval} would now.
+ */
+@CommandLine.Command(
+    name = "review",
+    description = "List and decide the texts that differ in an evaluation.")
+final class ReviewEvaluationCommand extends ServerCommand {
+  @Parameters(paramLabel = "EVALUATION", description = "The evaluation's ID.")
+  private String evaluation = "";
+
+  @Option(names = "--same", paramLabel = "ID", description = "Accept this text. Repeatable.")
+  private List<String> accepted = List.of();
+
+  @Option(names = "--different", paramLabel = "ID", description = "Reject this text. Repeatable.")
+  private List<String> rejected = List.of();
+
+  @Option(names = "--undo", paramLabel = "ID", description = "Remove a decision. Repeatable.")
+  private List<String> undone = List.of();
+
+  @Option(names = "--reason", paramLabel = "TEXT", description = "Why you decide so.")
+  private Optional<String> reason = Optional.empty();
+
+  @Option(names = "--judge", paramLabel = "MODEL", description = "Ask it about the open texts.")
+  private Optional<String> judge = Optional.empty();
+
+  @Option(names = "--all", description = "Also list the texts that are decided.")
+  private boolean listsAll;
+
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    String path = "/v1/evaluations/" + CliPathEncoder.encode(evaluation);
+    Map<String, String> verdicts = new LinkedHashMap<>();
+    accepted.forEach(it -> verdicts.put(it, "same"));
+    undone.forEach(it -> verdicts.put(it, "undecided"));
+    rejected.forEach(it -> verdicts.put(it, "different"));
+    if (!verdicts.isEmpty()) {
+      decide(client, path, verdicts);
+    }
+    if (judge.isPresent()) {
+      for (JsonNode text : load(client, path, false)) {
+        send(client, path, text, CliJson.object().put("judge", judge.get()));
+      }
+    }
+    List<JsonNode> texts = load(client, path, listsAll);
+    ObjectNode report = client.get(path).deepCopy();
+    if (isJsonOutput()) {
+      report.putArray("texts").addAll(texts);
+      printJson(report);
+    } else {
+      texts.forEach(this::print);
+      new EvaluationPrinter(out).printResult(report);
+    }
+    return EvaluationPrinter.resultOf(report).exitCode();
+  }
+
+  /** Checks all IDs first, so that a wrong one changes nothing. */
+  private void decide(GatewayClient client, String path, Map<String, String> verdicts)
+      throws CliException {
+    List<JsonNode> texts =
+        load(client, path, true).stream()
+            .filter(it -> verdicts.containsKey(it.path("id").asText()))
+            .toList();
+    for (String id : verdicts.keySet()) {
+      if (texts.stream().noneMatch(it -> it.path("id").asText().equals(id))) {
+        throw CliException.local(
+            "The evaluation has no text " + id + ".", "List its texts with --all.");
+      }
+    }
+    for (JsonNode text : texts) {
+      ObjectNode body = CliJson.object().put("verdict", verdicts.get(text.path("id").asText()));
+      reason.ifPresent(it -> body.put("reason", it));
+      send(client, path, text, body);
+    }
+  }
+
+  private static void send(GatewayClient client, String path, JsonNode text, ObjectNode body)
+      throws CliException {
+    JsonNode comparison =
+        client.query(
+            path + "/trials/" + text.path("trial").asInt() + "/decisions",
+            body.put("text", text.path("id").asText()));
+    ComparisonPrinter.printWarnings(
+        comparison
+            .path("warnings")
+            .valueStream()
+            .filter(it -> it.path("code").asText().equals("judge-failed"))
+            .toList());
+  }
+
+  /** Lists each text once for each case, because the repeats of a case share its decisions. */
+  private static List<JsonNode> load(GatewayClient client, String path, boolean withDecided)
+      throws CliException {
+    Map<String, JsonNode> texts = new LinkedHashMap<>();
+    for (JsonNode trial : client.getAll(path + "/trials?limit=500")) {
+      if (withDecided ? !trial.has("undecidedTexts") : trial.path("undecidedTexts").asInt() == 0) {
+        continue;
+      }
+      int number = trial.path("number").asInt();
+      String name = trial.path("case").asText();
+      for (JsonNode text : client.get(path + "/trials/" + number + "/comparison").path("texts")) {
+        if (withDecided || !text.has("decision")) {
+          texts.putIfAbsent(
+              name + " " + text.path("id").asText(),
+              CliJson.object().put("case", name).put("trial", number).setAll((ObjectNode) text));
+        }
+      }
+    }
+    return new ArrayList<>(texts.values());
+  }
+
+  /** A text is shown whole, because its reader decides on it. */
+  private void print(JsonNode text) {
+    String place = text.path("path").asText();
+    out.println(
+        AnsiStyle.BOLD.apply(text.path("id").asText()),
+        " %s, %s%s: %s"
+            .formatted(
+                text.path("case").asText(),
+                text.path("tool").asText(),
+                place.isEmpty() ? "" : ":" + place,
+                text.path("verdict").asText()));
+    out.println(AnsiStyle.RED.apply("  - " + text.path("recorded")));
+    out.println(AnsiStyle.GREEN.apply("  + " + text.path("replayed")));
+    JsonNode decision = text.path("decision");
+    if (decision.isObject()) {
+      out.println(
+          "  Decided by %s. %s"
+              .formatted(
+                  decision.path(decision.has("judge") ? "judge" : "by").asText(),
+                  decision.path("reason").asText())
+              .stripTrailing());
+    }
+  }
+}
