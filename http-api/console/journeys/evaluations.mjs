@@ -74,6 +74,49 @@ export const evaluationJourneys = {
     await page.getByText('The draft can be published.').waitFor()
   },
 
+  async 'a suite from the console reviews texts, which a person and a judge then decide'({ env, user, open, name }) {
+    const { agent } = await recordSessions(env, name, [4712])
+    const page = await open(`/agents/${name}?session=order-4712`)
+    await user.press(page, 'button', 'Save to a suite …')
+    await user.write(page, /^Suite/, name, page.getByRole('dialog'))
+    await user.press(page, 'button', /^Save$/)
+    await page.getByText('has received 1 case.').waitFor()
+    await env.request('PUT', `/v1/agents/${name}/draft`, { ...agent, instructions: `${agent.instructions} Round up.` })
+    const { id } = await evaluate(env, name, { kind: 'agent', name })
+    await page.goto(`${env.url}/evaluations/${id}`)
+    await title(page, '0 of 1 trial passed, and 1 is undecided')
+    await assertAccessibleAtBothWidths(page, 'evaluation-undecided')
+
+    await user.press(page, 'link', new RegExp(`^${name}.order-4712`))
+    await title(page, 'The replay is undecided')
+    const mail = page.getByRole('listitem', { name: `${name}.mail: body` })
+    await mail.locator('mark', { hasText: 'sorry' }).waitFor()
+    await assertAccessibleAtBothWidths(page, 'trial-undecided')
+    await mail.getByRole('textbox').fill('The apology comes too early.')
+    await mail.getByRole('button', { name: 'Different' }).press('Enter')
+    await mail.getByText('The apology comes too early.').waitFor()
+    await page.getByText('The trial did not pass.').waitFor()
+    await focusedButton(page, /^Different$/)
+    await mail.getByRole('button', { name: 'Undo' }).press('Enter')
+    await title(page, 'The replay is undecided')
+
+    await user.press(page, 'button', 'Ask a judge …')
+    await user.write(page, /^Judge/, `${name}/small`, page.getByRole('dialog'))
+    await user.press(page, 'button', /^Ask$/)
+    await mail.getByText(`In the opinion of the model ${name}/small`).waitFor()
+    await page.getByRole('dialog').waitFor({ state: 'hidden' })
+    await assertAccessibleAtBothWidths(page, 'trial-judged')
+    await user.press(page, 'link', 'Open the evaluation')
+    await title(page, /^1 of 1 trial passed$/)
+
+    await page.goto(`${env.url}/suites/${name}`)
+    await user.press(page, 'button', 'Edit checks …')
+    await user.write(page, /^Excluded arguments/, `${name}.refund:/reason`)
+    await assertAccessible(page, 'suite-texts')
+    await user.press(page, 'button', /^Save$/)
+    await page.getByText(`Excluded from the comparison: ${name}.refund:/reason.`).waitFor()
+  },
+
   async 'the keys N and P move between the differences of a replay'({ env, open, name }) {
     const shop = await startRefundShop(env, name)
     await shop.runAgent(name, 4711)

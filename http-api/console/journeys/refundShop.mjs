@@ -25,8 +25,9 @@ function nextReply({ model, messages, tools }) {
   return { role: 'assistant', content: null, tool_calls: [{ id: `call-${order}-${tool}`, type: 'function', function: { name, arguments: JSON.stringify(given) } }] }
 }
 
-/** Accepts work that has a mail to the customer, with the words for the verdicts that the request names. */
+/** Accepts every pair of texts, and work that has a mail to the customer, with the words for the verdicts that the request names. */
 function judge([instructions, work]) {
+  if (instructions.content.includes('UNSURE-')) return `Both texts say the same in other words.\n${/ACCEPT-\w+/.exec(instructions.content)[0]}`
   const hasMail = work.content.includes('.mail')
   const [verdict] = new RegExp(`${hasMail ? 'ACCEPT' : 'REJECT'}-\\w+`).exec(instructions.content)
   return `The agent ${hasMail ? 'mails' : 'does not mail'} the customer.\n${verdict}`

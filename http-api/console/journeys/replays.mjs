@@ -25,7 +25,7 @@ export const replayJourneys = {
     assert.deepEqual(await step.locator('[data-change=wording] dt').allInnerTexts(), ['reason', 'reason'])
     await assertAccessible(page, 'replay')
     await user.press(page, 'button', 'Next difference')
-    await focusedStep(page, /mail effect Reworded/)
+    await focusedStep(page, /mail effect Undecided/)
     await page.getByText('System prompt (differs)').last().click()
     await page.locator('mark', { hasText: '<b>Round up.</b>' }).waitFor()
     assert.deepEqual(shop.requests, ['/order', '/refund', '/mail'])

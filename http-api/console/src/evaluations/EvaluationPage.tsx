@@ -31,7 +31,7 @@ export default function EvaluationPage() {
   const { data: evaluation, error } = useSuspenseQuery({
     ...read('/v1/evaluations/{id}', { path: { id } }), refetchInterval: ({ state }) => state.data?.status === 'running' && 1_000,
   })
-  const { suite, subject, model, status, detail, trials } = evaluation
+  const { suite, subject, model, status, detail, trials, warnings = [] } = evaluation
   const title = status === 'completed' ? describeCounts(trials) : `The evaluation ${TITLES[status]}`
   const used = model === 'live' ? subject.model : model
   const withModel = subject.kind === 'recording' || !used ? '' : `, with ${used === 'recorded' ? 'the recorded replies' : used}`
@@ -41,11 +41,13 @@ export default function EvaluationPage() {
     <Page title={<FocusTarget key={`${id} ${phase}`}>{title}</FocusTarget>} actions={<Actions key={id} evaluation={evaluation} />}
       lead={<>The suite <Link to="/suites/$name" params={{ name: suite }}>{suite}</Link> tests {describeSubject(subject)}{withModel}.{evaluation.allCases === false && ' This evaluation covers only some cases, so it does not count for publishing.'}</>}>
       <RefreshError error={error} />
+      {warnings.map((warning) => <Notice key={warning}>{warning}</Notice>)}
       <Card title={<span role="status"><EvaluationBadge evaluation={evaluation} /></span>}>
-        {status === 'interrupted' ? <Interruption evaluation={evaluation} /> : detail && (status !== 'completed' || trials.skipped > 0) && <p>{detail}</p>}
+        {status === 'interrupted' ? <Interruption evaluation={evaluation} /> : detail && (status !== 'completed' || trials.skipped > 0 || evaluation.undecided) && <p>{detail}</p>}
         <Progress label="Trials that have ended" shares={[
           { label: 'passed', count: trials.passed, tone: 'good' }, { label: 'failed', count: trials.failed, tone: 'bad' },
           { label: 'with an error', count: trials.error, tone: 'warning' }, { label: 'skipped', count: trials.skipped, tone: 'neutral' },
+          { label: 'undecided', count: trials.undecided ?? 0, tone: 'asks' },
           { label: status === 'interrupted' ? 'interrupted' : 'running', count: trials.running }, { label: 'not started', count: trials.pending },
         ]} />
         <Facts evaluation={evaluation} />

@@ -1,7 +1,7 @@
 import css from './Evaluations.module.css'
 
 /** `tone` is absent for work that has not ended. */
-interface Share { label: string; count: number; tone?: 'good' | 'bad' | 'warning' | 'neutral' }
+interface Share { label: string; count: number; tone?: 'good' | 'bad' | 'warning' | 'asks' | 'neutral' }
 
 /** Shows how much of the work has ended, divided by its results. */
 export function Progress({ label, shares }: { label: string; shares: Share[] }) {

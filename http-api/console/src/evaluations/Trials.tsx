@@ -19,8 +19,8 @@ const SHOWN_TRIALS = 25
 
 /** The statuses in the order of the list, which begins with the trials that need attention. */
 const STATUSES: Record<Trial['status'], { state: State; word: string }> = {
-  failed: { state: 'failed', word: 'Failed' }, error: { state: 'caution', word: 'Error' }, running: { state: 'running', word: 'Running' },
-  skipped: { state: 'skipped', word: 'Skipped' }, passed: { state: 'done', word: 'Passed' }, pending: { state: 'ahead', word: 'Not started' },
+  failed: { state: 'failed', word: 'Failed' }, error: { state: 'caution', word: 'Error' }, undecided: { state: 'asks', word: 'Undecided' },
+  running: { state: 'running', word: 'Running' }, skipped: { state: 'skipped', word: 'Skipped' }, passed: { state: 'done', word: 'Passed' }, pending: { state: 'ahead', word: 'Not started' },
 }
 const ORDER = Object.keys(STATUSES)
 const INTERRUPTED = { state: 'waits', word: 'Interrupted' } as const
@@ -34,7 +34,7 @@ export function Trials({ evaluation: { id, status, repeats, trials: { total } } 
   const all = (data ?? []).toSorted((a, b) => ORDER.indexOf(a.status) - ORDER.indexOf(b.status))
   const { search, rows, more } = useLongList(all, 'Find a case', (trial) => trial.case, SHOWN_TRIALS)
   return (
-    <Card title="Trials" lead="Select a trial to compare it with its recording. Those that did not pass come first.">
+    <Card title="Trials" lead="Select a trial to compare it with its recording, and to decide its texts. Those that did not pass come first.">
       {data && <RefreshError error={error} />}
       {search}
       <Table label="Trials" rows={rows} of={({ number }) => number} empty={data ? 'No trial matches.' : error?.message ?? 'Loading …'}
@@ -70,9 +70,9 @@ export function Findings({ trial: { checks = [], detail, warnings = [] } }: { tr
   return (
     <ul className={css.findings}>
       {detail && shown.every(({ passed }) => passed) && <li>{withVisibleCodes(detail.replaceAll('\n', ' '))}</li>}
-      {shown.map(({ type, name, passed, opinionOf, detail: text }, i) => (
+      {shown.map(({ type, name, passed, opinionOf, verdict, detail: text }, i) => (
         <li key={i}>
-          <b>{describeResult(type, name, passed)}</b> {opinionOf && <span className={css.opinion}>Opinion of the model {opinionOf}</span>}
+          <b>{verdict === 'undecided' ? 'The verdict is undecided' : verdict === 'different' ? 'The replay differs from the recording' : describeResult(type, name, passed)}</b> {opinionOf && <span className={css.opinion}>Opinion of the model {opinionOf}</span>}
           <p>{withVisibleCodes(text.replaceAll('\n', ' '))}</p>
         </li>
       ))}

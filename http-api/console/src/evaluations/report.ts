@@ -36,9 +36,9 @@ export const describeVariant = ({ subject, model, allCases, trials, repeats }: E
 ].filter(Boolean).join(' · ')
 
 /** A skipped trial is named apart, so that it does not read as one that failed. */
-export function describeCounts({ total, passed, skipped }: Evaluation['trials']): string {
+export function describeCounts({ total, passed, skipped, undecided = 0 }: Evaluation['trials']): string {
   if (skipped === total) return 'No trial was run'
-  const counts = `${passed.toLocaleString('en')} of ${countOf(total - skipped, 'trial')} passed`
+  const counts = `${passed.toLocaleString('en')} of ${countOf(total - skipped, 'trial')} passed${undecided === 0 ? '' : `, ${skipped === 0 ? 'and ' : ''}${undecided.toLocaleString('en')} ${undecided === 1 ? 'is' : 'are'} undecided`}`
   return skipped === 0 ? counts : `${counts}, and ${skipped.toLocaleString('en')} ${skipped === 1 ? 'was' : 'were'} skipped`
 }
 
@@ -59,11 +59,11 @@ export function isRewording(recorded: unknown, candidate: unknown): boolean {
 export const hasOtherText = ({ outcome, recorded, candidate }: Schemas['ModelComparison']['turns'][number]): boolean =>
   outcome === 'same' && recorded?.toolCalls.length === 0 && recorded.text !== candidate?.text
 
-export function resultOf({ status, passed }: Pick<Evaluation, 'status' | 'passed'>): { state: State; word: string } {
+export function resultOf({ status, passed, undecided }: Pick<Evaluation, 'status' | 'passed' | 'undecided'>): { state: State; word: string } {
   switch (status) {
     case 'running': return { state: 'running', word: 'Running' }
     case 'cancelled': return { state: 'skipped', word: 'Cancelled' }
     case 'interrupted': return { state: 'caution', word: 'Interrupted' }
-    case 'completed': return passed ? { state: 'done', word: 'Passed' } : { state: 'failed', word: 'Did not pass' }
+    case 'completed': return passed ? { state: 'done', word: 'Passed' } : undecided ? { state: 'asks', word: 'Undecided' } : { state: 'failed', word: 'Did not pass' }
   }
 }

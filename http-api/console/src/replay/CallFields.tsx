@@ -21,7 +21,7 @@ export function CallFields({ fields, side, unlabelled }: { fields: Field[]; side
         {shown.map((field) => (
           <div key={field.pointer} data-change={field.change}>
             <dt>{withVisibleCodes(field.name)}</dt>
-            <dd><FieldValue field={field} side={side} />{field.change && !unlabelled && <small>{field.change === 'value' ? 'changed' : 'reworded'}</small>}</dd>
+            <dd><FieldValue field={field} side={side} />{field.change && !unlabelled && <small>{field.change === 'value' ? 'changed' : 'other words'}</small>}</dd>
           </div>
         ))}
       </dl>

@@ -5,19 +5,20 @@ import { withVisibleCodes } from '../ui/invisible'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Card } from '../ui/Table'
 import { span } from '../ui/time'
-import { badgeOf, describeDelta, type Comparison } from './comparison'
+import { badgeOf, describeDelta, verdictOfStep, type Comparison } from './comparison'
 import css from './Replay.module.css'
 
 const SHOWN_DIFFERENCES = 8
 
-/** Lists the calls that differ, with those that decide the verdict first. */
-export function Differences({ comparison: { effects, reads, reworded, steps }, show }: { comparison: Comparison; show: (step: number) => void }) {
+/** Lists the calls that differ, with those that decide the verdict first. Texts have a list of their own. */
+export function Differences({ comparison, show }: { comparison: Comparison; show: (step: number) => void }) {
+  const { effects, reads, reworded, steps, texts, excluded } = comparison
   const [limit, setLimit] = useState(SHOWN_DIFFERENCES)
   const inOrder = ({ added, missing, changed }: Comparison['effects']) => [...added, ...missing, ...changed].sort((a, b) => a.step - b.step)
-  const all = [...inOrder(effects), ...reworded, ...inOrder(reads)]
+  const all = [...inOrder(effects), ...reworded, ...inOrder(reads)].filter(({ step }) => !verdictOfStep(comparison, step))
   return (
-    <Card title="Differences" lead={reworded.length + inOrder(reads).length > 0 && 'Reworded text and differing reads do not affect the verdict.'}>
-      {all.length === 0 ? <p>No tool call differs.</p> : (
+    <Card title="Differences" lead={inOrder(reads).length > 0 && 'Differing reads do not affect the verdict.'}>
+      {all.length === 0 ? <p>No tool call differs{texts.some(({ step }) => step !== undefined) && ' in anything but its texts'}.</p> : (
         <ul className={css.differences}>
           {all.slice(0, limit).map(({ step, kind, tool, summary, changes }) => {
             const { state, word } = badgeOf(steps[step]!)
@@ -32,6 +33,7 @@ export function Differences({ comparison: { effects, reads, reworded, steps }, s
         </ul>
       )}
       {all.length > limit && <Button onPress={() => setLimit(limit * 10)}>Show more ({(all.length - limit).toLocaleString('en')})</Button>}
+      {excluded.length > 0 && <p className="quiet">Excluded from the comparison: {withVisibleCodes(excluded.join(', '))}.</p>}
     </Card>
   )
 }

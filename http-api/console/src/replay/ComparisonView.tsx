@@ -3,10 +3,13 @@ import { Button } from '../ui/Button'
 import { Notice } from '../ui/Notice'
 import { Page } from '../ui/Shell'
 import { StatusBadge } from '../ui/StatusBadge'
-import { describeEffects, type Comparison } from './comparison'
+import { Card } from '../ui/Table'
+import { CallFields } from './CallFields'
+import { describeEffects, describeVerdict, pairFields, verdictOfStep, type Comparison } from './comparison'
 import { Differences, Measures, measuresOf } from './ComparisonSummary'
 import css from './Replay.module.css'
 import { SIDES, StepRow } from './StepRow'
+import { TextReview, type Decide } from './TextReview'
 
 /** A long comparison shows the steps around the chosen one, and this many more on request. */
 const MORE_STEPS = 200
@@ -19,12 +22,17 @@ interface ComparisonViewProps {
   isOpen: boolean
   about: ReactNode
   actions: ReactNode
+  /** Absent if the user may not decide texts. */
+  decide?: Decide | undefined
   children?: ReactNode
 }
 
 /** Shows a replay beside its recording, and opens at the first divergence. */
-export function ComparisonView({ comparison, isOpen, about, actions, children }: ComparisonViewProps) {
-  const { same, firstDivergence, warnings, steps } = comparison
+export function ComparisonView({ comparison, isOpen, about, actions, decide, children }: ComparisonViewProps) {
+  const { texts, steps } = comparison
+  const firstDivergence = comparison.verdict === 'different' ? comparison.firstDivergence : undefined
+  // The list of texts says more than this warning.
+  const warnings = comparison.warnings.filter(({ code }) => code !== 'texts-not-checked')
   // A new object makes the page scroll again, even to the same step.
   const [current, setCurrent] = useState<{ step: number; keepsFocus?: boolean } | undefined>(firstDivergence && { step: firstDivergence.step })
   const [{ from, to }, setRange] = useState(windowAround(firstDivergence?.step ?? 0))
@@ -54,13 +62,16 @@ export function ComparisonView({ comparison, isOpen, about, actions, children }:
     const step = { n: next, p: previous }[key.toLowerCase()]
     if (step !== undefined && !ctrlKey && !metaKey && !altKey) show(step)
   }
-  const verdict = `${same ? 'The replay has the same effects' : 'The replay has different effects'}${isOpen ? ' so far' : ''}`
+  const verdict = describeVerdict(comparison)
+  const soFar = isOpen ? ' so far' : ''
   return (
-    <Page wide title={verdict} lead={<>{describeEffects(comparison)} {about}</>} actions={actions}>
+    <Page wide title={verdict.title + soFar} lead={<>{describeEffects(comparison)} {about}</>} actions={actions}>
       <div ref={summary} tabIndex={-1} className={css.summary}>
         {isOpen && <Notice>The replay has not ended, so the calls that it has not made yet count as missing.</Notice>}
         {warnings.map(({ code, message }) => <Notice key={code + message}>{message}</Notice>)}
         {children}
+        {comparison.answer && !texts.some(({ tool, path }) => tool === 'final:answer' && !path) && <ChangedAnswer answer={comparison.answer} />}
+        {texts.length > 0 && <TextReview texts={texts} decide={decide} show={show} />}
         <div className={css.cards}>
           <Differences comparison={comparison} show={show} />
           <Measures other="Replay" measures={measuresOf(comparison)} />
@@ -72,7 +83,7 @@ export function ComparisonView({ comparison, isOpen, about, actions, children }:
         <h2 id="compared-steps" className="hidden">Steps</h2>
         <div className={css.bar}>
           <div>
-            <StatusBadge state={isOpen ? 'running' : same ? 'done' : 'failed'} word={`${same ? 'Same effects' : 'Different effects'}${isOpen ? ' so far' : ''}`} />
+            <StatusBadge state={isOpen ? 'running' : verdict.state} word={verdict.word + soFar} />
             <button type="button" className={css.link} onClick={() => { scrollTo(0, 0); summary.current?.focus({ preventScroll: true }) }}>
               {warnings.length === 0 ? 'Summary' : `Summary and ${warnings.length === 1 ? '1 warning' : `${warnings.length} warnings`}`}
             </button>
@@ -93,11 +104,21 @@ export function ComparisonView({ comparison, isOpen, about, actions, children }:
         {from > 0 && <Button look="quiet" onPress={() => { setRange({ from: Math.max(0, from - MORE_STEPS), to }); setCurrent({ step: from - 1 }) }}>Show earlier steps ({from.toLocaleString('en')})</Button>}
         <ol ref={list} aria-label="Steps of the recording and the replay">
           {steps.slice(from, to).map((row, i) => (
-            <StepRow key={from + i} row={row} index={from + i} isFirstDivergence={from + i === firstDivergence?.step} isCurrent={from + i === current?.step} />
+            <StepRow key={from + i} row={row} index={from + i} verdict={verdictOfStep(comparison, from + i)} isFirstDivergence={from + i === firstDivergence?.step} isCurrent={from + i === current?.step} />
           ))}
         </ol>
         {to < steps.length && <Button look="quiet" onPress={() => { setRange({ from, to: to + MORE_STEPS }); setCurrent({ step: to }) }}>Show later steps ({(steps.length - to).toLocaleString('en')})</Button>}
       </section>
     </Page>
+  )
+}
+
+/** Shows a final answer whose values differ. One that differs in its text is among the texts. */
+function ChangedAnswer({ answer: { recorded, replayed } }: { answer: NonNullable<Comparison['answer']> }) {
+  const fields = pairFields(recorded, replayed, [{ kind: 'value', path: '' }])
+  return (
+    <Card title="The final answer has changed">
+      <div className={css.pair}>{(['recorded', 'replayed'] as const).map((side) => <div key={side} className={css.message}><b>{SIDES[side]}</b><CallFields fields={fields} side={side} /></div>)}</div>
+    </Card>
   )
 }

@@ -7,9 +7,9 @@ const SHORT_LENGTH = 600
 const CONTEXT_LENGTH = 200
 
 /** Shows plain text and marks the words that `other` lacks. A long text is shortened to the part with its first difference. */
-export function MarkedText({ text, other = text, exact }: { text: string; other?: string | undefined; /** Shows invisible characters as their codes. */ exact?: boolean }) {
+export function MarkedText({ text, other = text, exact, whole: isAlwaysWhole }: { text: string; other?: string | undefined; /** Shows invisible characters as their codes. */ exact?: boolean; /** Never shortens the text. */ whole?: boolean }) {
   const [whole, setWhole] = useState(false)
-  const isLong = text.length > SHORT_LENGTH + CONTEXT_LENGTH
+  const isLong = !isAlwaysWhole && text.length > SHORT_LENGTH + CONTEXT_LENGTH
   const passages = useMemo(() => {
     const all = text === other ? [{ text, differs: false }] : markWords(text, other)
     if (!isLong || whole) return all

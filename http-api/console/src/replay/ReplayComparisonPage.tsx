@@ -1,6 +1,7 @@
 import { keepPreviousData, useQuery, useQueryClient } from '@tanstack/react-query'
 import { Link, useParams } from '@tanstack/react-router'
-import { read } from '../api/gateway'
+import { gateway, read, unwrap } from '../api/gateway'
+import { usePermissions } from '../api/permissions'
 import { ButtonLink } from '../ui/Button'
 import { ErrorPage, LoadingPage } from '../ui/Fallbacks'
 import { RefreshError } from '../ui/RefreshError'
@@ -17,6 +18,7 @@ export default function ReplayComparisonPage() {
 function RunComparison({ id }: { id: string }) {
   const cache = useQueryClient()
   const run = useQuery(read('/v1/runs/{id}', { path: { id } }))
+  const may = usePermissions()
   const isOpen = !run.data?.endedAt
   const { queryFn } = read('/v1/runs/{id}/comparison', { path: { id } })
   // A comparison can be large. Its key keeps it from being fetched again whenever any run changes.
@@ -29,6 +31,7 @@ function RunComparison({ id }: { id: string }) {
   // The view starts again when the replay ends, because its first divergence is known only then.
   return (
     <ComparisonView key={String(isProvisional)} comparison={compared.data} isOpen={isProvisional} about={<Origin comparison={compared.data} />}
+      decide={may('run:start') ? (body) => unwrap(gateway.POST('/v1/runs/{id}/decisions', { params: { path: { id } }, body })) : undefined}
       actions={<ButtonLink href={`/runs/${encodeURIComponent(id)}`}>Open the replay’s run</ButtonLink>}>
       <RefreshError error={error} />
     </ComparisonView>

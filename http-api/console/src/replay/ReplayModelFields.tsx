@@ -23,3 +23,9 @@ export function ReplayModelFields({ value, onChange }: { value: ReplayOptions; o
     </>
   )
 }
+
+/** Chooses the model or route that gives an opinion. */
+export function JudgePicker({ label, hint, value, onChange }: { label: string; hint?: string; value: string; onChange: (value: string) => void }) {
+  const catalog = useModelCatalog()
+  return <Picker label={label} hint={hint} allowCustom options={[...routeChoices(catalog), ...modelChoices(catalog)]} value={value} onChange={onChange} />
+}

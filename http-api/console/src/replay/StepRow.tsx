@@ -6,7 +6,7 @@ import { span } from '../ui/time'
 import { Raw } from '../ui/Value'
 import { heading, joinWords } from '../workflow/names'
 import { CallFields, type Side } from './CallFields'
-import { badgeOf, describeCallChange, pairFields, type Field, type Row } from './comparison'
+import { badgeOf, describeCallChange, pairFields, TEXT_BADGES, type Field, type Row, type Verdict } from './comparison'
 import { MarkedText } from './MarkedText'
 import css from './Replay.module.css'
 
@@ -22,11 +22,11 @@ const UNRECORDED_APPROVAL = 'The call failed because it is not in the recording.
 const SHOWN_MESSAGES = 4
 
 /** One step of the recording beside its counterpart in the replay. */
-export const StepRow = memo(function StepRow({ row, index, isFirstDivergence, isCurrent }: { row: Row; index: number; isFirstDivergence: boolean; isCurrent: boolean }) {
+export const StepRow = memo(function StepRow({ row, index, verdict, isFirstDivergence, isCurrent }: { row: Row; index: number; verdict: Verdict | undefined; isFirstDivergence: boolean; isCurrent: boolean }) {
   const { kind, status, effect, recorded, replayed, changes = [] } = row
   const step = (replayed ?? recorded)!
-  const fields = useMemo(() => pairFields(row.recorded?.arguments, row.replayed?.arguments, row.changes), [row])
-  const badge = badgeOf(row)
+  const fields = useMemo(() => pairFields(row.recorded?.arguments, row.replayed?.arguments, row.changes?.map((change) => (verdict ? { ...change, kind: 'wording' } : change))), [row, verdict])
+  const badge = verdict ? TEXT_BADGES[verdict] : badgeOf(row)
   const contentOf = (it?: Step) => JSON.stringify([it?.messages, it?.error])
   const cell = (side: Side, own?: Step, other?: Step) => (
     <div className={css.cell} data-side={side} data-empty={!own || undefined}>

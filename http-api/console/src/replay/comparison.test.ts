@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { badgeOf, describeDelta, markWords, pairFields } from './comparison'
+import { badgeOf, describeDelta, markWords, pairFields, verdictOfStep, type Change, type Text } from './comparison'
 
 const marked = (text: string, other: string) => markWords(text, other).filter(({ differs }) => differs).map((it) => it.text.trim())
 
@@ -26,4 +26,15 @@ test('only a differing effect is shown as a failure', () => {
 
 test('a saving is never rounded up to all of the cost', () => {
   expect([describeDelta(1_000, 1), describeDelta(1_000, 0), describeDelta(100, 135), describeDelta(10, 45)]).toEqual(['99% less', '100% less', '35% more', '4.5 times as much'])
+})
+
+test('a step has the verdict of its texts only if nothing else in it has changed', () => {
+  const text = (path: string, verdict: Text['verdict']): Text => ({ id: path, kind: 'text', step: 0, tool: 'mail', path, recorded: 'a', replayed: 'b', verdict })
+  const verdictOf = (changes: Change[], texts: Text[]) => verdictOfStep({ steps: [{ kind: 'tool', status: 'changed', effect: true, changes }], texts }, 0)
+  const body: Change = { kind: 'value', path: '/body' }
+
+  expect(verdictOf([body], [text('/body', 'same')])).toBe('same')
+  expect(verdictOf([body], [text('/body', 'same'), text('/subject', 'undecided')])).toBe('undecided')
+  expect(verdictOf([body, { kind: 'value', path: '/body2' }], [text('/body', 'same')])).toBeUndefined()
+  expect(verdictOf([body, { kind: 'approval', path: '' }], [text('/body', 'same')])).toBeUndefined()
 })

@@ -8,14 +8,41 @@ import { joinWords } from '../workflow/names'
 export type Comparison = Schemas['Comparison']
 export type Row = Comparison['steps'][number]
 export type Change = Schemas['CallChange']
+export type Text = Comparison['texts'][number]
+export type Verdict = Comparison['verdict']
 
-/** Counts the differing effects in a sentence. */
-export function describeEffects({ effects: { added, missing, changed }, reworded, steps }: Comparison): string {
+export const TEXT_BADGES: Record<Verdict, { state: State; word: string }> = {
+  same: { state: 'done', word: 'Same meaning' }, different: { state: 'failed', word: 'Different' }, undecided: { state: 'asks', word: 'Undecided' },
+}
+
+/** States the verdict as a title and as a badge. */
+export function describeVerdict({ verdict, same }: Comparison): { title: string; state: State; word: string } {
+  if (verdict === 'undecided') return { title: 'The replay is undecided', ...TEXT_BADGES.undecided }
+  if (verdict === 'same') return { title: 'The replay has the same effects', state: 'done', word: 'Same effects' }
+  return same ? { title: 'The replay differs from the recording', ...TEXT_BADGES.different } : { title: 'The replay has different effects', state: 'failed', word: 'Different effects' }
+}
+
+export function describePlace({ tool, path }: Text): string {
+  const owner = { 'final:answer': 'The final answer', 'effects:order': 'The order of the effects' }[tool] ?? tool
+  return path ? `${owner}: ${path.slice(1)}` : owner
+}
+
+/** Returns the verdict on a step's texts, unless it has none or something else in it has changed too. */
+export function verdictOfStep({ steps, texts }: Pick<Comparison, 'steps' | 'texts'>, step: number): Verdict | undefined {
+  const own = texts.filter((text) => text.step === step)
+  const isText = ({ kind, path }: Change) => (kind === 'value' || kind === 'wording') && own.some((text) => `${text.path}/`.startsWith(`${path}/`) || path.startsWith(`${text.path}/`))
+  if (!(steps[step]?.changes ?? []).every(isText)) return undefined
+  return (['different', 'undecided', 'same'] as const).find((verdict) => own.some((text) => text.verdict === verdict))
+}
+
+/** Counts the effects in a sentence. A call that differs only in its texts counts as compared. */
+export function describeEffects(comparison: Comparison): string {
+  const { effects: { added, missing }, steps } = comparison
+  const changed = comparison.effects.changed.filter(({ step }) => !verdictOfStep(comparison, step))
   const kinds = Object.entries({ changed, added, missing }).filter(([, calls]) => calls.length > 0)
   const total = steps.filter(({ effect }) => effect).length
   if (kinds.length > 0) return `${joinWords(kinds.map(([kind, calls]) => countOf(calls.length, `${kind} effect`)))}.`
-  if (total === 0) return 'Neither side has an effect.'
-  return `${countOf(total, 'effect')} compared${reworded.length > 0 ? `, ${reworded.length.toLocaleString('en')} of them reworded` : ''}.`
+  return `${total === 0 ? 'Neither side has an effect' : `${countOf(total, 'effect')} compared`}. ${comparison.reason}`
 }
 
 const STATUS_LABELS: Record<Row['status'], string> = { same: 'Same', reworded: 'Reworded', changed: 'Changed', added: 'Added', missing: 'Missing' }

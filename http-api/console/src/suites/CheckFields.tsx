@@ -1,10 +1,8 @@
 import formCss from '../forms/Forms.module.css'
-import { modelChoices, routeChoices } from '../models/modelCatalog'
-import { useModelCatalog } from '../models/useModelCatalog'
+import { JudgePicker } from '../replay/ReplayModelFields'
 import { Button } from '../ui/Button'
 import { FieldRow } from '../ui/DialogForm'
 import { Add, Delete } from '../ui/icons'
-import { Picker } from '../ui/Picker'
 import { CheckInput, SelectField, TextInput } from '../ui/TextInput'
 import { CHECK_TYPES, toDraft, type CheckDraft } from './checks'
 import { keepFocusNear } from './keepFocusNear'
@@ -55,10 +53,9 @@ function TypeFields({ check, set }: CheckProps) {
 }
 
 function JudgeFields({ check: { model, criteria }, set }: CheckProps) {
-  const catalog = useModelCatalog()
   return (
     <>
-      <Picker label="Judging model" allowCustom options={[...routeChoices(catalog), ...modelChoices(catalog)]} value={model} onChange={(next) => set({ model: next })} />
+      <JudgePicker label="Judging model" value={model} onChange={(next) => set({ model: next })} />
       <TextInput label="Criteria" rows={3} value={criteria} onChange={(next) => set({ criteria: next })}
         hint="The verdict is a model’s opinion, and it can be wrong. Use the other checks for anything that must hold." />
     </>

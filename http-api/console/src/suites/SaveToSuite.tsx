@@ -30,7 +30,7 @@ export function SaveCasesForm({ title, suite, sources, isSearch, children }: Sav
     const { search, ...listed } = sources()
     const most = parseAmount('Most cases', limit, 'whole') ?? 50
     if (most < 1 || most > 500) throw new Error('“Most cases” must be between 1 and 500.')
-    const body = search ? { search: { ...search, limit: most } } : listed
+    const body = { ...(search ? { search: { ...search, limit: most } } : listed), newSuite: { text: 'review' as const } }
     return unwrap(gateway.POST('/v1/suites/{name}/cases', { params: { path: { name: parseName('Suite', name) } }, body }))
   }
   return (
@@ -39,8 +39,8 @@ export function SaveCasesForm({ title, suite, sources, isSearch, children }: Sav
         <Notice tone="success">The suite {suite ?? <Link to="/suites/$name" params={{ name: name.trim() }}>{name}</Link>} has received {countOf(added.length, 'case')}.</Notice>
         {warnings.length > 0 && (
           <Notice>
-            <p>The work in {countOf(warnings.length, 'case')} ended with a failure{warnings.length > SHOWN_ITEMS && ', such as these'}:</p>
-            <ul>{warnings.slice(0, SHOWN_ITEMS).map((it) => <li key={it.case}><b>{it.case}</b>: {it.detail}</li>)}</ul>
+            <p>The save has {countOf(warnings.length, 'warning')}{warnings.length > SHOWN_ITEMS && ', such as these'}:</p>
+            <ul>{warnings.slice(0, SHOWN_ITEMS).map((it) => <li key={it.case + it.detail}><b>{it.case}</b>: {it.detail}</li>)}</ul>
           </Notice>
         )}
         {skipped.length > 0 && (
@@ -53,7 +53,7 @@ export function SaveCasesForm({ title, suite, sources, isSearch, children }: Sav
     )}>
       <p>A case keeps a copy of the recording, so that a changed agent can be tested against it. Retention does not remove it. Work that is already a case gets a new recording and input, and keeps its checks.</p>
       {!suite && (
-        <Picker label="Suite" allowCustom value={name} onChange={setName} hint="A new name creates a suite." empty="There is no suite yet. Type a name to create one."
+        <Picker label="Suite" allowCustom value={name} onChange={setName} hint="A new name creates a suite that reviews texts." empty="There is no suite yet. Type a name to create one."
           options={suites.map((it) => ({ value: it.name, description: countOf(it.cases, 'case') }))} />
       )}
       {children}

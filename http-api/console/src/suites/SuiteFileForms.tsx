@@ -1,4 +1,4 @@
-import { useNavigate } from '@tanstack/react-router'
+import { Link, useNavigate } from '@tanstack/react-router'
 import { useId, useRef, useState } from 'react'
 import { requireNew } from '../api/lists'
 import { DialogForm, MoreFields } from '../ui/DialogForm'
@@ -7,6 +7,7 @@ import { Notice } from '../ui/Notice'
 import { countOf } from '../ui/quantities'
 import { CheckInput, TextInput } from '../ui/TextInput'
 import { exportSuite, importSuite, type ExportReport } from './suiteFiles'
+import { warningsOf } from './SuiteForms'
 
 const MAX_LISTED = 500
 
@@ -58,11 +59,12 @@ export function ImportForm({ suite }: { suite?: string }) {
     const target = parseName('Name', name)
     // A large import that failed halfway has created the suite, and a second try must be able to replace it.
     if (!suite && target !== created.current) await requireNew('/v1/suites', 'suite', target)
-    await importSuite(target, folder, replace, () => { created.current = target })
-    return target
+    return { name: target, warnings: await importSuite(target, folder, replace, () => { created.current = target }) }
   }
   return (
-    <DialogForm title={suite ? `Import into ${suite}` : 'Import a suite'} act="Import" send={send} done={(target) => void navigate({ to: '/suites/$name', params: { name: target } })}>
+    <DialogForm title={suite ? `Import into ${suite}` : 'Import a suite'} act="Import" send={send}
+      outcome={(saved) => warningsOf(saved, suite ? undefined : <Link to="/suites/$name" params={{ name: saved.name }}>{saved.name}</Link>)}
+      done={(saved) => { if (saved.warnings.length === 0) void navigate({ to: '/suites/$name', params: { name: saved.name } }) }}>
       {suite && <p>The files replace the checks and all cases of this suite.</p>}
       <div>
         <label htmlFor={id}>Folder with suite.json</label>

@@ -3,11 +3,12 @@ import { Link, useNavigate } from '@tanstack/react-router'
 import { useState, type ReactNode } from 'react'
 import { gateway, read, unwrap, type Schemas } from '../api/gateway'
 import { requireNew } from '../api/lists'
+import { JudgePicker } from '../replay/ReplayModelFields'
 import { DialogForm } from '../ui/DialogForm'
 import { json } from '../ui/Form'
 import { parseName } from '../ui/formValues'
 import { Notice } from '../ui/Notice'
-import { TextInput } from '../ui/TextInput'
+import { CheckInput, TextInput } from '../ui/TextInput'
 import { CheckFields } from './CheckFields'
 import { toCheck, toDraft } from './checks'
 import { StandInFields } from './StandInFields'
@@ -17,19 +18,19 @@ import css from './Suites.module.css'
 type Suite = Schemas['Suite']
 type CaseContent = Schemas['SuiteCaseContent']
 
-const ITEM_LABELS = { checks: 'Check', standIns: 'Stand-in' }
+const ITEM_LABELS = { checks: 'Check', standIns: 'Stand-in', judge: 'Judge of texts', exclude: 'Excluded arguments' }
 
 /** Keeps the dialog open if the gateway has warned about what it saved, such as a check that names an unknown tool. */
-const warningsOf = ({ name, warnings = [] }: Suite | CaseContent, link?: ReactNode) => warnings.length > 0 && (
+export const warningsOf = ({ name, warnings = [] }: Pick<Suite, 'name' | 'warnings'>, link?: ReactNode) => warnings.length > 0 && (
   <Notice>
     <p><b>{link ?? name}</b> was saved with warnings:</p>
     <ul>{[...new Set(warnings)].map((warning) => <li key={warning}>{warning}</li>)}</ul>
   </Notice>
 )
 
-const definitionText = ({ description, checks }: Suite) => JSON.stringify([description, checks])
+const definitionText = ({ description, checks, text, judge, exclude }: Suite) => JSON.stringify([description, checks, text, judge, exclude])
 
-/** Creates a suite, or edits the description and the checks of one. */
+/** Creates a suite, or edits the description, the checks and the rules for texts of one. */
 export function SuiteForm({ suite }: { suite?: Suite }) {
   const navigate = useNavigate()
   const cache = useQueryClient()
@@ -37,9 +38,13 @@ export function SuiteForm({ suite }: { suite?: Suite }) {
   const [name, setName] = useState(suite?.name ?? '')
   const [description, setDescription] = useState(suite?.description ?? '')
   const [checks, setChecks] = useState((suite?.checks ?? [{ type: 'sameEffects' as const }]).map(toDraft))
+  const [reviews, setReviews] = useState(!suite || suite.text === 'review')
+  const [judge, setJudge] = useState(suite?.judge ?? '')
+  const [exclude, setExclude] = useState(suite?.exclude?.join('\n') ?? '')
   const send = async () => {
     const path = { name: parseName('Name', name) }
-    const body = { description: description.trim(), checks: checks.map(toCheck) }
+    const rules = { text: reviews ? 'review' as const : 'unchecked' as const, judge: reviews ? judge.trim() : '', exclude: exclude.split('\n').map((line) => line.trim()).filter(Boolean) }
+    const body = { description: description.trim(), checks: checks.map(toCheck), ...rules }
     if (!original) await requireNew('/v1/suites', 'suite', path.name)
     else if (definitionText(await cache.fetchQuery({ ...read('/v1/suites/{name}', { path }), staleTime: 0 })) !== definitionText(original)) {
       throw new Error(`The suite ${name} was changed after you opened this form. Cancel and open it again.`)
@@ -53,6 +58,10 @@ export function SuiteForm({ suite }: { suite?: Suite }) {
       {!suite && <TextInput label="Name" value={name} onChange={setName} />}
       <TextInput label="Description" optional value={description} onChange={setDescription} />
       <CheckFields checks={checks} onChange={setChecks} />
+      <div className={css.section}><h3>Texts</h3></div>
+      <CheckInput checked={reviews} onChange={setReviews}>Review texts: the effects and the final answer must be as recorded, and a text that differs needs a decision</CheckInput>
+      {reviews && <JudgePicker label="Judge of texts" hint="Without a judge, a person decides each text." value={judge} onChange={setJudge} />}
+      <TextInput label="Excluded arguments" optional rows={2} value={exclude} onChange={setExclude} hint="One on each line, such as send_mail:/body, *:/trace_id or final:answer. They are not compared." />
     </DialogForm>
   )
 }

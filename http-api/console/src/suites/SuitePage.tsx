@@ -64,6 +64,10 @@ export default function SuitePage() {
         actions={mayWrite && <DialogButton button="Edit checks …" look="plain"><SuiteForm suite={suite} /></DialogButton>}>
         {suite.checks.length === 0 && <p>The suite has no checks of its own.</p>}
         <ul className={css.checks}>{suite.checks.map((check, i) => <li key={i}>{check.name && <b>{check.name}: </b>}{describeCheck(check)}</li>)}</ul>
+        <p>
+          {suite.text === 'review' ? `Texts that differ, including the final answer, are decided by ${suite.judge ? `the judge ${suite.judge} or by ` : ''}a person.` : 'Texts that differ and the final answer are not checked.'}
+          {!!suite.exclude?.length && ` Excluded from the comparison: ${suite.exclude.join(', ')}.`}
+        </p>
       </Card>
       <Evaluations suite={name} />
       <Cases key={name} suite={suite} mayWrite={mayWrite} />

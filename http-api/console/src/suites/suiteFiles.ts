@@ -22,14 +22,17 @@ export async function exportSuite(name: string, rules: { keep: string[]; replace
   return { ...report, cases: files.length - 1 }
 }
 
-/** Sends the files' bytes, so that the gateway detects their encoding. `onStored` runs after each request that succeeds. */
-export async function importSuite(name: string, folder: File[], replace: boolean, onStored: () => void): Promise<void> {
+/** Sends the files' bytes, so that the gateway detects their encoding. `onStored` runs after each request that succeeds. Returns the warnings. */
+export async function importSuite(name: string, folder: File[], replace: boolean, onStored: () => void): Promise<string[]> {
+  const warnings: string[] = []
   const batches = toBatches(folder)
   for (const [i, batch] of batches.entries()) {
     const files = await Promise.all(batch.map(async ({ path, file }) => ({ path, base64: await toBase64(file) })))
-    await unwrap(gateway.POST('/v1/suites/{name}/import', { params: { path: { name } }, body: { files, append: i > 0, more: i < batches.length - 1, replace } }))
+    const suite = await unwrap(gateway.POST('/v1/suites/{name}/import', { params: { path: { name } }, body: { files, append: i > 0, more: i < batches.length - 1, replace } }))
+    warnings.push(...suite.warnings ?? [])
     onStored()
   }
+  return warnings
 }
 
 const toBase64 = (file: File) => new Promise<string>((resolve, reject) => {

@@ -141,8 +141,8 @@ class TextReviewJourney {
     record("guarded", "text: review");
     String evaluation = evaluate("guarded", "guarded", REWORDED);
     String reads = "suite:read, suite:evaluate, run:read, run:start, thread:read, agent:read";
-    Client reader = admin.withRole("text-reader", reads);
-    Client writer = admin.withRole("text-writer", reads + ", suite:write");
+    Client reader = withRole("text-reader", reads);
+    Client writer = withRole("text-writer", reads + ", suite:write");
     String run = "/v1/runs/" + trial(evaluation).path("run").asText() + "/decisions";
 
     decide(reader, evaluation, "same").problem(403);
@@ -188,7 +188,7 @@ class TextReviewJourney {
         it -> !it.isEmpty()).getFirst();
     assertThat(admin.get(judge).json().toString()).contains("broken kettle");
 
-    admin.post("/v1/runs/note-1.job/erase", "reason: Asked.");
+    admin.post("/v1/audit/erasures", "{runs: [note-1.job], reason: asked}").expect(200);
     admin.post("/v1/runs/note-2.job/decisions", "judge: openai/m").problem(409);
     Eventually.get("the erasure", () -> admin.get(judge).json().toString(), it -> !it.contains("broken kettle"));
   }
@@ -203,4 +203,9 @@ class TextReviewJourney {
         .expect(200);
     admin.send("DELETE", "/jobs/" + job, "").expect(204);
   }
+
+private Client withRole(String role, String permissions) throws Exception {
+admin.put("/v1/roles/" + role, "permissions: [" + permissions + "]").expect(201);
+return admin.keyFor("user:" + role, role);
+}
 }

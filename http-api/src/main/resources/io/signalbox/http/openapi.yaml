@@ -2241,6 +2241,7 @@ paths:
                 threads: {type: array, description: IDs or names of threads., items: {type: string}}
                 sessions: {type: array, description: "Agent sessions as `AGENT/SESSION`.", items: {type: string}}
                 runs: {type: array, description: IDs of runs of jobs or crews., items: {type: string}}
+                newSuite: {type: object, description: The fields of the suite if this request creates it., properties: {text: {enum: [review, unchecked]}, judge: {type: string}, exclude: {type: array, items: {type: string}}}}
                 search:
                   type: object
                   additionalProperties: false

@@ -48,7 +48,10 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
 
   ApiResponse save(ApiCall call) {
     String suite = ResourceNames.requireValid("suite", call.path("name"));
-    List<SuiteCase.Source> sources = readSources(call);
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+TextRules rules = fields.object("newSuite").map(_ -> TextRules.NONE.edited(fields.nestedObject("newSuite"))).orElse(TextRules.NONE);
+List<SuiteCase.Source> sources = readSources(call, fields);
+if (!rules.equals(TextRules.NONE) && access.store().find(call.tenant(), suite).isEmpty()) { SuiteAccess.requireReviewSupport(search.modules()); }
     access.requireChangeable(call, suite);
     ObjectNode result = Json.object();
     ArrayNode added = result.putArray("added");
@@ -57,7 +60,7 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
     List<ProblemException> problems = new ArrayList<>();
     for (SuiteCase.Source source : sources) {
       try {
-        Saved saved = save(call, suite, source);
+        Saved saved = save(call, suite, rules, source);
         added.add(Json.tree(saved.stored()));
         saved
             .warnings()
@@ -82,8 +85,7 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
     return ApiResponse.ok(result);
   }
 
-  private List<SuiteCase.Source> readSources(ApiCall call) {
-    JsonFieldReader fields = JsonFieldReader.of(call.json());
+  private List<SuiteCase.Source> readSources(ApiCall call, JsonFieldReader fields) {
     Set<SuiteCase.Source> sources = new LinkedHashSet<>();
     for (String kind :
         List.of(
@@ -110,7 +112,7 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
     return List.copyOf(sources);
   }
 
-  private Saved save(ApiCall call, String suite, SuiteCase.Source asked) {
+  private Saved save(ApiCall call, String suite, TextRules rules, SuiteCase.Source asked) {
     long start = System.nanoTime();
     SessionRecording recorded = read(call, asked);
     Recording recording = recorded.recording();
@@ -157,7 +159,7 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
         .create(
             call.tenant(),
             suite,
-            new SuiteStore.Definition("", SuiteCheck.standard(), TextRules.NONE));
+            new SuiteStore.Definition("", SuiteCheck.standard(), rules));
     Duration age = Duration.ofNanos(System.nanoTime() - start);
     return new Saved(
         access.store().saveCase(call.tenant(), Optional.of(suite), saved, age),
