@@ -4,6 +4,7 @@ import { assertAccessible, assertAccessibleAtBothWidths } from './accessibility.
 import { until } from './environment.mjs'
 import { startRefundShop } from './refundShop.mjs'
 import { focusedStep } from './replays.mjs'
+import { pick } from './suites.mjs'
 
 const title = (page, name) => page.getByRole('heading', { level: 1, name }).waitFor()
 const focusedButton = (page, name) => page.getByRole('button', { name }).and(page.locator(':focus')).waitFor()
@@ -78,7 +79,7 @@ export const evaluationJourneys = {
     const { agent } = await recordSessions(env, name, [4712])
     const page = await open(`/agents/${name}?session=order-4712`)
     await user.press(page, 'button', 'Save to a suite …')
-    await user.write(page, /^Suite/, name, page.getByRole('dialog'))
+    await pick(page, 'Suite', name)
     await user.press(page, 'button', /^Save$/)
     await page.getByText('has received 1 case.').waitFor()
     await env.request('PUT', `/v1/agents/${name}/draft`, { ...agent, instructions: `${agent.instructions} Round up.` })
@@ -101,7 +102,7 @@ export const evaluationJourneys = {
     await title(page, 'The replay is undecided')
 
     await user.press(page, 'button', 'Ask a judge …')
-    await user.write(page, /^Judge/, `${name}/small`, page.getByRole('dialog'))
+    await pick(page, 'Judge', `${name}/small`)
     await user.press(page, 'button', /^Ask$/)
     await mail.getByText(`In the opinion of the model ${name}/small`).waitFor()
     await page.getByRole('dialog').waitFor({ state: 'hidden' })

@@ -12,7 +12,7 @@ import { focusedStep } from './replays.mjs'
 
 const title = (page, name) => page.getByRole('heading', { level: 1, name }).waitFor()
 
-async function pick(page, label, text) {
+export async function pick(page, label, text) {
   await page.getByRole('combobox', { name: label }).fill(text)
   await page.keyboard.press('Tab')
 }

@@ -83,9 +83,10 @@ final class SuiteGateway implements BeforeAllCallback, AfterAllCallback {
     }
     Matcher verdict = ACCEPT.matcher(request.body());
     if (verdict.find()) {
-  if (request.body().contains("UNSURE-")) {
-    return StubOpenAiModel.says(compareTexts(body.at("/messages/1").toString(), verdict.group()));
-  }
+      if (request.body().contains("UNSURE-")) {
+        return StubOpenAiModel.says(
+            compareTexts(body.at("/messages/1").toString(), verdict.group()));
+      }
       return StubOpenAiModel.says(
           "Because. "
               + (body.at("/messages/1").toString().contains("Thank")
@@ -101,13 +102,16 @@ final class SuiteGateway implements BeforeAllCallback, AfterAllCallback {
   }
 
   /** Stands in for a judge of two texts, which goes by single words. */
-private static String compareTexts(String texts, String accept) {
-  if (texts.contains("mumble")) { return "They are the same."; }
-  String word = texts.contains("perhaps") ? "UNSURE" : texts.contains("never") ? "REJECT" : "ACCEPT";
-  return "I have read both. " + accept.replace("ACCEPT", word);
-}
+  private static String compareTexts(String texts, String accept) {
+    if (texts.contains("mumble")) {
+      return "They are the same.";
+    }
+    String word =
+        texts.contains("perhaps") ? "UNSURE" : texts.contains("never") ? "REJECT" : "ACCEPT";
+    return "I have read both. " + accept.replace("ACCEPT", word);
+  }
 
-/** Acts as a user's agent, which adds a surcharge to the model's amount if it is given one. */
+  /** Acts as a user's agent, which adds a surcharge to the model's amount if it is given one. */
   static void runAgent(Client client, String job, String input, int surcharge) throws Exception {
     ObjectNode request =
         (ObjectNode)

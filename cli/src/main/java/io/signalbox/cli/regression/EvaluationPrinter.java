@@ -1,6 +1,5 @@
 package io.signalbox.cli.regression;
 
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.cli.AnsiStyle;
 import io.signalbox.cli.DisplayFormat;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Prints the result of an evaluation: the trials that did not pass, and the pass rates. */
 record EvaluationPrinter(TerminalWriter out) {
@@ -22,13 +22,18 @@ record EvaluationPrinter(TerminalWriter out) {
   void print(JsonNode evaluation, List<JsonNode> trials) {
     boolean hasRepeats = evaluation.path("repeats").asInt() > 1;
     List<JsonNode> warnings =
-        Stream.concat(Stream.of(evaluation), trials.stream()).flatMap(it -> it.path("warnings").valueStream()).distinct().toList();
+        Stream.concat(Stream.of(evaluation), trials.stream())
+            .flatMap(it -> it.path("warnings").valueStream())
+            .distinct()
+            .toList();
     ComparisonPrinter.printWarnings(warnings.stream().limit(MAX_WARNINGS).toList());
     if (warnings.size() > MAX_WARNINGS) {
       TerminalWriter.standardError().println("--json lists all " + warnings.size() + " warnings.");
     }
     List<JsonNode> failed =
-        trials.stream().filter(it -> it.path("status").asText().matches("failed|error|undecided")).toList();
+        trials.stream()
+            .filter(it -> it.path("status").asText().matches("failed|error|undecided"))
+            .toList();
     failed.stream().limit(MAX_TRIALS).forEach(it -> printTrial(it, hasRepeats));
     if (failed.size() > MAX_TRIALS) {
       out.println(
@@ -98,7 +103,7 @@ record EvaluationPrinter(TerminalWriter out) {
   private void printSummary(JsonNode evaluation, List<JsonNode> trials) {
     JsonNode counts = evaluation.path("trials");
     int undecided = counts.path("undecided").asInt();
-// Refusals of one budget differ only in their figures, so the first one stands for the others.
+    // Refusals of one budget differ only in their figures, so the first one stands for the others.
     Set<String> causes = new HashSet<>();
     trials.stream()
         .filter(it -> it.path("status").asText().equals("skipped"))
@@ -112,24 +117,31 @@ record EvaluationPrinter(TerminalWriter out) {
                 counts.path("passed").asInt(),
                 counts.path("failed").asInt(),
                 counts.path("error").asInt(),
-                counts.path("skipped").asInt(), undecided > 0 ? ", " + undecided + " undecided" : "",
+                counts.path("skipped").asInt(),
+                undecided > 0 ? ", " + undecided + " undecided" : "",
                 DisplayFormat.dollars(evaluation.path("costMicros").asLong())));
     out.println("Pass rate: " + rate(evaluation.path("passRate")) + ".");
-if (undecided > 0) {
-  out.println("List and decide the texts with: ./signalbox suites review " + evaluation.path("id").asText());
-}
-printResult(evaluation);
-}
+    if (undecided > 0) {
+      out.println(
+          "List and decide the texts with: ./signalbox suites review "
+              + evaluation.path("id").asText());
+    }
+    printResult(evaluation);
+  }
 
-void printResult(JsonNode evaluation) {
-  String detail = evaluation.path("detail").asText("");
-  out.println(resultOf(evaluation).label(), detail.isEmpty() ? "" : ": " + detail);
-}
+  void printResult(JsonNode evaluation) {
+    String detail = evaluation.path("detail").asText("");
+    out.println(resultOf(evaluation).label(), detail.isEmpty() ? "" : ": " + detail);
+  }
 
-static ReplayResult resultOf(JsonNode evaluation) {
-  if (evaluation.path("passed").booleanValue()) { return ReplayResult.PASSED; }
-  return evaluation.path("undecided").booleanValue() ? ReplayResult.UNDECIDED : ReplayResult.FAILED;
-}
+  static ReplayResult resultOf(JsonNode evaluation) {
+    if (evaluation.path("passed").booleanValue()) {
+      return ReplayResult.PASSED;
+    }
+    return evaluation.path("undecided").booleanValue()
+        ? ReplayResult.UNDECIDED
+        : ReplayResult.FAILED;
+  }
 
   private static String checkName(JsonNode check) {
     return check.path("name").asText()

@@ -98,7 +98,7 @@ final class SuiteFolder {
       size += length;
     }
     ObjectNode imported = CliJson.object();
-List<JsonNode> warnings = new ArrayList<>();
+    List<JsonNode> warnings = new ArrayList<>();
     for (int i = 0; i < batches.size(); i++) {
       ObjectNode body =
           CliJson.object()
@@ -116,8 +116,9 @@ List<JsonNode> warnings = new ArrayList<>();
             .put("base64", Base64.getEncoder().encodeToString(read(file)));
       }
       try {
-        imported = client.query("/v1/suites/" + CliPathEncoder.encode(suite) + "/import", body).deepCopy();
-imported.path("warnings").forEach(warnings::add);
+        imported =
+            client.query("/v1/suites/" + CliPathEncoder.encode(suite) + "/import", body).deepCopy();
+        imported.path("warnings").forEach(warnings::add);
       } catch (CliException failure) {
         throw failure.problem().path("code").asText().matches("suite.file.*")
             ? failure
@@ -126,8 +127,10 @@ imported.path("warnings").forEach(warnings::add);
             : failure;
       }
     }
-if (!warnings.isEmpty()) { imported.putArray("warnings").addAll(warnings); }
-return imported;
+    if (!warnings.isEmpty()) {
+      imported.putArray("warnings").addAll(warnings);
+    }
+    return imported;
   }
 
   /** Fails if an export would replace or remove files that belong to no export of this suite. */

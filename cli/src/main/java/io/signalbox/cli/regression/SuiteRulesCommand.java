@@ -3,7 +3,6 @@ package io.signalbox.cli.regression;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.cli.CliException;
-import io.signalbox.cli.CliJson;
 import io.signalbox.cli.GatewayClient;
 import io.signalbox.cli.ServerCommand;
 import io.signalbox.cli.TerminalWriter;

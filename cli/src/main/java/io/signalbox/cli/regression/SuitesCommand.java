@@ -28,7 +28,9 @@ import picocli.CommandLine.Parameters;
       SaveCasesCommand.class,
       SuitesCommand.ShowSuiteCommand.class,
       SuitesCommand.SetChecksCommand.class,
-      SuiteRulesCommand.class, ReviewEvaluationCommand.class, ExportSuiteCommand.class,
+      SuiteRulesCommand.class,
+      ReviewEvaluationCommand.class,
+      ExportSuiteCommand.class,
       SuitesCommand.ImportSuiteCommand.class,
       SuitesCommand.DeleteSuiteCommand.class,
       SuitesCommand.DeleteEvaluationCommand.class
@@ -95,7 +97,7 @@ public final class SuitesCommand extends ServerCommand {
       }
       found.path("checks").forEach(it -> out.println("Check: " + it));
       SuiteRulesCommand.print(out, found);
-TextTable table = new TextTable("CASE", "STATUS", "SOURCE", "MODEL CALLS", "TOOL CALLS");
+      TextTable table = new TextTable("CASE", "STATUS", "SOURCE", "MODEL CALLS", "TOOL CALLS");
       for (JsonNode it : cases) {
         table.row(
             it.path("name").asText(),
@@ -172,7 +174,7 @@ TextTable table = new TextTable("CASE", "STATUS", "SOURCE", "MODEL CALLS", "TOOL
         printJson(imported);
       } else {
         out.println("Imported " + cases(imported.path("cases").asInt()) + " as " + suite + ".");
-ComparisonPrinter.printWarnings(imported.path("warnings"));
+        ComparisonPrinter.printWarnings(imported.path("warnings"));
       }
       return 0;
     }

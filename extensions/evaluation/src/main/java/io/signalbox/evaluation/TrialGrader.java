@@ -39,7 +39,11 @@ record TrialGrader(CheckExpressions expressions, TextReviewer reviewer) {
    * A trial has its own error or warning for most of these, and other cases may use an exclusion.
    */
   private static final Set<String> UNREPORTED =
-      Set.of(ReplayWarning.MODEL_FAILED, ReplayWarning.NOTHING_COMPARED, "texts-not-checked", "unused-exclusions");
+      Set.of(
+          ReplayWarning.MODEL_FAILED,
+          ReplayWarning.NOTHING_COMPARED,
+          "texts-not-checked",
+          "unused-exclusions");
 
   static final String OVER_BUDGET = "A budget did not cover a model call of this trial.";
   static final String NO_CHECKS =

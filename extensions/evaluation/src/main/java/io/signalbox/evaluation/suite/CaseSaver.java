@@ -49,9 +49,15 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
   ApiResponse save(ApiCall call) {
     String suite = ResourceNames.requireValid("suite", call.path("name"));
     JsonFieldReader fields = JsonFieldReader.of(call.json());
-TextRules rules = fields.object("newSuite").map(_ -> TextRules.NONE.edited(fields.nestedObject("newSuite"))).orElse(TextRules.NONE);
-List<SuiteCase.Source> sources = readSources(call, fields);
-if (!rules.equals(TextRules.NONE) && access.store().find(call.tenant(), suite).isEmpty()) { SuiteAccess.requireReviewSupport(search.modules()); }
+    TextRules rules =
+        fields
+            .object("newSuite")
+            .map(_ -> TextRules.NONE.edited(fields.nestedObject("newSuite")))
+            .orElse(TextRules.NONE);
+    List<SuiteCase.Source> sources = readSources(call, fields);
+    if (!rules.equals(TextRules.NONE) && access.store().find(call.tenant(), suite).isEmpty()) {
+      SuiteAccess.requireReviewSupport(search.modules());
+    }
     access.requireChangeable(call, suite);
     ObjectNode result = Json.object();
     ArrayNode added = result.putArray("added");
@@ -156,10 +162,7 @@ if (!rules.equals(TextRules.NONE) && access.store().find(call.tenant(), suite).i
     access.claim(call, suite);
     access
         .store()
-        .create(
-            call.tenant(),
-            suite,
-            new SuiteStore.Definition("", SuiteCheck.standard(), rules));
+        .create(call.tenant(), suite, new SuiteStore.Definition("", SuiteCheck.standard(), rules));
     Duration age = Duration.ofNanos(System.nanoTime() - start);
     return new Saved(
         access.store().saveCase(call.tenant(), Optional.of(suite), saved, age),

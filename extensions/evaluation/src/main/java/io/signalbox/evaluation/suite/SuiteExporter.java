@@ -88,7 +88,9 @@ record SuiteExporter(Pseudonymizer pseudonymizer, Pseudonymizer.Rules rules, Sui
       String name = fileName(saved, replacer);
       CaseContent content = load.apply(saved);
       // A decision that was made after its case was searched may have a value that would stay.
-      if (cursor.isPresent() && !content.decisions().isEmpty() && !progress
+      if (cursor.isPresent()
+          && !content.decisions().isEmpty()
+          && !progress
               .values()
               .keySet()
               .containsAll(pseudonymizer.find(content.decisions(), rules).values().keySet())) {
