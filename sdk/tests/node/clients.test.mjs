@@ -87,7 +87,9 @@ test('a job with its own name joins the replay that the environment names', asyn
   for (const [order, same] of [['node-taped', true], ['node-other', false]]) {
     const comparison = await replay('node-taped', async (it) => {
       assert.equal(it.input, 'Note it.')
-      process.env.SIGNALBOX_REPLAY = `${url}/jobs/${it.name}`
+      assert.equal(it.mcp.url, `${url}/replays/${it.name}/mcp`)
+      assert.ok((await it.tools()).length > 0)
+      process.env.SIGNALBOX_REPLAY = `${url}/replays/${it.name}`
       try {
         await agent(order)
         const outside = await new Client({ key }).api.POST('/v1/tools/{name}/call', { params: { path: { name: 'shop.note' } }, body: { arguments: { order } } })
@@ -97,6 +99,7 @@ test('a job with its own name joins the replay that the environment names', asyn
       }
     }, { client: new Client() })
     assert.equal(comparison.same, same)
+    assert.equal(comparison.verdict === 'same', same)
   }
   assert.equal((await new Client().api.GET('/jobs/{job}', { params: { path: { job: 'node-own' } } })).response.status, 404)
 })

@@ -96,7 +96,7 @@ def replay(
     if client is None and not active_replay():
         own.follows_replay = False  # The block may put this replay into the environment.
     name = name or f"replay-{uuid.uuid4().hex[:12]}"
-    body = {"replay": of, "model": model, "standIns": list(stand_ins), "liveReads": live_reads}
+    body: dict[str, Any] = {"replay": of, "model": model, "standIns": list(stand_ins), "liveReads": live_reads}
     body.update({field: value for field, value in (("text", text), ("exclude", list(exclude))) if value})
     try:
         opened = Replay(own, name, own.request("PUT", f"/jobs/{segment(name)}", body))

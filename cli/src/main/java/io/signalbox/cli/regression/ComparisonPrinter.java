@@ -67,7 +67,11 @@ record ComparisonPrinter(TerminalWriter out) {
                   path.isEmpty() ? "" : ":" + path,
                   text.path("id").asText(),
                   usesVerdict ? " is " + text.path("verdict").asText() + "." : ""));
-      printChange("", text);
+      // The list of effects has already shown the texts of a call that is not marked as the same.
+      JsonNode row = comparison.path("steps").path(text.path("step").asInt(-1));
+      if (usesVerdict || row.path("status").asText("same").equals("same")) {
+        printChange("", text);
+      }
       if (decision.isObject()) {
         out.println(
             "  Decided by %s. %s"
