@@ -27,6 +27,7 @@ final class UiMessageEncoder implements WebChatProtocol.Encoder {
   private final Map<String, ObjectNode> sent = new HashMap<>();
   private final List<JsonNode> frames = new ArrayList<>();
   private Optional<Answer> answer = Optional.empty();
+  private boolean isResumed;
   private boolean hasStarted;
   private boolean isInStep;
   private boolean hasEnded;
@@ -39,6 +40,13 @@ final class UiMessageEncoder implements WebChatProtocol.Encoder {
   /** Streams the turn's newest message from its beginning. */
   static UiMessageEncoder ofTurn(ChatTranscript transcript, String turn) {
     return new UiMessageEncoder(transcript, turn);
+  }
+
+  /** Like {@link #ofTurn}, for the only kind of stream in which the SDK accepts a second message. */
+  static UiMessageEncoder resuming(ChatTranscript transcript, String turn) {
+    UiMessageEncoder encoder = new UiMessageEncoder(transcript, turn);
+    encoder.isResumed = true;
+    return encoder;
   }
 
   /** Streams the rest of a message, of which the client has the steps up to these tool calls. */
@@ -78,6 +86,11 @@ final class UiMessageEncoder implements WebChatProtocol.Encoder {
       return take();
     }
     endStep();
+    if (isResumed && !answer.equals(transcript.findNewestAnswer(turn))) {
+      answer = Optional.empty();
+      hasStarted = false;
+      return next();
+    }
     Optional<ChatTranscript.Failure> failure = transcript.findFailure(turn);
     if (failure.isPresent()) {
       return fail(failure.get());
