@@ -18,7 +18,10 @@ final class WebChatGuideTest {
     assertThat(code.lines().filter(it -> !it.isBlank() && !it.strip().startsWith("//")))
         .hasSizeLessThanOrEqualTo(15)
         .allMatch(it -> it.length() <= 125)
-        .noneMatch(it -> it.startsWith("import") && !it.matches(".* from \"(ai|@ai-sdk/react|@ag-ui/client)\";"));
+        .noneMatch(
+            it ->
+                it.startsWith("import")
+                    && !it.matches(".* from \"(ai|@ai-sdk/react|@ag-ui/client)\";"));
     assertThat(Files.readString(root.resolve("docs/guides/web-chat.md"))).contains(code);
   }
 }

@@ -42,7 +42,9 @@ final class UiMessageEncoder implements WebChatProtocol.Encoder {
     return new UiMessageEncoder(transcript, turn);
   }
 
-  /** Like {@link #ofTurn}, for the only kind of stream in which the SDK accepts a second message. */
+  /**
+   * Like {@link #ofTurn}, for the only kind of stream in which the SDK accepts a second message.
+   */
   static UiMessageEncoder resuming(ChatTranscript transcript, String turn) {
     UiMessageEncoder encoder = new UiMessageEncoder(transcript, turn);
     encoder.isResumed = true;

@@ -65,7 +65,8 @@ public record WebChatRoutes(ChatSessions chats, FeedFollower follower) {
     return transcript.answeringTurns().stream()
         .findFirst()
         .or(() -> findTurnForClient(transcript))
-        .map(it -> stream(call, AI_SDK_HEADERS, exchange, UiMessageEncoder.resuming(transcript, it)))
+        .map(
+            it -> stream(call, AI_SDK_HEADERS, exchange, UiMessageEncoder.resuming(transcript, it)))
         .orElseGet(ApiResponse::noContent);
   }
 
