@@ -1,5 +1,6 @@
 package io.signalbox.http;
 
+import io.signalbox.http.browser.BrowserLimits;
 import com.typesafe.config.Config;
 import io.signalbox.http.admission.AdmissionSettings;
 import io.signalbox.http.connector.ConnectorEndpointSettings;
@@ -43,6 +44,7 @@ public record HttpSettings(
     McpHttpSettings mcp,
     Optional<ConnectorEndpointSettings> connectors,
     AdmissionSettings admission,
+    BrowserLimits browser,
     HomeClusters homeClusters,
     Optional<String> publicUrl) {
   private static final String PATH = "signalbox.http";
@@ -149,6 +151,7 @@ public record HttpSettings(
         McpHttpSettings.from(config.getConfig("mcp"), publicUrl),
         ConnectorEndpointSettings.from(config.getConfig("connectors")),
         AdmissionSettings.from(config.getConfig("admission")),
+BrowserLimits.from(config.getConfig("browser")),
         HomeClusters.from(config.getConfig("home-clusters")),
         publicUrl);
   }

@@ -110,7 +110,7 @@ final class RequestPipeline {
     this.resourceMetadata = ApiEndpoints.resourceMetadata(settings, modules.access());
     this.admission = admission;
     this.modelRequests = LiveExchanges.of(system).requests();
-    this.browserGuard = new BrowserTokenGuard(system.settings().config());
+    this.browserGuard = new BrowserTokenGuard(settings.browser());
     this.cors = new CorsPolicy(modules.access().browserTokens());
   }
 

@@ -2,7 +2,6 @@ package io.signalbox.http.browser;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.cache.CacheBuilder;
-import com.typesafe.config.Config;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -55,11 +54,9 @@ public final class BrowserTokenGuard {
           .<String, AtomicInteger>build()
           .asMap();
 
-  /** Creates the guard from the node's configuration. */
-  public BrowserTokenGuard(Config config) {
-    Config limits = config.getConfig("signalbox.http.browser");
-    requestsPerMinute = limits.getInt("requests-per-minute");
-    openRequests = new LongLivedConnectionLimiter(limits.getInt("max-open-requests"));
+  public BrowserTokenGuard(BrowserLimits limits) {
+    requestsPerMinute = limits.requestsPerMinute();
+    openRequests = new LongLivedConnectionLimiter(limits.maxOpenRequests());
   }
 
   /** Returns whether the request's header Authorization has the form of a browser token. */
