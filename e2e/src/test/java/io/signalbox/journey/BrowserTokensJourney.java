@@ -54,10 +54,11 @@ class BrowserTokensJourney {
   @BeforeAll
   static void defineAgents() throws Exception {
     Client admin = GATEWAY.client();
-    String scripted =
-        "{model: scripted/x, script: [{reply: '%s'}], browser: {origins: ['%s']}}";
+    String scripted = "{model: scripted/x, script: [{reply: '%s'}], browser: {origins: ['%s']}}";
     admin.put(AGENT, scripted.formatted("Hi", SHOP)).expect(201);
-    admin.put("/v1/agents/other", scripted.formatted("Hi {{data.name}}", "https://other.example")).expect(201);
+    admin
+        .put("/v1/agents/other", scripted.formatted("Hi {{data.name}}", "https://other.example"))
+        .expect(201);
   }
 
   @AfterAll
@@ -111,11 +112,17 @@ class BrowserTokensJourney {
   @Test
   void aTokenCannotChangeItsEndUserOrItsData() throws Exception {
     Client kim = customer("kim");
-Client named = customer(backend, "/v1/agents/other", "{onBehalfOf: kim, data: {name: Kim}}");
-kim.post(CHAT + "/messages", HELLO).expect(200);
+    Client named = customer(backend, "/v1/agents/other", "{onBehalfOf: kim, data: {name: Kim}}");
+    kim.post(CHAT + "/messages", HELLO).expect(200);
     backend.post(CHAT + "/messages", "{content: zqjo, onBehalfOf: jo}").expect(200);
 
-    assertThat(named.post("/v1/agents/other/sessions/s/messages", HELLO).expect(200).json().at("/reply/message").asText())
+    assertThat(
+            named
+                .post("/v1/agents/other/sessions/s/messages", HELLO)
+                .expect(200)
+                .json()
+                .at("/reply/message")
+                .asText())
         .isEqualTo("Hi Kim");
     assertThat(backend.get(CHAT + "?onBehalfOf=kim").expect(200).response().body())
         .contains("hello");
@@ -130,7 +137,7 @@ kim.post(CHAT + "/messages", HELLO).expect(200);
     kim.post(CHAT + "/messages", "{content: hello, data: {name: Jo}}").expect(403);
     kim.post(
             CHAT + "/messages",
-            "{content: hello, attachments: [{url: '%s/a.png'}]}".formatted(MODEL.outside().url()))
+            "{content: hello, attachments: [{mediaType: image/png, url: 'https://127.0.0.1:1/a.png'}]}")
         .expect(403);
     kim.as("").get(CHAT + "/events", "Cookie", "signalbox-session=" + kim.key()).expect(403);
   }
@@ -211,7 +218,7 @@ kim.post(CHAT + "/messages", HELLO).expect(200);
     }
 
     admin.send("DELETE", "/v1/keys/" + key.path("id").asText(), "").expect(204);
-    admin.put("/v1/roles/chatter", "{permissions: ['agent:other:message']}").expect(200);
+    admin.put("/v1/roles/chatter", "{permissions: ['agent:other:message']}").expect(201);
     admin.send("DELETE", "/v1/people/user:lee", "").expect(200);
 
     ofOld.get(CHAT + "/events").expect(401);

@@ -1,8 +1,8 @@
 package io.signalbox.http;
 
-import io.signalbox.http.browser.BrowserLimits;
 import com.typesafe.config.Config;
 import io.signalbox.http.admission.AdmissionSettings;
+import io.signalbox.http.browser.BrowserLimits;
 import io.signalbox.http.connector.ConnectorEndpointSettings;
 import io.signalbox.http.homecluster.HomeClusters;
 import io.signalbox.http.hooks.WebhookSettings;
@@ -151,7 +151,7 @@ public record HttpSettings(
         McpHttpSettings.from(config.getConfig("mcp"), publicUrl),
         ConnectorEndpointSettings.from(config.getConfig("connectors")),
         AdmissionSettings.from(config.getConfig("admission")),
-BrowserLimits.from(config.getConfig("browser")),
+        BrowserLimits.from(config.getConfig("browser")),
         HomeClusters.from(config.getConfig("home-clusters")),
         publicUrl);
   }
