@@ -5,7 +5,7 @@ import sys
 import pytest
 import typescript_package
 from commands import check
-from packages import MADE
+from packages import HOME, MADE
 
 pytestmark = pytest.mark.source
 
@@ -25,3 +25,13 @@ def test_the_python_is_formatted_linted_and_typed():
 def test_the_typescript_is_linted_and_typed():
     typescript_package.install()
     check("npm", "run", "lint", folder=typescript_package.SOURCE)
+
+
+def test_the_support_chat_is_linted_and_typed():
+    folder = HOME / "examples/support-chat"
+    # The example's launcher recognizes a complete installation by this copy of the lock file.
+    lock, installed = (folder / "package-lock.json").read_bytes(), folder / "node_modules/.installed-lock.json"
+    if not installed.exists() or installed.read_bytes() != lock:
+        check("npm", "ci", *typescript_package.QUIET, folder=folder)
+        installed.write_bytes(lock)
+    check("npm", "run", "check", folder=folder)
