@@ -18,14 +18,13 @@ interface Hit {
   text: string;
 }
 
-const OUTSIDE = /<outside-(\w+)>\n([^]*?)\n<\/outside-\1>/g;
 const HELP = "I am a stand-in that follows a few rules. Ask me about returns, shipping, the warranty or your orders, or for a refund.";
 
-/** Returns the JSON values that the gateway has put into a message. */
+/** Returns the JSON objects in a message. The gateway writes each on one line. */
 function valuesIn<T>(content: string): Partial<T>[] {
-  return [content, ...[...content.matchAll(OUTSIDE)].map((it) => it[2] ?? "")].flatMap((text) => {
+  return (content.match(/\{.*\}/g) ?? []).flatMap((text) => {
     try {
-      return [JSON.parse(text) ?? {}];
+      return [JSON.parse(text)];
     } catch {
       return [];
     }
