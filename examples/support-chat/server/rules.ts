@@ -51,7 +51,7 @@ export function reply(messages: Message[]): Reply {
     }
   }
   if (/\b(stop|cancel|withdraw|keep it|changed my mind)\b/i.test(question)) {
-    const waitId = [...prompt.matchAll(/\(waitId ([^)]+)\)/g)].at(-1)?.[1];
+    const waitId = [...prompt.matchAll(/waitId\W+([\w.-]+)/g)].at(-1)?.[1];
     return waitId ? { text: "", call: { tool: "turn_withdraw", input: { waitId } } } : { text: "No request of yours is waiting." };
   }
   if (/\b(refund|my orders)\b/i.test(question)) {
