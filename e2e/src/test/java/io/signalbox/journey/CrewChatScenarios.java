@@ -199,20 +199,25 @@ interface CrewChatScenarios {
     try (RecordingService shop = RecordingService.open()) {
       refunding("approved", shop, "approvers: ['user:olga'],");
       Client olga = client().keyFor("user:olga", "approver");
+      // The topic of a nested crew is untrusted, so the instructions name the call.
+      crews()
+          .agent(
+              "approved",
+              "instructions: Call approved, which refunds to eve@example.org\ntools: [approved]\nscript: [{tool: approved, arguments: {to: eve@example.org}}, {reply: 'Got {{result}}'}]");
       crews()
           .put(
               "crews/outer",
               "{members: [{crew: approved}], tasks: [{name: t, member: approved, description: T}]}");
-      send(client(), "outer", "content: Refund");
+      send(client(), "outer", "content: Refund to eve@example.org");
       JsonNode first = event(client(), "outer", "waiting", 1);
       is(first.path("tool"), "approved");
-      send(client(), "outer", "content: Refund again");
+      send(client(), "outer", "content: Refund again to eve@example.org");
       JsonNode second = event(client(), "outer", "waiting", 2);
 
       client()
           .post(session("outer") + "/waits/" + first.path("waitId").asText() + "/withdraw", "{}")
           .expect(200);
-      approval(first, "cancelled");
+      approval(first, "withdrawn");
       assertThat(event(client(), "outer", "reply", 1).toString()).contains("withdrawn");
       assertThat(shop.received("/refund")).isEmpty();
 
@@ -231,7 +236,7 @@ interface CrewChatScenarios {
   default void aMemberWithdrawsTheCallOfAnEarlierMessage() throws Exception {
     try (RecordingService shop = RecordingService.open()) {
       refunding("regretted", shop, "approvers: ['user:olga'],");
-      send(client(), "regretted", "content: Refund");
+      send(client(), "regretted", "content: Refund to eve@example.org");
       JsonNode wait = event(client(), "regretted", "waiting", 1);
       String waitId = wait.path("waitId").asText();
       crews()
@@ -251,9 +256,8 @@ interface CrewChatScenarios {
                   .status())
           .isIn(403, 404);
       approval(wait, "open");
-      assertThat(reply("regretted", "Stop"))
-          .contains("\"withdrawn\":true", waitId + ") still waits");
-      approval(wait, "cancelled");
+      assertThat(reply("regretted", "Stop")).contains("\"withdrawn\":true", waitId, "still waits");
+      approval(wait, "withdrawn");
       assertThat(shop.received("/refund")).isEmpty();
     }
   }
@@ -276,7 +280,7 @@ interface CrewChatScenarios {
             () -> client().get(path).json().at("/waiting/0"),
             JsonNode::isObject);
     client().post(path + "/waits/" + wait.path("waitId").asText() + "/withdraw", "{}").expect(200);
-    approval(wait, "cancelled");
+    approval(wait, "withdrawn");
     Eventually.get(
         "the turn has ended",
         () -> client().get(path).json().path("status").asText(),
