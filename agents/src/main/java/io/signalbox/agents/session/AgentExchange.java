@@ -28,12 +28,14 @@ import java.util.stream.Stream;
  * @param asked the number of model calls started
  * @param steps the exchange's events in order, except ordinary {@code ModelAsked} events
  * @param setAsideAt the model call after which another turn last overtook this one; 0 if none has
+ * @param number the turn's position in the session, fixed when it is first overtaken; 0 until then
  */
 record AgentExchange(
     MessageReceived received,
     int asked,
     List<SessionEvent> steps,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) int setAsideAt) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) int setAsideAt,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) int number) {
   /** Marks a reply to another agent that may repeat sensitive data. */
   static final String SENSITIVE = "sensitive";
 
@@ -42,7 +44,7 @@ record AgentExchange(
   }
 
   static AgentExchange of(MessageReceived received) {
-    return new AgentExchange(received, 0, List.of(), 0);
+    return new AgentExchange(received, 0, List.of(), 0, 0);
   }
 
   String key() {
@@ -51,21 +53,21 @@ record AgentExchange(
 
   /** Returns the exchange with its message text filled in from the loaded blob. */
   AgentExchange withResolvedMessage() {
-    return new AgentExchange(received.withResolvedMessage(), asked, steps, setAsideAt);
+    return new AgentExchange(received.withResolvedMessage(), asked, steps, setAsideAt, number);
   }
 
   AgentExchange withModelCall(int call) {
-    return new AgentExchange(received, call, steps, setAsideAt);
+    return new AgentExchange(received, call, steps, setAsideAt, number);
   }
 
   AgentExchange with(SessionEvent step) {
     List<SessionEvent> extended = new ArrayList<>(steps);
     extended.add(step);
-    return new AgentExchange(received, asked, extended, setAsideAt);
+    return new AgentExchange(received, asked, extended, setAsideAt, number);
   }
 
-  AgentExchange setAside() {
-    return new AgentExchange(received, asked, steps, asked);
+  AgentExchange setAside(int position) {
+    return new AgentExchange(received, asked, steps, asked, position);
   }
 
   /** Returns whether the turn was overtaken and has not asked the model since. */

@@ -169,7 +169,7 @@ record PromptBuilder(
         Json.object()
             .put("message", exchange.received().message())
             .put(ModelRequest.SESSION, state.id().text())
-            .put("turn", state.history().turns() + 1);
+            .put("turn", state.numberOf(exchange));
     inputs.set("data", exchange.received().data());
     if (CrewAgent.isCrew(state.id().agent())) {
       inputs.set(ModelRequest.CREW_INPUT, CrewChatInput.of(state, exchange));

@@ -99,7 +99,7 @@ record RememberedTurn(
     }
     String written =
         exchange.lastAnswer().orElse(null) instanceof ModelAnswer.Text it
-                && it.metadata().has(SessionStepPlanner.CUT_OFF)
+                && it.metadata().has(ModelAnswer.CUT_OFF)
             ? it.content()
             : "";
     return SessionStepPlanner.isInterruption(outcome)

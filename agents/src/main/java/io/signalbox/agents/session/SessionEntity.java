@@ -200,7 +200,7 @@ public final class SessionEntity
       case SessionCommand.Interrupt it ->
           writer.applyOperatorCommand(
               state,
-              Optional.empty(),
+              new WaitDecider(state).findInterruptRefusal(),
               () -> new WaitDecider(state).interrupt(it.by(), now),
               it.replyTo(),
               now);

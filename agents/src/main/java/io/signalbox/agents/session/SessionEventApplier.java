@@ -186,7 +186,8 @@ final class SessionEventApplier {
                       it.received().withMessage(action.message().orElse("")),
                       it.asked(),
                       it.steps(),
-                      it.setAsideAt()));
+                      it.setAsideAt(),
+                      it.number()));
       case DROP -> state; // The reply event that follows ends the exchange.
     };
   }

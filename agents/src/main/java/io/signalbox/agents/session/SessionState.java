@@ -178,9 +178,19 @@ record SessionState(
         usage,
         erased,
         home,
-        Optional.of(history().withNextTurn()),
+        Optional.of(open(answer.key()).map(this::counting).orElseGet(this::history)),
         paused,
         owner);
+  }
+
+  /** Returns the turn's position in the session, counted from 1. */
+  int numberOf(AgentExchange turn) {
+    return turn.number() > 0 ? turn.number() : history().turns() + 1;
+  }
+
+  /** A turn is counted once, when it ends or is first overtaken. */
+  CompactedHistory counting(AgentExchange turn) {
+    return turn.number() > 0 ? history() : history().withNextTurn();
   }
 
   SessionState withCheckpoint(SessionCheckpoint checkpoint) {

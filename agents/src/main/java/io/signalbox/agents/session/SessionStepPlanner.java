@@ -27,9 +27,6 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
   static final String PLAN = "plan";
   static final String SUMMARY = "summary";
 
-  /** Marks the metadata of an answer that was stopped while the model wrote it. */
-  static final String CUT_OFF = "interrupted";
-
   /** Earlier versions stored this outcome without its code. */
   private static final Outcome.Failed SUPERSEDED =
       failed("runtime", 409, "a newer message has interrupted this one");
@@ -81,7 +78,8 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
                   .or(() -> concludeAtLimit(requested))
                   .orElseGet(this::nextModelCall);
           case ModelAnswer.Failed it -> afterFailure(it);
-          case ModelAnswer.Text text when text.metadata().has(CUT_OFF) -> interruption();
+          case ModelAnswer.Text text when text.metadata().has(ModelAnswer.CUT_OFF) ->
+              interruption();
           case ModelAnswer.Text text -> concludeAtWrittenCall(text).orElseGet(() -> conclude(text));
         });
   }

@@ -74,13 +74,16 @@ record TurnScheduler(SessionState state) {
     SessionState result = state;
     for (AgentExchange turn : candidates) {
       if (active().filter(it -> !it.key().equals(turn.key())).isPresent()) {
-        RememberedTurn shown = WaitingTurnText.remember(turn);
-        result =
-            result
-                .withHistory(result.shownHistory().with(shown, turn.received().agent()))
-                .withExchange(turn.key(), AgentExchange::setAside);
+        result = setAside(result, turn);
       }
     }
     return result;
+  }
+
+  private static SessionState setAside(SessionState state, AgentExchange turn) {
+    var history = new SessionHistory(state.memory(), state.counting(turn));
+    return state
+        .withHistory(history.with(WaitingTurnText.remember(turn), turn.received().agent()))
+        .withExchange(turn.key(), it -> it.setAside(state.numberOf(turn)));
   }
 }

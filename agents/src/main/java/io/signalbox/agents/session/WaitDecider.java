@@ -2,6 +2,7 @@ package io.signalbox.agents.session;
 
 import io.signalbox.agents.session.SessionDecider.Decision;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
@@ -9,6 +10,7 @@ import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.run.Outcome;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Decides when the waits of a session begin and end, and stops turns. This class is pure. */
@@ -72,6 +74,13 @@ record WaitDecider(SessionState state) {
 
   static boolean wasWithdrawn(Outcome outcome) {
     return outcome instanceof Outcome.Failed it && it.errorCode() == ErrorCode.CALL_WITHDRAWN;
+  }
+
+  Optional<Refusal> findInterruptRefusal() {
+    return Optional.of(
+            new Refusal.NotFound("There is no such session.").withCode(ErrorCode.SESSION_NOT_FOUND))
+        .filter(_ -> state.digest().isEmpty())
+        .map(Refusal.class::cast);
   }
 
   /** Stops the turn that is working. */

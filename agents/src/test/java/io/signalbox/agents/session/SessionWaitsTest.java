@@ -61,6 +61,9 @@ class SessionWaitsTest {
     assertThat(resumed.messages().toString()).containsSubsequence("At nine.", "paid");
     assertThat(third.messages()).startsWith(resumed.messages().toArray(PromptMessage[]::new));
     assertThat(third.tools()).containsExactly(SessionFixtures.DIFF);
+    assertThat(List.of(second, resumed, third))
+        .extracting(it -> it.scriptInputs().path("turn").asInt())
+        .containsExactly(2, 1, 3);
   }
 
   @Test
@@ -166,7 +169,7 @@ class SessionWaitsTest {
     session.converse(converse("b", "signalbox")).interrupt();
     assertThat(session.effects()).containsExactly(new SessionEffect.StopModelCall("b", 1));
 
-    var metadata = Json.object().put(SessionStepPlanner.CUT_OFF, true);
+    var metadata = Json.object().put(ModelAnswer.CUT_OFF, true);
     session.model("b", 1, new ModelAnswer.Text("We open", metadata, Usage.NONE));
 
     assertThat(((Outcome.Failed) session.told()).errorCode()).isEqualTo(ErrorCode.INTERRUPTED);

@@ -39,7 +39,7 @@ record FeedTurn(List<SessionEvent> events) {
    * @param following the events that were journalled together with the answer, after it
    */
   String wordsOf(int call, ModelAnswer.Text answer, List<SessionEvent> following) {
-    if (answer.metadata().path("interrupted").asBoolean()) {
+    if (answer.metadata().path(ModelAnswer.CUT_OFF).asBoolean()) {
       return speaksLive(call) ? answer.content() : "";
     }
     String words =

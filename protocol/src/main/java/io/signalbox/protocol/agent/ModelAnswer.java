@@ -25,6 +25,9 @@ public sealed interface ModelAnswer extends Sent {
   /** The field of a text's metadata with a remote agent's data, which becomes the reply's data. */
   String REMOTE_DATA = "remoteData";
 
+  /** The field that marks the metadata of a text which was stopped while the model wrote it. */
+  String CUT_OFF = "interrupted";
+
   /** Returns whether a reply's metadata shows that a remote agent's task waits for an answer. */
   static boolean isRemoteQuestion(JsonNode metadata) {
     String state = metadata.path("state").asText();

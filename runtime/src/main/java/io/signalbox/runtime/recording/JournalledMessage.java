@@ -94,7 +94,9 @@ final class JournalledMessage {
         && it.status() == 409
         && !(last instanceof ModelAnswer.Failed)) {
       // A newer message interrupts this one before the calls of its last reply have started.
-      int unused = last instanceof ModelAnswer.ToolCalls ? 1 : 0;
+      boolean isCutOff =
+          last instanceof ModelAnswer.Text text && text.metadata().has(ModelAnswer.CUT_OFF);
+      int unused = isCutOff || last instanceof ModelAnswer.ToolCalls ? 1 : 0;
       return new RecordedFailure(RecordedFailure.INTERRUPTION, replies - unused);
     }
     return new RecordedFailure(
