@@ -14,6 +14,8 @@ import java.util.stream.Collectors;
 
 /** Reads what an agent or a workflow has answered in a recording. It is pure. */
 final class RecordedAnswers {
+  private static final List<String> CREW_COUNTS = List.of("messages", "tokens", "money");
+
   private RecordedAnswers() {}
 
   /**
@@ -60,7 +62,7 @@ final class RecordedAnswers {
         : result;
   }
 
-  /** The gateway adds usage and counts to a hosted agent's reply, which the agent did not say. */
+  /** The gateway adds usage and counts to the reply of an agent or a crew. They are no answer. */
   private static JsonNode withoutMetadata(JsonNode value) {
     if (value.path("message").isTextual()
         && value.path("metadata").isObject()
@@ -68,6 +70,10 @@ final class RecordedAnswers {
       ObjectNode said = ((ObjectNode) AgentReplyText.joined(value)).deepCopy();
       said.retain("message", "data", AgentReplyText.EARLIER);
       return said.size() == 1 ? said.path("message") : said;
+    }
+    if (value.path("ended").isArray()
+        && CREW_COUNTS.stream().allMatch(it -> value.path(it).isNumber())) {
+      return ((ObjectNode) value).deepCopy().remove(CREW_COUNTS).without("tasks");
     }
     if (value.isArray()) {
       ArrayNode items = Json.MAPPER.createArrayNode();

@@ -28,6 +28,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class VerdictBuilderTest {
   private static final RecordedStep PAY = call("pay", "{'amount': 40}", "{}");
@@ -57,7 +58,7 @@ class VerdictBuilderTest {
     return new RecordedStep.ModelStep(
         ModelApi.CHAT,
         "m",
-        Optional.empty(),
+        Optional.of("agent"),
         new RecordedStep.Request(Optional.empty(), 0, List.of(), Optional.of(json("{}"))),
         Optional.of(
             new Outcome.Succeeded(
@@ -262,6 +263,22 @@ class VerdictBuilderTest {
     assertThat(first.texts()).extracting(TextDifference::replayed).containsExactly("No idea.");
     assertThat(compare(answering("{'total': 40}"), answering("{'total': 41}")).reason())
         .isEqualTo("The final answer differs: total was 40 and is now 41.");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'message': '%s', 'metadata': {'tokens': %d}, 'toolCalls': 0}",
+        "{'message': '%s', 'ended': ['done'], 'messages': 1, 'tokens': %d, 'money': 0}"
+      })
+  void theUsageOfAnAgentOrACrewIsNoPartOfItsAnswer(String output) {
+    RecordedStep step = reply("{'content': 'Yes.'}");
+    Recording recorded = answering(output.formatted("Yes.", 18), step);
+
+    assertThat(compare(recorded, answering(output.formatted("Yes.", 19), step)).verdict())
+        .isEqualTo(SAME);
+    assertThat(compare(recorded, answering(output.formatted("No.", 19), step)).verdict())
+        .isEqualTo(UNDECIDED);
   }
 
   @Test
