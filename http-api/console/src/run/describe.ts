@@ -45,8 +45,8 @@ export function describeStatus(run: Run, approval: Approval | undefined, now: nu
       const { server, principal } = parseConsentWait(hold.id)!
       return { title: `Waiting for ${name(principal)} to connect ${server}`, lead: `Step “${stepHeading(hold.task)}” continues as soon as the account is connected. It waits${until}.` }
     }
-    case 'confirmation': return { title: 'Waiting for the end user’s confirmation', lead: `${sentence(hold.what)} Only the sender of the message can answer. It waits${until}.` }
-    case 'client': return { title: 'Waiting for a tool in the end user’s page', lead: `${sentence(hold.what)} It waits${until}.` }
+    case 'confirmation': return { title: 'Waiting for the end user’s confirmation', lead: `Only the sender of the message can answer. The call waits${until}.` }
+    case 'client': return { title: 'Waiting for a tool in the end user’s page', lead: `The page has not reported the result yet. The call waits${until}.` }
     case 'freeze': return { title: 'Frozen', lead: sentence(hold.what) }
   }
 }

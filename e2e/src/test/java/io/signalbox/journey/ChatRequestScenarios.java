@@ -100,7 +100,8 @@ record ChatRequestScenarios(Client admin) {
               "{members: [credits], tasks: [{name: a, member: credits, description: Refund}]}")
           .expect(201);
       String session = "/v1/crews/desk/sessions/s";
-      String run = send(admin, session, "");
+      var sent = admin.post(session + "/messages?async=true", "content: Refund A-1.");
+      String run = sent.expect(202).json().path("run").asText();
       admin
           .post(answerPath(session, awaitWait(admin, session, "confirmation")), "confirmed: true")
           .expect(200);
