@@ -3,6 +3,7 @@ package io.signalbox.http.chat;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.PathPrefix;
 import io.signalbox.http.runs.AgentSessionClient;
+import io.signalbox.http.runs.BlobInliner;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
@@ -15,9 +16,11 @@ import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -226,29 +229,45 @@ public final class SessionFeed {
   private List<SessionEventBatch> readRows(long after) {
     List<SessionEventBatch> rows = sources.journals().readAfter(id, after);
     HeldReplyFilter filter = HeldReplyFilter.of(sources.modules(), id.tenant());
-    return rows.stream().map(this::withValues).map(filter::apply).toList();
+    return withValues(rows).stream().map(filter::apply).toList();
   }
 
-  /** Loads the large values of a row. Without a chat, only the text of a message needs them. */
-  private SessionEventBatch withValues(SessionEventBatch row) {
-    if (row.claims().isEmpty()) {
-      return row;
+  /**
+   * Loads the large values of the rows, newest first, up to the limit of one response. Without a
+   * chat, only the text of a message needs them.
+   */
+  private List<SessionEventBatch> withValues(List<SessionEventBatch> rows) {
+    Predicate<SessionEvent> isNeeded =
+        event ->
+            isChat
+                || (event instanceof SessionEvent.MessageReceived it && it.claimed().isPresent());
+    List<SessionEvent> needed =
+        rows.stream()
+            .filter(it -> it.claims().isPresent())
+            .flatMap(it -> it.facts().stream())
+            .filter(isNeeded)
+            .toList();
+    if (needed.isEmpty()) {
+      return rows;
     }
-    List<SessionEvent> facts = new ArrayList<>();
-    for (SessionEvent event : row.facts()) {
-      boolean isNeeded =
-          isChat || (event instanceof SessionEvent.MessageReceived it && it.claimed().isPresent());
-      SessionEvent loaded =
-          isNeeded
-              ? Blocking.await(
-                  sources
-                      .modules()
-                      .blobInliner()
-                      .inline(id.tenant(), PathPrefix.of(call.request()), event))
-              : event;
-      facts.add(
-          loaded instanceof SessionEvent.MessageReceived it ? it.withResolvedMessage() : loaded);
+    BlobInliner inliner = sources.modules().blobInliner();
+    Iterator<SessionEvent> loaded =
+        Blocking.await(
+                inliner.inline(
+                    id.tenant(), PathPrefix.of(call.request()), List.copyOf(needed.reversed())))
+            .reversed()
+            .iterator();
+    List<SessionEventBatch> result = new ArrayList<>();
+    for (SessionEventBatch row : rows) {
+      List<SessionEvent> facts = new ArrayList<>();
+      for (SessionEvent stored : row.facts()) {
+        SessionEvent event =
+            row.claims().isPresent() && isNeeded.test(stored) ? loaded.next() : stored;
+        facts.add(
+            event instanceof SessionEvent.MessageReceived it ? it.withResolvedMessage() : event);
+      }
+      result.add(new SessionEventBatch(row.at(), row.previous(), facts, row.busy()));
     }
-    return new SessionEventBatch(row.at(), row.previous(), facts, row.busy());
+    return result;
   }
 }

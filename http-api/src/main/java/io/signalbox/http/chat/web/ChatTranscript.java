@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  * position within the turn, so every reader gets the same ones. It is not thread-safe.
  */
 final class ChatTranscript {
+  /** A client sends its whole history with every request, which must stay below the body limit. */
+  private static final int MAX_FILE_BYTES = 8 << 20;
+
   private final List<Entry> entries = new ArrayList<>();
   private final Map<String, Turn> turns = new LinkedHashMap<>();
   private final Map<String, ChatStep.Wait> waits = new LinkedHashMap<>();
@@ -28,7 +31,18 @@ final class ChatTranscript {
   }
 
   /** A message of the user. */
-  record Question(String id, String turn, String text, List<Attachment> files) implements Entry {}
+  record Question(String id, String turn, String text, List<Attachment> files) implements Entry {
+    private Question withEmptyFiles() {
+      return new Question(
+          id,
+          turn,
+          text,
+          files.stream()
+              .map(
+                  it -> it.data().isEmpty() ? it : Attachment.inline(it.name(), it.mediaType(), ""))
+              .toList());
+    }
+  }
 
   /** A message of the agent. A turn has several if the conversation went on while it waited. */
   record Answer(String id, String turn, List<ChatStep> steps) implements Entry {}
@@ -126,8 +140,18 @@ final class ChatTranscript {
     return step;
   }
 
+  /** Returns the messages. The user's older files keep their names and lose their content. */
   List<Entry> entries() {
-    return List.copyOf(entries);
+    List<Entry> shown = new ArrayList<>();
+    long bytes = 0;
+    for (Entry entry : entries.reversed()) {
+      if (entry instanceof Question it) {
+        bytes += it.files().stream().mapToLong(file -> file.data().orElse("").length()).sum();
+      }
+      shown.add(
+          entry instanceof Question it && bytes > MAX_FILE_BYTES ? it.withEmptyFiles() : entry);
+    }
+    return shown.reversed();
   }
 
   List<Answer> answers() {

@@ -27,8 +27,8 @@ import java.util.Optional;
  * the session's events. Repeating a request changes nothing. Methods block.
  */
 final class WebChatExchange {
-  /** The part of the journal that a request reads. A turn without tool calls has three rows. */
-  private static final int HISTORY_ROWS = 300;
+  /** The part of the journal that a request reads. A turn without tool calls has two rows. */
+  private static final int HISTORY_ROWS = 200;
 
   private static final Failure REPLACED =
       Failure.of(

@@ -164,6 +164,17 @@ final class WebChatProtocolTest {
   }
 
   @Test
+  void theHistoryStaysSmallEnoughToBeSentBack() {
+    Attachment file = Attachment.inline(Optional.of("a.png"), "image/png", "A".repeat(6_000_000));
+    for (String turn : List.of("a", "b", "c")) {
+      apply(
+          new FeedEvent.Message("", turn, Optional.empty(), Optional.of(turn), "", List.of(file)));
+    }
+    assertThat(AG_UI.history(transcript).findValuesAsText("value").stream().map(String::length))
+        .containsExactly(0, 0, 6_000_000);
+  }
+
+  @Test
   void anythingButAClearYesDeclines() throws IOException {
     WebChatRequest request =
         AI_SDK.parse(
