@@ -23,7 +23,7 @@ final class EndUserOutcomes {
 
   /** Returns the outcome as the run's agents may see it. */
   static Outcome of(RunStartInfo startInfo, Outcome outcome) {
-    if (!startInfo.isReadInBrowser()) {
+    if (!startInfo.repliesToBrowser()) {
       return outcome;
     }
     return switch (outcome) {

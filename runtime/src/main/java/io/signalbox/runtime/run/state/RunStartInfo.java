@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.state;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
@@ -171,8 +170,7 @@ public record RunStartInfo(
   }
 
   /** Returns whether an end user with a browser token reads what the run's agents say. */
-  @JsonIgnore
-  public boolean isReadInBrowser() {
+  public boolean repliesToBrowser() {
     return starter().browser() || ChatContext.ofInput(input).browser();
   }
 

@@ -2,11 +2,17 @@ package io.signalbox.runtime.run.interpreter.authorization;
 
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Claimed;
 import io.signalbox.protocol.run.ApprovalView.Delegation;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** The rules that determine who may decide an approval. All methods are pure. */
@@ -75,6 +81,33 @@ public final class ApprovalRules {
       }
     }
     return Optional.empty();
+  }
+
+  /** An approval only applies to the arguments that the approver saw. */
+  public static Optional<Refusal> checkArgumentsHash(ApprovalView approval, RunInput.Decided vote) {
+    return vote.argumentsHash().isEmpty() || vote.argumentsHash().equals(approval.argumentsHash())
+        ? Optional.empty()
+        : Optional.of(
+            new Refusal.Conflict(
+                    "The arguments have been changed since this decision was requested. Review "
+                        + approval.id()
+                        + " again.")
+                .withCode(ErrorCode.APPROVAL_CONFLICT));
+  }
+
+  /** Refuses an edit of a call that the end user confirms or runs. */
+  public static Optional<Refusal> checkEditable(
+      ApprovalView approval, ToolDefinition tool, RunInput.Decided vote) {
+    boolean isSeenBySender =
+        tool.confirm()
+            || ClientTool.runsInClient(tool)
+            || approval.termsOrDefault().granted().contains(RunEvent.CallHeld.CONFIRMATION_RULE);
+    return isSeenBySender && !vote.arguments().equals(approval.arguments())
+        ? Optional.of(
+            new Refusal.Invalid(
+                "The end user confirms or runs this call with exactly these arguments. Approve it as it is, or reject it.",
+                List.of(new ValidationError("/arguments", "cannot be changed for this tool"))))
+        : Optional.empty();
   }
 
   /** Returns the approver who delegated the decision to this principal, if any. */

@@ -260,7 +260,7 @@ public record UnknownOutcomeHandler(
               new Outcome.Failed(
                   "runtime",
                   500,
-                  context.state().startInfo().isReadInBrowser()
+                  context.state().startInfo().repliesToBrowser()
                       ? "The call failed."
                       : resolution.by() + " says it failed: " + resolution.reason(),
                   Optional.empty()));

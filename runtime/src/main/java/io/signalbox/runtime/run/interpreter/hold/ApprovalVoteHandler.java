@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.ValidationError;
-import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
@@ -56,7 +55,7 @@ public record ApprovalVoteHandler(
           Optional<Refusal> refusal =
               checkDecision(vote)
                   .or(() -> ApprovalRules.checkMayDecide(approval, vote.by(), context.now()))
-                  .or(() -> checkArgumentsHash(approval, vote))
+                  .or(() -> ApprovalRules.checkArgumentsHash(approval, vote))
                   .or(() -> checkReason(approval, vote))
                   .or(() -> checkRepaired(open, vote))
                   .or(() -> checkEditedArguments(open, vote));
@@ -136,19 +135,6 @@ public record ApprovalVoteHandler(
                 "must be approve or reject"));
   }
 
-  /** An approval only applies to the arguments that the approver saw. */
-  private static Optional<Refusal> checkArgumentsHash(
-      ApprovalView approval, RunInput.Decided vote) {
-    return vote.argumentsHash().isEmpty() || vote.argumentsHash().equals(approval.argumentsHash())
-        ? Optional.empty()
-        : Optional.of(
-            new Refusal.Conflict(
-                    "The arguments have been changed since this decision was requested. Review "
-                        + approval.id()
-                        + " again.")
-                .withCode(ErrorCode.APPROVAL_CONFLICT));
-  }
-
   private static Optional<Refusal> checkReason(ApprovalView approval, RunInput.Decided vote) {
     boolean reasonMissing = vote.reason().map(String::isBlank).orElse(true);
     return approval.termsOrDefault().reasonRequired() && reasonMissing
@@ -216,19 +202,9 @@ public record ApprovalVoteHandler(
           new Refusal.Conflict("There is no tool " + name + " any more.")
               .withCode(ErrorCode.TOOL_NOT_FOUND));
     }
-    boolean isSeenBySender =
-        tool.confirm()
-            || ClientTool.runsInClient(tool)
-            || open.approval()
-                .termsOrDefault()
-                .granted()
-                .contains(RunEvent.CallHeld.CONFIRMATION_RULE);
-    if (isSeenBySender && !vote.arguments().equals(open.approval().arguments())) {
-      return Optional.of(
-          invalid(
-              "The end user confirms or runs this call with exactly these arguments. Approve it as it is, or reject it.",
-              "/arguments",
-              "cannot be changed for this tool"));
+    Optional<Refusal> fixed = ApprovalRules.checkEditable(open.approval(), tool, vote);
+    if (fixed.isPresent()) {
+      return fixed;
     }
     List<ValidationError> errors =
         ArgumentSchemaValidator.validate(tool.parameters(), vote.arguments().get(), "/arguments");
