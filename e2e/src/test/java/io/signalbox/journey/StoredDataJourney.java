@@ -30,7 +30,7 @@ class StoredDataJourney {
   private static final int RECORDED_EXCHANGES = 52;
 
   @ParameterizedTest(name = "journal format {0}")
-  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
   void aDatabaseOfAnEarlierReleaseOpensAndItsWorkContinues(int format, @TempDir Path data)
       throws Exception {
     restore("format-" + format);
@@ -70,6 +70,9 @@ class StoredDataJourney {
       }
       if (format >= 6) {
         theCallLogIsReadableAndItsOpenCallIsLost(client);
+      }
+      if (format >= 7) {
+        theWaitingTurnContinues(client);
       }
       JsonNode audit = client.get("/v1/audit/verify").expect(200).json();
       assertThat(audit.path("valid").asBoolean()).as(audit.toString()).isTrue();
@@ -115,6 +118,18 @@ class StoredDataJourney {
           .contains("words of " + own)
           .doesNotContain("words of " + other);
     }
+  }
+
+  private static void theWaitingTurnContinues(Client client) throws Exception {
+    String session = "/v1/agents/clerk/sessions/waits";
+    JsonNode waiting = client.get(session).expect(200).json().path("waiting");
+    assertThat(waiting).hasSize(1);
+    assertThat(new Crews(client).items("approvals?status=withdrawn")).hasSize(1);
+    client
+        .post(session + "/waits/" + waiting.at("/0/waitId").asText() + "/withdraw", "{}")
+        .expect(200);
+    assertThat(client.completed(waiting.at("/0/run").asText()).at("/output/message").asText())
+        .isEqualTo("first");
   }
 
   private static void theStartersScopesStillApply(Client client) throws Exception {
