@@ -140,6 +140,11 @@ final class TenantSeedData {
     admin
         .put("/v1/crews/" + MARKER + "-crew", "{process: swarm, members: [" + MARKER + "-agent]}")
         .expect(201);
+    admin
+        .post(
+            "/v1/crews/" + MARKER + "-crew/sessions/" + MARKER + "-session/messages",
+            "content: " + MARKER)
+        .expect(200);
     put(admin, "knowledge", "books", "{}");
     put(admin, "secrets", "secret", "value: " + MARKER + "-value");
     put(admin, "providers", "provider", it.body("PUT", "/v1/providers/{name}"));
@@ -203,6 +208,7 @@ final class TenantSeedData {
             Map.entry("audit/name", MARKER + "-hold"),
             Map.entry("agents/session", MARKER + "-session"),
             Map.entry("agents/waitId", MARKER + "-wait"),
+            Map.entry("crews/session", MARKER + "-session"),
             Map.entry("crews/waitId", MARKER + "-wait"),
             Map.entry("freezes/id", freeze),
             Map.entry("model-routes/name", MARKER + "-route"),
@@ -495,7 +501,9 @@ final class TenantSeedData {
               "POST /v1/crews/{name}/sessions/{session}/waits/{waitId}/answer" ->
               "{confirmed: true}";
           case "POST /v1/agents/{name}/rollback" -> "{version: 1}";
-          case "POST /v1/agents/{name}/sessions/{session}/messages" -> "{content: hello}";
+          case "POST /v1/agents/{name}/sessions/{session}/messages",
+              "POST /v1/crews/{name}/sessions/{session}/messages" ->
+              "{content: hello}";
           case "POST /v1/agents/{name}/sessions/{session}/fork" -> "{session: own, through: none}";
           case "POST /v1/agents/{name}/sessions/{session}/rewind" -> "{through: none}";
           case "POST /v1/agents/{name}/sessions/{session}/mailbox" -> "{action: resume}";
