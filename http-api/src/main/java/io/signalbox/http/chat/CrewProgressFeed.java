@@ -1,7 +1,7 @@
 package io.signalbox.http.chat;
 
 import io.signalbox.http.core.ApiCall;
-import io.signalbox.http.rest.run.CrewProgressReader;
+import io.signalbox.http.crew.progress.CrewProgressReader;
 import io.signalbox.protocol.agent.SessionEvent;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.signalbox.http.chat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.http.rest.run.CrewProgressReader;
+import io.signalbox.http.crew.progress.CrewProgressReader;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.run.Outcome;

@@ -1,12 +1,12 @@
 package io.signalbox.http.rest.run;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
+import io.signalbox.http.crew.progress.CrewStreamRoutes;
 import io.signalbox.http.rest.support.FeedFollower;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunIds;
@@ -57,22 +57,10 @@ public record ConversationRoutes(
     boolean ended = hasRunEnded(id);
     List<FeedFollower.Event> events =
         conversations.readAfter(id, Long.parseLong(cursor), limit).stream()
-            .map(ConversationRoutes::toEvent)
+            .map(CrewStreamRoutes::toEvent)
             .toList();
     return new FeedFollower.PollResult(
         events, events.isEmpty() ? cursor : events.getLast().id(), ended && events.isEmpty());
-  }
-
-  static FeedFollower.Event toEvent(ConversationStore.Entry entry) {
-    ObjectNode it =
-        Json.object()
-            .put("position", entry.position())
-            .put("at", entry.at().toString())
-            .setAll(
-                ((ObjectNode) Json.tree(entry.remark()))
-                    .retain("key", "kind", "by", "to", "text", "data"));
-    entry.remark().session().ifPresent(session -> it.put("session", session.session()));
-    return new FeedFollower.Event(Long.toString(entry.position()), "remark", it);
   }
 
   private ApiResponse post(ApiCall call) {

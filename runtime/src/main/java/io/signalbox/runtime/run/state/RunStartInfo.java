@@ -1,11 +1,13 @@
 package io.signalbox.runtime.run.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.ChatContext;
+import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.encryption.ContentRestorer;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.ReplayMode;
@@ -177,6 +179,11 @@ public record RunStartInfo(
   /** Returns whether this is the run of a crew that answers a message of its chat. */
   public boolean isCrewChat() {
     return labels.containsKey(ReservedLabels.CREW_CHAT);
+  }
+
+  /** Returns the parts of the topic that the user wrote, if this is the run of a crew's chat. */
+  public JsonNode chatTexts() {
+    return isCrewChat() ? input.path(CrewAgent.TRUSTED_TEXTS) : Json.object();
   }
 
   /** Returns the call of the outermost session that waits for this run. */

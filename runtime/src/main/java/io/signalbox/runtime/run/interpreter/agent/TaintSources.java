@@ -10,7 +10,6 @@ import io.signalbox.analysis.taint.TaintContext;
 import io.signalbox.analysis.taint.TrustedTextSplit;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
-import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.memory.MemoryNote;
@@ -270,11 +269,7 @@ public final class TaintSources {
                 collectTexts(caller.input().path("reason"), trustedTexts);
               }
             });
-    context
-        .state()
-        .begun()
-        .filter(RunStartInfo::isCrewChat)
-        .ifPresent(it -> collectTexts(it.input().path(CrewAgent.TRUSTED_TEXTS), trustedTexts));
+    context.state().begun().ifPresent(it -> collectTexts(it.chatTexts(), trustedTexts));
     return TrustedTextSplit.split(message, trustedTexts);
   }
 

@@ -1,4 +1,4 @@
-package io.signalbox.http.rest.run;
+package io.signalbox.http.crew.progress;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.runs.ModuleClients;

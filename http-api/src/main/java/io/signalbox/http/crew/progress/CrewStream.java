@@ -1,4 +1,4 @@
-package io.signalbox.http.rest.run;
+package io.signalbox.http.crew.progress;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
@@ -148,7 +148,7 @@ final class CrewStream {
     FeedFollower.Event event =
         event(
             "remark",
-            ConversationRoutes.toEvent(entry)
+            CrewStreamRoutes.toEvent(entry)
                 .data()
                 .put("run", run.id.id())
                 .put("crew", run.workflow.name()));

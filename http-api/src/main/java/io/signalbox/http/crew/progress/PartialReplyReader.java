@@ -1,4 +1,4 @@
-package io.signalbox.http.rest.run;
+package io.signalbox.http.crew.progress;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;

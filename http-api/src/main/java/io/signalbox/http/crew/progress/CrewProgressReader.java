@@ -1,4 +1,4 @@
-package io.signalbox.http.rest.run;
+package io.signalbox.http.crew.progress;
 
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.runs.AgentSessionClient;

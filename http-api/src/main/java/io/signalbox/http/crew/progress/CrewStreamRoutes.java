@@ -1,5 +1,6 @@
-package io.signalbox.http.rest.run;
+package io.signalbox.http.crew.progress;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -8,6 +9,7 @@ import io.signalbox.http.rest.support.FeedFollower;
 import io.signalbox.http.runs.AgentSessionClient;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunIds;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.conversation.ConversationStore;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -20,6 +22,19 @@ public record CrewStreamRoutes(
     FeedFollower follower) {
   public List<HttpEndpoint> endpoints() {
     return List.of(HttpEndpoint.get("/v1/runs/{id}/words", this::follow));
+  }
+
+  /** Returns a remark as the feeds of crews and conversations show it. */
+  public static FeedFollower.Event toEvent(ConversationStore.Entry entry) {
+    ObjectNode it =
+        Json.object()
+            .put("position", entry.position())
+            .put("at", entry.at().toString())
+            .setAll(
+                ((ObjectNode) Json.tree(entry.remark()))
+                    .retain("key", "kind", "by", "to", "text", "data"));
+    entry.remark().session().ifPresent(session -> it.put("session", session.session()));
+    return new FeedFollower.Event(Long.toString(entry.position()), "remark", it);
   }
 
   private CompletionStage<ApiResponse> follow(ApiCall call) {
