@@ -10,6 +10,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the options of an agent definition and the operations on its sessions. */
@@ -51,6 +52,12 @@ class AgentCapabilitiesJourney {
     new SessionFeedScenarios(client, MODEL).aMessageIdMakesResendingHarmless();
     new SessionFeedScenarios(client, MODEL).aRefusedMessageFailsAtOnceAndCanBeSentAgain();
     new SessionFeedScenarios(client, MODEL).aGuardrailsDecisionReachesTheSender();
+  }
+
+  @Test
+  @Timeout(120)
+  void aStreamShowsARewindAndADeletionAndEndsWithItsKey() throws Exception {
+    new SessionFeedScenarios(client, MODEL).aStreamShowsARewindAndADeletionAndEndsWithItsKey();
   }
 
   @Test

@@ -92,13 +92,15 @@ record Client(URI gateway, String key) {
     return send("POST", path, yaml(yaml).toString(), all.toArray(String[]::new));
   }
 
-  /** Posts a request and returns the lines of its response as they arrive. */
-  Stream<String> lines(String path, String yaml) throws IOException, InterruptedException {
+  /** Returns the lines of a stream as they arrive. */
+  Stream<String> lines(String method, String path, String yaml)
+      throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(gateway + path))
             .timeout(Duration.ofSeconds(30))
             .headers("Authorization", "Bearer " + key, "Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString(yaml(yaml).toString()))
+            .header("Accept", "text/event-stream")
+            .method(method, HttpRequest.BodyPublishers.ofString(yaml(yaml).toString()))
             .build();
     return HTTP.send(request, HttpResponse.BodyHandlers.ofLines()).body();
   }

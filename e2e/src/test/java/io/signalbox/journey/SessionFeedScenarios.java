@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
@@ -110,6 +111,34 @@ record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
     client.post(messages, doubtful).expect(202);
   }
 
+  void aStreamShowsARewindAndADeletionAndEndsWithItsKey() throws Exception {
+    crews.put("agents/followed", "{model: openai/m}");
+    JsonNode key =
+        client.post("/v1/keys", "{principal: 'user:fay', roles: [admin]}").expect(201).json();
+    Client fay = client.as(key.path("secret").asText());
+    Iterator<String> types =
+        fay.lines("GET", path("followed", "events"), "{}")
+            .filter(it -> it.startsWith("event: "))
+            .map(it -> it.substring("event: ".length()))
+            .filter(it -> !it.equals("asking") && !it.equals("words"))
+            .iterator();
+    String turn =
+        fay.post(path("followed", "messages?async=true"), "{content: One}")
+            .json()
+            .path("key")
+            .asText();
+    assertThat(List.of(types.next(), types.next())).containsExactly("message", "reply");
+    fay.post(path("followed", "fork"), "{session: copy}").expect(200);
+    assertThat(fay.get("/v1/agents/followed/chat/copy").expect(200).json().toString())
+        .contains("One", "fine");
+    fay.post(path("followed", "rewind"), "{through: '" + turn + "'}").expect(200);
+    assertThat(types.next()).isEqualTo("continued");
+    assertThat(fay.send("DELETE", "/v1/agents/followed/sessions/s", "").status()).isLessThan(300);
+    assertThat(types.next()).isEqualTo("erased");
+    client.send("DELETE", "/v1/keys/" + key.path("id").asText(), "").expect(204);
+    assertThat(types.hasNext()).isFalse();
+  }
+
   void anEndUserSeesOnlyWhatTheAgentSays() throws Exception {
     crews.put("agents/front", "{model: openai/m, planning: true, tools: [echo]}");
     model.answers(
@@ -145,6 +174,7 @@ record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
         List.of(
             List.of("/v1/chat/completions", messages, "/choices/0/delta/content"),
             List.of("/v1/messages", messages + ", max_tokens: 9", "/delta/text"),
+            List.of("/jobs/told/v1/chat/completions", messages, "/choices/0/delta/content"),
             List.of("/v1/responses", "input: Hi", "/delta"))) {
       CountDownLatch heard = new CountDownLatch(1);
       model.answers(
@@ -161,7 +191,10 @@ record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
       List<String> pieces = new ArrayList<>();
       for (String line :
           (Iterable<String>)
-              client.lines(api.get(0), "{model: 'agent:teller', stream: true, " + api.get(1) + "}")
+              client.lines(
+                      "POST",
+                      api.get(0),
+                      "{model: 'agent:teller', stream: true, " + api.get(1) + "}")
                   ::iterator) {
         if (line.startsWith("data: {")
             && Json.MAPPER.readTree(line.substring(6)).at(api.get(2)).isTextual()) {
