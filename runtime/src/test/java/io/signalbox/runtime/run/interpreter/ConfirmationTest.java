@@ -61,7 +61,7 @@ class ConfirmationTest {
                 Optional.empty()));
   }
 
-  private static RunInput confirmation(RunSimulator run, Owner by) {
+  private static RunInput.Answered confirmation(RunSimulator run, Owner by) {
     TaskExecution held = run.state.get(run.facts(RunEvent.CallHeld.class).getLast().id());
     return new RunInput.Answered(
         RunWaits.of(RunSimulator.RUN, held).orElseThrow().waitId(),
@@ -110,6 +110,16 @@ class ConfirmationTest {
     run.tool(REFUND.withConfig(Json.object().put("url", "https://other.example")));
 
     assertThat(failure(run.give(confirmation(run, Owner.of(ADA))))).contains("tool-changed");
+  }
+
+  @Test
+  void aWithdrawnCallCannotBeConfirmed() {
+    RunSimulator run = request("signalbox", "s");
+    RunInput.Answered answer = confirmation(run, Owner.of(ADA));
+    run.give(new RunInput.Withdrawn(answer.waitId(), ADA));
+
+    assertThat(run.give(answer).refusal).isPresent();
+    assertThat(run.sent()).isEmpty();
   }
 
   @Test
