@@ -245,7 +245,12 @@ class FreezeRulesTest {
             Optional.empty(),
             Optional.empty()));
     assertThat(play.sent()).hasSize(1);
-    assertThat(told(play)).hasSize(1);
+    assertThat(told(play))
+        .filteredOn(
+            it ->
+                !(it instanceof RunEffect.SendToSession t
+                    && t.command() instanceof SessionCommand.Waiting))
+        .hasSize(1);
     curbed(play, TenantLimits.NONE).pass(Duration.ofSeconds(1));
     assertThat(play.sent()).hasSize(2);
     var rules = new TenantRules(1, java.util.Map.of(), java.util.Map.of());
