@@ -19,7 +19,6 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -36,9 +35,6 @@ record AgentExchange(
     List<SessionEvent> steps,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) int setAsideAt,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) int number) {
-  /** Marks a reply to another agent that may repeat sensitive data. */
-  static final String SENSITIVE = "sensitive";
-
   AgentExchange {
     steps = List.copyOf(steps);
   }
@@ -251,31 +247,6 @@ record AgentExchange(
     return messageContext().earlierCalls().orElse(List.of());
   }
 
-  /** Returns whether the agent, or another one that has answered it, has read sensitive data. */
-  boolean readSensitiveData() {
-    return calledSensitiveTool()
-        || settled().stream()
-            .anyMatch(
-                it ->
-                    sendsMessage(it.call())
-                        && it.outcome() instanceof Outcome.Succeeded ok
-                        && ok.result().has(SENSITIVE));
-  }
-
-  /** Returns whether the agent has called a sensitive tool in this or an earlier attempt. */
-  private boolean calledSensitiveTool() {
-    return received.tools().stream()
-        .filter(tool -> tool.trust().sensitive())
-        .anyMatch(
-            tool ->
-                Stream.of(
-                        calls().stream().map(ModelAnswer.Call::tool),
-                        recalled().map(_ -> InternalTools.SEARCH).stream(),
-                        earlierCalls().stream().map(EarlierCall::tool))
-                    .flatMap(it -> it)
-                    .anyMatch(tool.name()::equals));
-  }
-
   /** A tool call, its outcome, and the arguments that an approver substituted, if any. */
   record Settled(ModelAnswer.Call call, Outcome outcome, Optional<JsonNode> edited) {}
 
@@ -297,27 +268,6 @@ record AgentExchange(
     return received.tools().stream()
         .filter(it -> it.name().equals(tool) && InternalTools.isInternal(it))
         .findFirst();
-  }
-
-  /** Returns the tool results as text. */
-  String toolResultsText() {
-    String current =
-        settled().stream()
-            .filter(it -> !it.call().tool().equals(InternalTools.HANDOFF))
-            .map(
-                it ->
-                    it.call().tool()
-                        + " "
-                        + it.edited().orElse(it.call().arguments())
-                        + ": "
-                        + (it.call().tool().equals(InternalTools.ASK)
-                                && it.outcome() instanceof Outcome.Succeeded ok
-                            ? ok.result().path("message")
-                            : SessionText.describeWithoutFiles(it.outcome())))
-            .collect(Collectors.joining("\n"));
-    return earlierCalls().isEmpty()
-        ? current
-        : EarlierCallsText.of(earlierCalls()) + "\n" + current;
   }
 
   long repeatedCalls() {

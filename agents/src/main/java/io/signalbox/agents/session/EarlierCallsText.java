@@ -2,6 +2,7 @@ package io.signalbox.agents.session;
 
 import io.signalbox.protocol.agent.EarlierCall;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.tool.InternalTools;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -57,5 +58,26 @@ final class EarlierCallsText {
             .toList();
     return Optional.of(of(EarlierCall.excerpts(calls, MAX_REMEMBERED_LENGTH)))
         .filter(it -> !it.isEmpty());
+  }
+
+  /** Returns the tool results of a turn as text. */
+  static String results(AgentExchange exchange) {
+    String current =
+        exchange.settled().stream()
+            .filter(it -> !it.call().tool().equals(InternalTools.HANDOFF))
+            .map(
+                it ->
+                    it.call().tool()
+                        + " "
+                        + it.edited().orElse(it.call().arguments())
+                        + ": "
+                        + (it.call().tool().equals(InternalTools.ASK)
+                                && it.outcome() instanceof Outcome.Succeeded ok
+                            ? ok.result().path("message")
+                            : SessionText.describeWithoutFiles(it.outcome())))
+            .collect(Collectors.joining("\n"));
+    return exchange.earlierCalls().isEmpty()
+        ? current
+        : of(exchange.earlierCalls()) + "\n" + current;
   }
 }

@@ -44,7 +44,7 @@ record RememberedTurn(
     Optional<CallsText> calls =
         succeeded || keepsFailure
             ? EarlierCallsText.toRemember(exchange, outcome)
-                .map(it -> new CallsText(exchange.key(), it, exchange.readSensitiveData()))
+                .map(it -> new CallsText(exchange.key(), it, SensitiveReads.occurredIn(exchange)))
             : Optional.empty();
     TurnRecord all = TurnRecord.of(exchange);
     TurnRecord work = succeeded ? all.completed() : all.failed(interrupted, !overflowed);
@@ -94,7 +94,7 @@ record RememberedTurn(
     }
     if (!keepsFailure) {
       return SessionText.truncate(
-          "[interrupted after this]\n" + exchange.toolResultsText(),
+          "[interrupted after this]\n" + EarlierCallsText.results(exchange),
           SessionTranscript.MAX_ENTRY_LENGTH);
     }
     String written =

@@ -133,7 +133,7 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
                             Optional.empty()),
                         ""));
     Optional<String> successor = Optional.ofNullable(result.at("/handoff/to").textValue());
-    boolean sensitive = hasSensitiveHistory || exchange.readSensitiveData();
+    boolean sensitive = hasSensitiveHistory || SensitiveReads.occurredIn(exchange);
     var entry =
         new Remark(
             exchange.key(),
@@ -147,7 +147,7 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
             sensitive,
             Optional.ofNullable(result.get(Attachment.FIELD)).map(JsonNode::size));
     ConversationStore.AppendResult placed =
-        services.conversations().append(id, entry, exchange.toolResultsText());
+        services.conversations().append(id, entry, EarlierCallsText.results(exchange));
     if (exchange.inConversation()) {
       result.remove("message");
       result

@@ -8,7 +8,6 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
-import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
@@ -204,7 +203,8 @@ public final class SessionEntity
               () -> new WaitDecider(state).interrupt(it.by(), now),
               it.replyTo(),
               now);
-      case SessionCommand.Get it -> Effect().reply(it.replyTo(), view(state));
+      case SessionCommand.Get it ->
+          Effect().reply(it.replyTo(), SessionTranscript.view(state, models.limitingRule()));
       case SessionCommand.Wake it -> wake(state, it, now);
       case SessionCommand.Erase it -> erase(state, it, now);
       case SessionModelCaller.ModelCallCompleted it -> onModelCallCompleted(state, it, now);
@@ -299,18 +299,6 @@ public final class SessionEntity
       shard.tell(new Passivate<>(context.getSelf()));
     }
     return Effect().noReply();
-  }
-
-  private SessionView view(SessionState state) {
-    return new SessionView(
-        id.agent(),
-        id.session(),
-        state.busy() ? "busy" : "idle",
-        SessionTranscript.limitForTransfer(state.transcript()),
-        state.usage(),
-        models.limitingRule(),
-        ReplaySessionGuard.ownerOf(state),
-        state.waits());
   }
 
   @Override

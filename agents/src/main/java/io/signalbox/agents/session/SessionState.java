@@ -114,21 +114,6 @@ record SessionState(
     return open.stream().flatMap(it -> it.waits().open().stream()).toList();
   }
 
-  /**
-   * Returns the messages that may be started. None overtakes an undelivered message from the same
-   * sender.
-   */
-  Stream<AgentExchange> startable() {
-    return open.stream()
-        .filter(
-            it ->
-                !paused
-                    && it.asked() == 0
-                    && open.stream()
-                        .noneMatch(
-                            other -> other.undelivered() && other.sender().equals(it.sender())));
-  }
-
   Optional<AgentExchange> open(String key) {
     return open.stream().filter(exchange -> exchange.key().equals(key)).findFirst();
   }

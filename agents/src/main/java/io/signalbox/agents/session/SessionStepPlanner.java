@@ -2,7 +2,6 @@ package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.agents.model.provider.ThinkBlock;
 import io.signalbox.agents.session.AgentOutputValidator.Verdict;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
@@ -13,7 +12,6 @@ import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.text.conversation.ReasoningMarkup;
 import java.util.List;
 import java.util.Optional;
@@ -128,7 +126,10 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
 
   /** The later turn has told the user of the withdrawal, so this one needs no reply of its own. */
   private SessionEvent concludeWithdrawn(ModelAnswer.ToolCalls requested) {
-    ObjectNode result = result("", Optional.empty(), requested.metadata()).put("withdrawn", true);
+    ObjectNode result =
+        new TurnReplyBuilder(exchange)
+            .result("", Optional.empty(), requested.metadata())
+            .put("withdrawn", true);
     return new SessionEvent.Replied(
         exchange.key(),
         new Outcome.Succeeded(
@@ -195,7 +196,8 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
             valid.data().isPresent()
                 ? JsonReplyParser.withoutReasoning(text.content())
                 : text.content();
-        ObjectNode result = result(message, valid.data(), text.metadata());
+        ObjectNode result =
+            new TurnReplyBuilder(exchange).result(message, valid.data(), text.metadata());
         if (exchange.wasCutShort() && result.get("metadata") instanceof ObjectNode metadata) {
           metadata.put("limitReached", true);
         }
@@ -260,63 +262,11 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
         .flatMap(
             it ->
                 endsTurn(it.call()) && it.outcome() instanceof Outcome.Succeeded ok
-                    ? Stream.of(concludeByTool(it.call(), ok.result(), requested))
+                    ? Stream.of(
+                        new TurnReplyBuilder(exchange).ofCall(it.call(), ok.result(), requested))
                     : Stream.empty())
         .findFirst()
         .map(it -> new SessionEvent.Concluded(exchange.key(), it));
-  }
-
-  private JsonNode concludeByTool(
-      ModelAnswer.Call call, JsonNode outcome, ModelAnswer.ToolCalls requested) {
-    JsonNode metadata = requested.metadata();
-    if (call.tool().equals(InternalTools.FINISH)) {
-      ObjectNode finished =
-          result(call.arguments().toString(), Optional.of(call.arguments()), metadata);
-      return EarlierTextCollector.addTo(finished, exchange, outcome).put("finished", true);
-    }
-    if (outcome.has(HandoffResults.HANDED_TO)) {
-      String text = ReasoningMarkup.withoutBlocks(requested.content());
-      String note = call.arguments().path("message").asText();
-      ObjectNode handoff = Json.object().set("to", outcome.get(HandoffResults.HANDED_TO));
-      if (exchange.inConversation()) {
-        note = HandoffResults.join(text, note);
-      } else if (!text.isEmpty()) {
-        handoff.put("text", text);
-      }
-      return result(note, Optional.empty(), metadata).set("handoff", handoff);
-    }
-    // The other agent has answered in place of this one.
-    ObjectNode merged = metadata instanceof ObjectNode it ? it.deepCopy() : Json.object();
-    if (outcome.path("metadata") instanceof ObjectNode it) {
-      merged.setAll(it.deepCopy().retain("state", "contextId", "taskId", "closedTaskId"));
-    }
-    ObjectNode answered = result("", Optional.ofNullable(outcome.get("data")), merged);
-    return EarlierTextCollector.addTo(answered, exchange, outcome)
-        .put(HandoffResults.ANSWERED_BY, HandoffResults.answeredBy(call.arguments(), outcome))
-        .set("message", outcome.path("message"));
-  }
-
-  private ObjectNode result(String message, Optional<JsonNode> data, JsonNode metadata) {
-    ObjectNode result = Json.object().put("message", message);
-    data.or(() -> Optional.ofNullable(metadata.get(ModelAnswer.REMOTE_DATA)))
-        .ifPresent(value -> result.set("data", value));
-    result.set(
-        "metadata",
-        metadata instanceof ObjectNode it
-            ? it.deepCopy().without(List.of("thoughts", ThinkBlock.MARKER, ModelAnswer.REMOTE_DATA))
-            : metadata);
-    EarlierTextCollector.addTo(result, exchange).put("toolCalls", exchange.calls().size());
-    MemoryRecall.failure(exchange).ifPresent(it -> result.set("recallError", it));
-    if (exchange.sender().isPresent() && exchange.readSensitiveData()) {
-      result.put(AgentExchange.SENSITIVE, true);
-    }
-    if (HandoffLoader.source(exchange).isPresent()) {
-      HandoffResults.listCalls(exchange)
-          .forEach(it -> result.withArrayProperty(HandoffResults.CALLS).add(it));
-    }
-    return exchange.repeatedCalls() == 0
-        ? result
-        : result.put("repeatedModelCalls", exchange.repeatedCalls());
   }
 
   private SessionEvent reply(JsonNode result) {

@@ -8,6 +8,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.agent.SessionView.Entry;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
@@ -242,5 +243,17 @@ final class SessionTranscript {
             ? metadata.<ObjectNode>deepCopy().put("truncated", true)
             : metadata;
     return new Entry(at, role, SessionText.truncate(content, MAX_ENTRY_LENGTH), tool, marked);
+  }
+
+  static SessionView view(SessionState state, Optional<String> heldBy) {
+    return new SessionView(
+        state.id().agent(),
+        state.id().session(),
+        state.busy() ? "busy" : "idle",
+        limitForTransfer(state.transcript()),
+        state.usage(),
+        heldBy,
+        ReplaySessionGuard.ownerOf(state),
+        state.waits());
   }
 }

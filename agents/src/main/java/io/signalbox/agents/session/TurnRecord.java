@@ -73,7 +73,7 @@ record TurnRecord(
                 exchange.received().origin().flatMap(MessageOrigin::date)),
             List.of(),
             List.of(),
-            exchange.readSensitiveData(),
+            SensitiveReads.occurredIn(exchange),
             exchange.calls().stream()
                 .filter(it -> it.tool().equals(InternalTools.HANDOFF))
                 .map(it -> it.arguments().path("to").asText())

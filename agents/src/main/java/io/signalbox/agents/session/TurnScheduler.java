@@ -21,12 +21,27 @@ record TurnScheduler(SessionState state) {
       return state.open().stream()
           .filter(AgentExchange::resumedByOperator)
           .findFirst()
-          .or(() -> state.startable().findFirst());
+          .or(() -> startable().findFirst());
     }
     return started.reversed().stream()
         .filter(it -> !it.waits().blockTurn())
         .findFirst()
-        .or(() -> state.startable().findFirst().filter(it -> mayOvertake(it, started)));
+        .or(() -> startable().findFirst().filter(it -> mayOvertake(it, started)));
+  }
+
+  /**
+   * Returns the messages that may be started. None overtakes an undelivered message from the same
+   * sender.
+   */
+  private Stream<AgentExchange> startable() {
+    return state.open().stream()
+        .filter(
+            it ->
+                !state.paused()
+                    && it.asked() == 0
+                    && state.open().stream()
+                        .noneMatch(
+                            other -> other.undelivered() && other.sender().equals(it.sender())));
   }
 
   private boolean mayOvertake(AgentExchange message, List<AgentExchange> waiting) {
@@ -47,8 +62,7 @@ record TurnScheduler(SessionState state) {
         .findFirst()
         .or(
             () ->
-                state
-                    .startable()
+                startable()
                     .filter(it -> turn.asked() > 0 && it.interrupts())
                     .map(AgentExchange::caller)
                     .findFirst());
