@@ -51,6 +51,9 @@ async function takeRuns(env) {
   await take(env, env.admin, crews.crew, 'crew', (page) => page.locator('[data-step]').first().waitFor())
   await take(env, env.admin, crews.conversation, 'conversation')
   await take(env, env.admin, `/runs/${replay.id}/comparison`, 'replay', (page) => page.getByText('First divergence').first().waitFor())
+  await shop.runAgent('refund-4712', 4712)
+  const reworded = await shop.runAgent('refund-4712-replay', 4712, { replay: 'refund-4712' }, 'You handle refunds for a shop. Round up.')
+  await take(env, env.admin, `/runs/${reworded.id}/comparison`, 'texts', (page) => page.getByRole('button', { name: 'Ask a judge …' }).waitFor())
 }
 
 async function takeCompany(env) {

@@ -25,7 +25,7 @@ function ReplayForm({ id }: { id: string }) {
   const navigate = useNavigate()
   const [options, setOptions] = useState(DEFAULT_OPTIONS)
   return (
-    <DialogForm title="Replay this run" act="Start replay" send={() => unwrap(gateway.POST('/v1/runs/{id}/replay', { params: { path: { id } }, body: options }))}
+    <DialogForm title="Replay this run" act="Start replay" send={() => unwrap(gateway.POST('/v1/runs/{id}/replay', { params: { path: { id } }, body: { ...options, text: 'review' } }))}
       done={(replay) => void navigate({ to: '/runs/$id/comparison', params: { id: replay.id } })}>
       <p>The newest version runs with the same input. Tool calls get their recorded results, and approvals their recorded decisions. No one is notified.</p>
       <ReplayModelFields value={options} onChange={setOptions} />

@@ -66,7 +66,7 @@ function TextPair({ text, decide, show }: { text: Text; decide?: Decide | undefi
       ))}
       {decision && (
         <p className={css.decision}>
-          {decision.judge ? `In the opinion of the model ${decision.judge}, which ${formatPrincipal(decision.by)} asked` : `Decided by ${formatPrincipal(decision.by)}`} on {timestamp(decision.at)}
+          {decision.judge ? `In the opinion of the model ${decision.judge}, asked by` : 'Decided by'} {formatPrincipal(decision.by)} ({timestamp(decision.at)})
           {decision.reason ? `: ${withVisibleCodes(decision.reason.replaceAll('\n', ' '))}` : '.'}
         </p>
       )}
