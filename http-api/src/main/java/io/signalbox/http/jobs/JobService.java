@@ -178,9 +178,12 @@ public record JobService(
 
   /** Returns whether the run is a job that the caller has opened. */
   static boolean isOwnedBy(RunView run, ApiCall call) {
+    return isJob(run) && run.input().path("owner").asText().equals(call.caller().id());
+  }
+
+  static boolean isJob(RunView run) {
     return run.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
-        && run.workflow().name().equals(JobRequest.JOB)
-        && run.input().path("owner").asText().equals(call.caller().id());
+        && run.workflow().name().equals(JobRequest.JOB);
   }
 
   /**

@@ -15,7 +15,6 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.ModelPermissions;
 import io.signalbox.protocol.agent.AgentDefinition;
-import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.RecordedHistory;
@@ -32,8 +31,6 @@ import io.signalbox.replay.RecordedMessages;
 import io.signalbox.replay.RecordingComparator;
 import io.signalbox.replay.ReplayComparison;
 import io.signalbox.replay.ReplayWarning;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -255,14 +252,7 @@ public record ReplayService(JobService jobs) {
   }
 
   Optional<RunView> findRun(RunId run) {
-    try {
-      return Optional.of(Blocking.await(jobs.modules().runs().get(run)));
-    } catch (ProblemException problem) {
-      if (problem.status() == 404) {
-        return Optional.empty();
-      }
-      throw problem;
-    }
+    return Blocking.await(JobIds.findRun(jobs.modules().runs(), run));
   }
 
   private static ProblemException inUse(RunId run) {
@@ -322,18 +312,10 @@ public record ReplayService(JobService jobs) {
   /** Only its agent knows when a job is done, so the comparison judges that from its calls. */
   private boolean hasFinished(String tenant, ReplayStore.Replay replay) {
     JsonNode input = replay.recording().input();
-    JsonNode last =
-        input.has("messages")
-            ? input.path("messages").path(input.path("messages").size() - 1)
-            : input;
+    JsonNode last = input.path("messages").valueStream().reduce(input, (_, it) -> it);
     return findRun(new RunId(tenant, replay.runs().getLast()))
-        .filter(it -> isJob(it) || endedAsRecorded(last, it.status()))
+        .filter(it -> JobService.isJob(it) || endedAsRecorded(last, it.status()))
         .isPresent();
-  }
-
-  private static boolean isJob(RunView run) {
-    return run.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
-        && run.workflow().name().equals(JobRequest.JOB);
   }
 
   /** Returns a comparison with the origin of its recording, if the caller may read both sides. */
@@ -361,14 +343,6 @@ public record ReplayService(JobService jobs) {
     return json;
   }
 
-  /** Returns the path for a replay's agent. A node of an earlier version serves only /jobs. */
-  public String pathOf(String job) {
-    return "/%s/%s"
-        .formatted(
-            jobs.modules().runs().allNodesHoldChats() ? ReplayAddress.SEGMENT : "jobs",
-            URLEncoder.encode(job, StandardCharsets.UTF_8).replace("+", "%20"));
-  }
-
   /** Returns a job's view. That of a replay has the field that confirms the replay mode. */
   public JsonNode describe(String tenant, RunView job) {
     ObjectNode view = (ObjectNode) Json.tree(job);
@@ -379,9 +353,9 @@ public record ReplayService(JobService jobs) {
               .put("of", replay.recording().source().id())
               .put("model", replay.options().model())
               .put("liveReads", replay.options().liveReads());
-      if (isJob(job)) {
-        Optional.ofNullable(job.labels().get(JobRequest.JOB))
-            .ifPresent(it -> confirmation.put("path", pathOf(it)));
+      if (JobService.isJob(job)) {
+        String name = job.labels().getOrDefault(JobRequest.JOB, "");
+        confirmation.put("path", ReplayAddress.pathOf(jobs.modules().runs(), name));
       }
       RecordedMessages.prompt(replay.recording()).ifPresent(it -> confirmation.put("input", it));
       confirmation.set(

@@ -124,7 +124,8 @@ public final class JobIds {
                 });
   }
 
-  static CompletionStage<Optional<RunView>> findRun(RunEntityClient runs, RunId run) {
+  /** Returns the run, if it exists. */
+  public static CompletionStage<Optional<RunView>> findRun(RunEntityClient runs, RunId run) {
     return runs.get(run)
         .thenApply(Optional::of)
         .exceptionallyCompose(

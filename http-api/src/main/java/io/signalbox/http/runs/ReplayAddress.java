@@ -7,6 +7,8 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunView;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -65,5 +67,11 @@ public final class ReplayAddress {
     return ProblemException.notFound(
             "You have no open replay with this name, so nothing was executed. Open one with PUT /replays/NAME and the field replay.")
         .withCode(ErrorCode.REPLAY_NOT_OPEN);
+  }
+
+  /** Returns the path for a replay's agent. A node of an earlier version serves only /jobs. */
+  public static String pathOf(RunEntityClient runs, String job) {
+    String name = URLEncoder.encode(job, StandardCharsets.UTF_8).replace("+", "%20");
+    return "/" + (runs.allNodesHoldChats() ? SEGMENT : "jobs") + "/" + name;
   }
 }

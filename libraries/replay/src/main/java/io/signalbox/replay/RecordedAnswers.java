@@ -9,6 +9,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.recording.Recording;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -83,5 +84,35 @@ final class RecordedAnswers {
     ObjectNode members = Json.object();
     value.forEachEntry((name, member) -> members.set(name, withoutMetadata(member)));
     return value.isObject() ? members : value;
+  }
+
+  /** An agent that got no last reply has not finished its work, whatever its effects were. */
+  static Optional<ReplayComparison.Divergence> findModelFailure(
+      Recording recorded, List<ReplayComparison.Row> rows) {
+    if (recorded
+        .modelSteps()
+        .reduce((_, last) -> last)
+        .filter(it -> it.response().isEmpty())
+        .isPresent()) {
+      return Optional.empty();
+    }
+    for (int i = rows.size() - 1; i >= 0; i--) {
+      ReplayComparison.Row row = rows.get(i);
+      if (row.kind().equals("model") && row.replayed().isPresent()) {
+        JsonNode call = row.replayed().get();
+        return call.has("error")
+            ? Optional.of(
+                new ReplayComparison.Divergence(
+                    i,
+                    row.recorded().isPresent() ? "changed" : "added",
+                    call.path("model").asText(),
+                    "The last model call failed: " + call.path("error").asText(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    List.of()))
+            : Optional.empty();
+      }
+    }
+    return Optional.empty();
   }
 }

@@ -1,6 +1,5 @@
 package io.signalbox.replay;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.collect.Maps;
@@ -224,7 +223,8 @@ public final class RecordingComparator {
             .filter(it -> !Set.of(SAME, REWORDED).contains(rows.get(it).status()))
             .boxed()
             .toList();
-    Optional<ReplayComparison.Divergence> failure = findModelFailure();
+    Optional<ReplayComparison.Divergence> failure =
+        RecordedAnswers.findModelFailure(recorded, rows);
     boolean same = failure.isEmpty() && differing.stream().noneMatch(it -> rows.get(it).effect());
     Optional<ReplayComparison.Divergence> firstCall =
         differing.stream().filter(it -> !same && canMislead(it)).findFirst().map(this::divergence);
@@ -313,34 +313,5 @@ public final class RecordingComparator {
         row.recorded().map(it -> it.get("arguments")),
         row.replayed().map(it -> it.get("arguments")),
         row.changes());
-  }
-
-  /** An agent that got no last reply has not finished its work, whatever its effects were. */
-  private Optional<ReplayComparison.Divergence> findModelFailure() {
-    if (recorded
-        .modelSteps()
-        .reduce((_, last) -> last)
-        .filter(it -> it.response().isEmpty())
-        .isPresent()) {
-      return Optional.empty();
-    }
-    for (int i = rows.size() - 1; i >= 0; i--) {
-      ReplayComparison.Row row = rows.get(i);
-      if (row.kind().equals("model") && row.replayed().isPresent()) {
-        JsonNode call = row.replayed().get();
-        return call.has("error")
-            ? Optional.of(
-                new ReplayComparison.Divergence(
-                    i,
-                    row.recorded().isPresent() ? CHANGED : ADDED,
-                    call.path("model").asText(),
-                    "The last model call failed: " + call.path("error").asText(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    List.of()))
-            : Optional.empty();
-      }
-    }
-    return Optional.empty();
   }
 }

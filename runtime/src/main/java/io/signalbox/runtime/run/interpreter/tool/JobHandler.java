@@ -113,9 +113,7 @@ public record JobHandler(
           new Refusal.NotFound("There is no such job.").withCode(ErrorCode.JOB_NOT_FOUND));
     }
     if (it.needsReplay() && !context.isReplay()) {
-      return Optional.of(
-          new Refusal.Conflict("This job is real, and the request was meant for a replay.")
-              .withCode(ErrorCode.REPLAY_NOT_OPEN));
+      return Optional.of(ReplayHandler.refuseRealJob());
     }
     if (!context.requester().equals(it.by())) {
       return Optional.of(

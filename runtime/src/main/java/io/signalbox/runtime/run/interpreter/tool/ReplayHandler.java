@@ -2,7 +2,9 @@ package io.signalbox.runtime.run.interpreter.tool;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RecordedApproval;
@@ -118,5 +120,11 @@ public record ReplayHandler(
     } else {
       settler.settle(current, call, outcome, "replay");
     }
+  }
+
+  /** Returns the refusal of a request that was meant for a replay and has reached a real job. */
+  static Refusal refuseRealJob() {
+    return new Refusal.Conflict("This job is real, and the request was meant for a replay.")
+        .withCode(ErrorCode.REPLAY_NOT_OPEN);
   }
 }
