@@ -14,7 +14,6 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.WaitAnswer;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
-import java.time.Duration;
 
 /**
  * A caller's own session with an agent or a crew, as a chat protocol uses it. Its events and errors
@@ -22,7 +21,6 @@ import java.time.Duration;
  * request, and its methods block and throw {@link ProblemException}.
  */
 public final class ChatSession {
-  private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
 
   private final ChatSessions chats;
   private final ApiCall call;
@@ -55,18 +53,12 @@ public final class ChatSession {
 
   private MessageDelivery.Result deliver(ChatMessage message, boolean refusesFrozen) {
     JsonNode input = message.toInput(call, agent, name, chats.sources.modules());
-    return chats.inOrder(
-        call,
-        agent,
-        name,
-        deadline -> {
-          if (refusesFrozen) {
-            requireUnfrozen(input);
-          }
-          return new MessageDelivery(
-                  chats.sources.modules(), chats.starter, call, feed, input, deadline)
-              .deliver(message);
-        });
+    if (refusesFrozen) {
+      requireUnfrozen(input);
+    }
+    long deadline = System.nanoTime() + chats.maxWait.toNanos();
+    return new MessageDelivery(chats.sources.modules(), chats.starter, call, feed, input, deadline)
+        .deliver(message);
   }
 
   private void requireUnfrozen(JsonNode input) {
@@ -111,7 +103,7 @@ public final class ChatSession {
   public void interrupt() {
     if (!chats.sources.modules().runs().allNodesHoldChats()) {
       throw ProblemException.notReady(
-          "A turn can be stopped only once every node is upgraded.", RETRY_AFTER);
+          "A turn can be stopped only once every node is upgraded.", ChatSessions.RETRY_AFTER);
     }
     chats.sources.sessions().interrupt(id(), call.caller().id());
   }
@@ -133,7 +125,7 @@ public final class ChatSession {
                   ? held(run)
                   : ProblemException.notReady(
                       "The session has not accepted the message yet. Send it again with the same messageId.",
-                      RETRY_AFTER);
+                      ChatSessions.RETRY_AFTER);
         };
     return call.browser().isPresent()
         ? EndUserView.problem(problem)
@@ -160,7 +152,7 @@ public final class ChatSession {
                     "The message could not be delivered at once."));
     return ProblemException.notReady(
             "The message was not delivered, because a freeze or a limit holds its run" + cause,
-            RETRY_AFTER)
+            ChatSessions.RETRY_AFTER)
         .withCode(ErrorCode.FROZEN);
   }
 }

@@ -11,21 +11,23 @@ import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongFunction;
+import java.util.function.Function;
 
 /**
  * Opens a caller's chats. The messages of one chat enter it in the order in which this node got
  * them.
  */
 public final class ChatSessions {
+  static final Duration RETRY_AFTER = Duration.ofSeconds(5);
+
   final SessionFeed.Sources sources;
   final RunStarter starter;
   private final LongLivedConnectionLimiter limiter;
-  private final Duration maxWait;
-  private final Map<List<Object>, CompletableFuture<Void>> lastDeliveries =
-      new ConcurrentHashMap<>();
+  final Duration maxWait;
+  private final Map<List<Object>, CompletableFuture<Void>> lastSenders = new ConcurrentHashMap<>();
 
   /**
    * Creates the node's instance.
@@ -60,25 +62,35 @@ public final class ChatSessions {
     return new ChatSession(this, call, target.agent(), session);
   }
 
-  /** Runs a delivery after the earlier ones of its chat, and gives it its deadline. It blocks. */
-  <T> T inOrder(ApiCall call, String agent, String session, LongFunction<T> delivery) {
-    long deadline = System.nanoTime() + maxWait.toNanos();
-    List<Object> chat = List.of(call.tenant(), call.caller().owner(), agent, session);
+  /**
+   * Opens a chat as {@link #open} does, in order to send to it. The work begins when that of the
+   * chat's earlier requests has ended, so call this before anything that takes time. It blocks.
+   */
+  public <T> T inOrder(ApiCall call, String session, Function<ChatSession, T> work) {
+    List<Object> chat = List.of(call.tenant(), call.caller().owner(), ChatTarget.of(call), session);
     CompletableFuture<Void> done = new CompletableFuture<>();
-    CompletableFuture<Void> previous = lastDeliveries.put(chat, done);
+    CompletableFuture<Void> previous =
+        Objects.requireNonNullElseGet(
+            lastSenders.put(chat, done), () -> CompletableFuture.completedFuture(null));
     try {
       return Blocking.join(
           limiter.withConnection(
               call.tenant(),
               () -> {
-                if (previous != null) {
-                  var _ = Blocking.awaitDone(previous, maxWait);
+                if (!Blocking.awaitDone(previous, maxWait)) {
+                  throw ProblemException.notReady(
+                      "The session has not accepted an earlier message yet. Retry later.",
+                      RETRY_AFTER);
                 }
-                return CompletableFuture.completedStage(delivery.apply(deadline));
+                return CompletableFuture.completedStage(work.apply(open(call, session)));
               }));
     } finally {
-      lastDeliveries.remove(chat, done);
-      done.complete(null);
+      var _ =
+          previous.thenRun(
+              () -> {
+                lastSenders.remove(chat, done);
+                done.complete(null);
+              });
     }
   }
 }

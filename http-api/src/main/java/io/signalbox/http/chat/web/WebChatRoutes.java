@@ -54,9 +54,15 @@ public record WebChatRoutes(ChatSessions chats, FeedFollower follower) {
   private ApiResponse respond(ApiCall call, WebChatProtocol protocol, Map<String, String> headers) {
     JsonNode body = call.json();
     WebChatRequest request = protocol.parse(body);
-    WebChatExchange exchange = new WebChatExchange(chats.open(call, request.session()));
-    Optional<String> turn = exchange.submit(request);
-    return stream(call, headers, exchange, protocol.encoder(body, exchange.transcript(), turn));
+    return chats.inOrder(
+        call,
+        request.session(),
+        session -> {
+          WebChatExchange exchange = new WebChatExchange(session);
+          Optional<String> turn = exchange.submit(request);
+          return stream(
+              call, headers, exchange, protocol.encoder(body, exchange.transcript(), turn));
+        });
   }
 
   private ApiResponse resume(ApiCall call) {

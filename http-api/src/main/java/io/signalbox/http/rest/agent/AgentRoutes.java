@@ -105,12 +105,13 @@ public record AgentRoutes(
     ChatMessage message = ChatMessage.parse(fields);
     if (isAsync) {
       return Blocking.runOnVirtualThread(
-          () -> acceptedResponse(call, chats.open(call, session).send(message)));
+          () -> acceptedResponse(call, chats.inOrder(call, session, it -> it.send(message))));
     }
     Function<RunView, ApiResponse> onReply = run -> replyResponse(run, session);
     CompletionStage<ApiResponse> response =
         message.messageId().isPresent()
-            ? Blocking.runOnVirtualThread(() -> chats.open(call, session).start(message))
+            ? Blocking.runOnVirtualThread(
+                    () -> chats.inOrder(call, session, it -> it.start(message)))
                 .thenCompose(run -> taskRunner.await(call, run, onReply))
             : target
                 .find(modules, call)
