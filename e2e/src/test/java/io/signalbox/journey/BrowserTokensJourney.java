@@ -139,7 +139,7 @@ class BrowserTokensJourney {
             CHAT + "/messages",
             "{content: hello, attachments: [{mediaType: image/png, url: 'https://127.0.0.1:1/a.png'}]}")
         .expect(403);
-    kim.as("").get(CHAT + "/events", "Cookie", "signalbox-session=" + kim.key()).expect(403);
+    kim.as("").get(CHAT + "/events", "Cookie", "signalbox-session=" + kim.key()).expect(401);
   }
 
   @Test
@@ -163,6 +163,17 @@ class BrowserTokensJourney {
       assertUnreadable(refused);
     }
     assertThat(ada.get(CHAT + "/events").response().body()).doesNotContain("zqforeign");
+    admin
+        .put(
+            "/v1/crews/pair",
+            "{process: round-robin, members: [clerk], maxTurns: 1, browser: {origins: ['%s']}}"
+                .formatted(SHOP))
+        .expect(201);
+    preflight("/v1/crews/pair/chat", SHOP).expect(204);
+    preflight("/v1/crews/pair/chat", "https://other.example").expect(403);
+    customer(backend, "/v1/crews/pair", "{onBehalfOf: ada}")
+        .post("/v1/crews/pair/sessions/s/messages", HELLO, "Origin", SHOP)
+        .expect(200);
     assertUnreadable(preflight(AGENT + "/tokens", SHOP).expect(405));
     assertUnreadable(backend.post(messages, HELLO, "Origin", SHOP).expect(200));
     for (String origin :
@@ -230,6 +241,31 @@ class BrowserTokensJourney {
             () -> brief.get(CHAT + "/events", "Origin", SHOP),
             it -> it.status() == 401);
     assertThat(expired.header(ALLOW_ORIGIN)).isEqualTo(SHOP);
+  }
+
+  @Test
+  void aPolicyForAdministratorsDoesNotApplyToAnAdministratorsToken() throws Exception {
+    String agent = "/v1/agents/echoer";
+    admin
+        .put(
+            "/v1/policies/admins",
+            "{rules: [{id: only, effect: deny, tools: [echo], when: '!(\"admin\" in principal.roles)', reason: zqrule}]}")
+        .expect(201);
+    admin
+        .put(
+            agent,
+            "{model: scripted/x, tools: [echo], script: [{tool: echo, arguments: {a: zqechoed}}, {reply: done}], browser: {results: [echo]}}")
+        .expect(201);
+    Client token = customer(admin, agent, "{onBehalfOf: kim}");
+
+    admin.post(agent + "/sessions/direct/messages", "{content: go, onBehalfOf: kim}").expect(200);
+    token.post(agent + "/sessions/page/messages", "{content: go}").expect(200);
+
+    assertThat(admin.get(agent + "/sessions/direct/export?onBehalfOf=kim").json().toString())
+        .contains("\"result\":{\"a\":\"zqechoed\"}");
+    assertThat(token.get(agent + "/sessions/page/events").expect(200).json().toString())
+        .contains("toolResult")
+        .doesNotContain("\"result\":{\"a\"", "zqrule");
   }
 
   @Test
