@@ -3,7 +3,6 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.Json;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,9 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CyclicBarrier;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -66,7 +62,7 @@ class BrowserTokensJourney {
     MODEL.outside().close();
   }
 
-  private static Client customer(Client key, String target, String body) throws Exception {
+  static Client customer(Client key, String target, String body) throws Exception {
     return key.as(key.post(target + "/tokens", body).expect(201).json().path("token").asText());
   }
 
@@ -263,9 +259,9 @@ class BrowserTokensJourney {
 
     assertThat(admin.get(agent + "/sessions/direct/export?onBehalfOf=kim").json().toString())
         .contains("\"result\":{\"a\":\"zqechoed\"}");
-    assertThat(token.get(agent + "/sessions/page/events").expect(200).json().toString())
-        .contains("toolResult")
-        .doesNotContain("\"result\":{\"a\"", "zqrule");
+    assertThat(admin.get(agent + "/sessions/page/export?onBehalfOf=kim").json().toString())
+        .contains("policy_denied")
+        .doesNotContain("zqrule");
   }
 
   @Test
@@ -342,84 +338,6 @@ class BrowserTokensJourney {
 
   @Test
   void twoCustomersWhoChatAtOnceNeverSeeEachOthersWordsOrMemories() throws Exception {
-    admin.put("/v1/knowledge/faq", "{}").expect(200);
-    admin.send(
-        "PUT",
-        "/v1/knowledge/faq/documents/faq.md",
-        "Every parcel takes zqthree days.",
-        "Content-Type",
-        "text/markdown");
-    String shared =
-        "model: openai/m, memory: [agent, namespace, 'agent:pool'], record: agent, recall: 10, knowledge: [faq]";
-    admin.put("/v1/agents/expert", "{%s, instructions: zqexpert}".formatted(shared)).expect(201);
-    admin
-        .put(
-            "/v1/agents/front", "{%s, instructions: zqfront, handoffs: [expert]}".formatted(shared))
-        .expect(201);
-    admin
-        .put(
-            "/v1/crews/desk",
-            "{process: sequential, members: [expert], tasks: [{name: t, member: expert, description: Answer.}]}")
-        .expect(201);
-    admin.put("/v1/roles/web", "{permissions: ['agent:front:message', 'run:start']}").expect(201);
-    Client web = admin.keyFor("service:shop/front", "web");
-    CyclicBarrier both = new CyclicBarrier(2);
-    int earlier = MODEL.outside().received("/chat").size();
-    MODEL.answers(
-        request -> {
-          both.await(60, TimeUnit.SECONDS);
-          JsonNode last =
-              Json.MAPPER
-                  .readTree(request.body())
-                  .path("messages")
-                  .valueStream()
-                  .toList()
-                  .getLast();
-          String secret = request.body().contains("zqoak") ? "zqoak" : "zqelm";
-          if (!last.path("role").asText().equals("tool")) {
-            return StubOpenAiModel.calls(
-                "memory_add",
-                "{scope: \"agent:pool\", text: My parcel note is %s.}".formatted(secret));
-          }
-          return request.body().contains("zqfront")
-              ? StubOpenAiModel.calls(
-                  "message_handoff",
-                  "{to: expert, message: About the parcel %s.}".formatted(secret))
-              : StubOpenAiModel.says("The parcel of " + secret);
-        });
-
-    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      var oak = threads.submit(() -> chatEverywhere(web, "oakley", "zqoak"));
-      var elm = threads.submit(() -> chatEverywhere(web, "elmer", "zqelm"));
-      assertThat(oak.get()).contains("zqoak").doesNotContain("zqelm");
-      assertThat(elm.get()).contains("zqelm").doesNotContain("zqoak");
-    }
-
-    List<String> prompts =
-        MODEL.outside().received("/chat").stream()
-            .skip(earlier)
-            .map(RecordingService.Received::body)
-            .toList();
-    assertThat(prompts).noneMatch(it -> it.contains("zqoak") && it.contains("zqelm"));
-    assertThat(prompts.getLast()).as("the recall").contains("My parcel note is", "zqthree");
-    assertThat(admin.get("/v1/memory").expect(200).json().path("items").findValuesAsText("scope"))
-        .contains("person::oakley@service:shop", "person::elmer@service:shop")
-        .noneMatch(it -> it.startsWith("agent:") || it.startsWith("namespace:"));
-  }
-
-  /** Returns all that a customer is shown in two sessions of an agent and one of a crew. */
-  private static String chatEverywhere(Client backend, String name, String secret)
-      throws Exception {
-    StringBuilder seen = new StringBuilder();
-    for (String session :
-        List.of("agents/front/sessions/a", "agents/front/sessions/b", "crews/desk/sessions/a")) {
-      Client page =
-          customer(
-              backend, "/v1/" + session.split("/sessions", -1)[0], "{onBehalfOf: " + name + "}");
-      page.post("/v1/" + session + "/messages", "{content: Where is my parcel " + secret + "}")
-          .expect(200);
-      seen.append(page.get("/v1/" + session + "/events").expect(200).response().body());
-    }
-    return seen.toString();
+    new TwoCustomersScenario(admin, MODEL).run();
   }
 }

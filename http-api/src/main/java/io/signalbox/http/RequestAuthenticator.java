@@ -3,6 +3,7 @@ package io.signalbox.http;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.http.browser.BrowserTokenGuard;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.HttpEndpoint.Access;
 import io.signalbox.http.core.ProblemException;
@@ -57,7 +58,10 @@ final class RequestAuthenticator {
    * Requires the endpoint's permission in at least one namespace, and names the permission if it is
    * missing. The specific namespace is checked later, when the requested resource is known.
    */
-  static void authorize(Optional<Principal> principal, RequestRouter.Match match) {
+  static void authorize(
+      HttpRequest request, Optional<Principal> principal, RequestRouter.Match match) {
+    principal.ifPresent(
+        it -> BrowserTokenGuard.authorize(request, match.endpoint(), match.path(), it));
     String permission = match.endpoint().permission(match.path());
     if (principal.isPresent() && !match.endpoint().admits(principal.get(), match.path())) {
       throw refuse(principal.get(), permission);

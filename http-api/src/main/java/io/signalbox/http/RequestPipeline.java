@@ -72,7 +72,7 @@ final class RequestPipeline {
   private final AdmissionController admission;
   private final InFlightWork modelRequests;
   private final BrowserTokenGuard browserGuard;
-  private final CorsPolicy cors;
+  private final CorsFilter cors;
 
   RequestPipeline(
       ActorSystem<?> system,
@@ -111,7 +111,7 @@ final class RequestPipeline {
     this.admission = admission;
     this.modelRequests = LiveExchanges.of(system).requests();
     this.browserGuard = new BrowserTokenGuard(settings.browser());
-    this.cors = new CorsPolicy(modules.access().browserTokens());
+    this.cors = new CorsFilter(router, new CorsPolicy(modules.access().browserTokens()));
   }
 
   CompletionStage<HttpResponse> handle(HttpRequest request) {
@@ -120,15 +120,14 @@ final class RequestPipeline {
     try {
       match = router.find(request);
     } catch (RuntimeException e) {
-      return preflight(request)
-          .orElseGet(() -> CompletableFuture.failedStage(e))
+      return cors.preflightOrFail(request, e)
           .exceptionallyCompose(failure -> errorResponse(request, failure))
           .thenApply(metrics::end);
     }
     CompletionStage<HttpResponse> result =
         authenticateAndServe(metrics.withSpan(request), match)
             .exceptionallyCompose(failure -> metrics.inSpan(() -> errorResponse(request, failure)))
-            .thenCompose(response -> addCorsHeaders(request, match, response))
+            .thenCompose(response -> cors.addHeaders(request, match, response))
             .thenApply(response -> metrics.end(match.endpoint().pattern(), response));
     if (isModelCall(request)) {
       // A stopping node also waits for a request that has no exchange yet, such as during its
@@ -136,25 +135,6 @@ final class RequestPipeline {
       modelRequests.track(result);
     }
     return result;
-  }
-
-  /** Answers a browser that asks whether it may use a route that accepts browser tokens. */
-  private Optional<CompletionStage<HttpResponse>> preflight(HttpRequest request) {
-    try {
-      return CorsPolicy.announcedBy(request)
-          .map(router::find)
-          .filter(it -> it.endpoint().acceptsBrowserTokens())
-          .map(it -> cors.preflight(request, it.endpoint(), it.path()));
-    } catch (ProblemException noSuchRoute) {
-      return Optional.empty();
-    }
-  }
-
-  private CompletionStage<HttpResponse> addCorsHeaders(
-      HttpRequest request, RequestRouter.Match match, HttpResponse response) {
-    return match.endpoint().acceptsBrowserTokens()
-        ? cors.addHeaders(request, match.endpoint(), match.path(), response)
-        : CompletableFuture.completedStage(response);
   }
 
   /** Renders the response in the format of the protocol that the request uses. */
@@ -304,11 +284,7 @@ final class RequestPipeline {
       Optional<Principal> principal,
       RequestBodyBudget.Reservation reservation) {
     return CompletableFuture.completedStage(principal)
-        .thenAccept(
-            caller ->
-                caller.ifPresent(
-                    it -> BrowserTokenGuard.authorize(request, match.endpoint(), match.path(), it)))
-        .thenAccept(_ -> RequestAuthenticator.authorize(principal, match))
+        .thenAccept(caller -> RequestAuthenticator.authorize(request, caller, match))
         .thenApply(_ -> principal.map(it -> RequestOwner.applyHeaders(request, it)))
         .thenCompose(caller -> readCall(request, match, caller))
         .thenCompose(
