@@ -54,6 +54,12 @@ final class CrewChatInput {
       earlier.addFirst(text);
       trusted.add(SessionText.truncate(turn.vouched().orElse(asked), MAX_TEXT_LENGTH));
     }
+    String compacted = state.history().text();
+    if (length <= MAX_HISTORY_LENGTH && !compacted.isBlank()) {
+      earlier.addFirst(
+          UntrustedText.enclose(
+              state.id().text(), SessionText.truncate(compacted, MAX_TEXT_LENGTH)));
+    }
     if (!earlier.isEmpty()) {
       earlier.addFirst(HEADING);
       trusted.addAll(List.of(HEADING, OMITTED, USER, CREW));
