@@ -4,10 +4,10 @@ export function connect(url: string, id: string, headers: () => Promise<Record<s
   const send = async (path: string, init?: RequestInit) =>
     fetch(url + path, { ...init, headers: { ...init?.headers, ...(await headers()) } });
   const agent = new HttpAgent({ url: "/ag-ui", threadId: id, fetch: send });
-  void (async function follow(after: string) {
+  void (async function follow(after: string, shown = agent.messages) {
     // The gateway holds this request until the conversation has changed.
     const next = !agent.isRunning && (await send(`/ag-ui/${id}?after=${after}`).then((it) => it.json()).catch(() => {}));
-    if (!next?.messages || agent.isRunning) return void setTimeout(follow, 1000, after);
+    if (!next?.messages || agent.isRunning || agent.messages !== shown) return void setTimeout(follow, 1000, after);
     agent.pendingInterrupts = next.interrupts;
     agent.setMessages(next.messages);
     if (next.resume) await agent.runAgent().catch(console.warn);

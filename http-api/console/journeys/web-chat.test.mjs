@@ -61,8 +61,9 @@ class Chat {
   async shows(...rows) {
     const expected = [...this.expected, ...rows]
     const read = () => this.page.locator('p').evaluateAll((all) => all.map((it) => `${it.className}: ${it.textContent}`))
-    await until('the page is right', async () => isDeepStrictEqual(await read(), expected), 45_000).catch(() => {})
-    assert.deepEqual({ client: this.client, rows: await read(), errors: this.page.errors }, { client: this.client, rows: expected, errors: [] })
+    let seen
+    await until('the page is right', async () => isDeepStrictEqual(seen = await read(), expected), 45_000).catch(() => {})
+    assert.deepEqual({ client: this.client, rows: seen, errors: this.page.errors }, { client: this.client, rows: expected, errors: [] })
   }
 
   /** Like shows, and also waits until the customer can write again. The rows then count as settled. */

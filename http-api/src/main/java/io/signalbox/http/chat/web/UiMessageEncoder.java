@@ -42,9 +42,7 @@ final class UiMessageEncoder implements WebChatProtocol.Encoder {
     return new UiMessageEncoder(transcript, turn);
   }
 
-  /**
-   * Like {@link #ofTurn}, for the only kind of stream in which the SDK accepts a second message.
-   */
+  /** Streams all messages of the turn. The SDK accepts several only in a resumed stream. */
   static UiMessageEncoder resuming(ChatTranscript transcript, String turn) {
     UiMessageEncoder encoder = new UiMessageEncoder(transcript, turn);
     encoder.isResumed = true;
@@ -80,7 +78,8 @@ final class UiMessageEncoder implements WebChatProtocol.Encoder {
 
   @Override
   public List<JsonNode> next() {
-    answer = answer.or(() -> transcript.findNewestAnswer(turn));
+    answer =
+        answer.or(() -> isResumed ? findAnswerAfter(answer) : transcript.findNewestAnswer(turn));
     if (answer.isPresent() && !encode(answer.get())) {
       return end(error(transcript.findFailure(turn).map(it -> it.message()).orElse(RESTARTED)));
     }
@@ -89,7 +88,7 @@ final class UiMessageEncoder implements WebChatProtocol.Encoder {
     }
     endStep();
     if (isResumed && !answer.equals(transcript.findNewestAnswer(turn))) {
-      answer = Optional.empty();
+      answer = findAnswerAfter(answer);
       hasStarted = false;
       return next();
     }
@@ -100,6 +99,11 @@ final class UiMessageEncoder implements WebChatProtocol.Encoder {
     String reason = transcript.isOpen(turn) ? "tool-calls" : "stop";
     return end(
         transcript.wasStopped(turn) ? typed("abort") : typed("finish").put("finishReason", reason));
+  }
+
+  private Optional<Answer> findAnswerAfter(Optional<Answer> previous) {
+    List<Answer> all = transcript.answers().stream().filter(it -> it.turn().equals(turn)).toList();
+    return all.stream().skip(previous.map(it -> all.indexOf(it) + 1).orElse(0)).findFirst();
   }
 
   @Override

@@ -116,6 +116,8 @@ final class WebChatProtocolTest {
     assertThat(types(resumed.next()))
         .startsWith("tool-output-available finish-step start start-step text-start")
         .endsWith("finish [DONE]");
+    assertThat(types(UiMessageEncoder.resuming(transcript, "a").next()))
+        .contains("tool-output-available data-wait finish-step start start-step");
     JsonNode history = AI_SDK.history(transcript);
     assertThat(history.findValuesAsText("text"))
         .containsExactly("Hello", "One moment.", "Hello", "Looking.", "Paid.");
