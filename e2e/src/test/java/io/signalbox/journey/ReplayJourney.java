@@ -127,6 +127,7 @@ class ReplayJourney {
     assertThat(client.post(path + "/mcp?hold=30", call).expect(200).json().toString())
         .contains("result 1");
     client.send("DELETE", path, "").expect(204);
+    client.ended(next + ".job");
     client.post(path + "/mcp", call).expect(404);
 
     assertThat(client.get(path + "/comparison").expect(200).json().path("verdict").asText())
