@@ -156,6 +156,7 @@ class TextReviewJourney {
     assertThat(trial(evaluate("judged", "judged", "A mumble.")).toString())
         .contains("\"status\":\"undecided\"", "does not end with a verdict");
     admin.put("/v1/suites/judged", "judge: openai/gone").expect(200);
+    assertThat(status(first)).as("a replaced judge's decision").isEqualTo("undecided");
     assertThat(status(evaluate("judged", "judged", "It is approved."))).isEqualTo("undecided");
   }
 
@@ -232,6 +233,26 @@ class TextReviewJourney {
         "the erasure",
         () -> admin.get(judge).json().toString(),
         it -> !it.contains("broken kettle"));
+  }
+
+  @Test
+  void aReplayBelongsToACaseOnlyIfItWasOpenedFromIt() throws Exception {
+    callRefund("bound-1", "The refund is for the broken kettle.");
+    admin
+        .post("/v1/suites/bound/cases", "{jobs: [bound-1], newSuite: {exclude: ['refund:/note']}}")
+        .expect(200);
+    Client limited = keyWith("bound", "suite:read, run:read, thread:read, mcp:read, mcp:write");
+    String ofCase = "{replay: {suite: bound, case: bound-1}, model: %s}";
+    limited.put("/jobs/bound-2", ofCase.formatted("openai/m")).problem(403);
+    admin.put("/jobs/bound-2", "replay: bound-1").expect(200);
+    admin.put("/jobs/bound-3", ofCase.formatted("live")).expect(200);
+    callRefund("bound-2", "This refund is for the kettle that broke.");
+    callRefund("bound-3", "This refund is for the kettle that broke.");
+
+    assertThat(admin.get("/jobs/bound-2/comparison").json().path("verdict").asText())
+        .isEqualTo("undecided");
+    assertThat(admin.get("/jobs/bound-3/comparison").json().path("verdict").asText())
+        .isEqualTo("same");
   }
 
   private void callRefund(String job, String note) throws Exception {

@@ -80,15 +80,15 @@ record TrialGrader(CheckExpressions expressions, TextReviewer reviewer) {
     if (rules.isReview()) {
       TrialReview review = work.review(checks, rules);
       content.set(TrialReview.FIELD, Json.tree(review));
+      DecisionStore.Holder holder =
+          new DecisionStore.OfCase(evaluation.suite().orElseThrow(), trial.caseId());
       if (rules.judge().isPresent()
           && checked.status() == Trial.Status.PASSED
-          && review.verdict() == ReplayVerdict.SAME) {
+          && review.awaitsDecisions(reviewer.store().load(holder).byText())) {
         TextReviewer.Judgement judgement =
             reviewer.ask(
                 call,
-                new TextReviewer.Subject(
-                    TrialRuns.runId(evaluation, trial),
-                    new DecisionStore.OfCase(evaluation.suite().orElseThrow(), trial.caseId())),
+                new TextReviewer.Subject(TrialRuns.runId(evaluation, trial), holder),
                 work.comparison().texts(),
                 rules.judge().get(),
                 TrialRuns.name(evaluation, trial) + ".judge-",

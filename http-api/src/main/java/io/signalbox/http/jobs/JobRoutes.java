@@ -174,7 +174,7 @@ public record JobRoutes(JobService jobs, SuiteCaseSource suiteCases) {
         source.get().has("suite")
             ? suiteCases.load(
                 call, source.get().path("suite").asText(), source.get().path("case").asText())
-            : new SuiteCaseSource.SavedCase(load(call, source.get()), List.of());
+            : new SuiteCaseSource.SavedCase(load(call, source.get()), List.of(), () -> {});
     // The first stand-in that fits answers, so those of the request take precedence.
     ReplayOptions all =
         new ReplayOptions(
@@ -183,8 +183,9 @@ public record JobRoutes(JobService jobs, SuiteCaseSource suiteCases) {
             options.liveReads(),
             options.text(),
             options.exclude());
-    return describe(
-        call, jobs.replays().openJob(call, call.path(JobRequest.JOB), found.recording(), all));
+    RunView job = jobs.replays().openJob(call, call.path(JobRequest.JOB), found.recording(), all);
+    found.onOpened().run();
+    return describe(call, job);
   }
 
   private static boolean isSource(JsonNode source) {

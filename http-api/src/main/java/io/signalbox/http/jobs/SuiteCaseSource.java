@@ -17,8 +17,12 @@ public interface SuiteCaseSource {
             "This gateway has no suites. Install the evaluation extension to replay a case.");
       };
 
-  /** The recording of a suite's case, with the case's input as its task, and its stand-ins. */
-  record SavedCase(Recording recording, List<ReplayOptions.StandIn> standIns) {}
+  /**
+   * The recording of a suite's case, with the case's input as its task, and its stand-ins.
+   *
+   * @param onOpened binds the replay to the case, once it has been opened
+   */
+  record SavedCase(Recording recording, List<ReplayOptions.StandIn> standIns, Runnable onOpened) {}
 
   /**
    * Returns a case for the job of the request, or fails if the caller may not read it. It blocks.

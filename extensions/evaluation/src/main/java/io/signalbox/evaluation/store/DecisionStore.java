@@ -4,6 +4,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.quota.EvaluationRuns;
 import io.signalbox.replay.TextDecision;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.erasure.CaseContentCodec;
@@ -12,6 +13,7 @@ import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
@@ -21,13 +23,11 @@ import java.util.function.UnaryOperator;
  * the same transaction. Methods block, and fail with {@link RefusalException}.
  */
 public record DecisionStore(Database database, ContentKeyStore keys) {
-  /** A row that is newer than its replay is left from a request that could not open it. */
   private static final String CASE_OF_REPLAY =
       """
-      select c.id, c.suite from replay r join suite_case_copy y on (y.tenant, y.run) = (r.tenant, r.id)
-        join suite_case c on c.id = y.case_id
-      where (r.tenant, r.id) = (?, ?) and y.created_at <= r.created_at and c.suite is not null
-      order by y.created_at desc limit 1
+      select c.id, c.suite from suite_case_copy y join suite_case c on c.id = y.case_id
+      where (y.tenant, y.run) = (?, ?) and (y.opened or ?) and c.suite is not null
+      order by y.created_at limit 1
       """;
 
   /** The case or the replay with which decisions are kept. */
@@ -52,6 +52,21 @@ public record DecisionStore(Database database, ContentKeyStore keys) {
     }
   }
 
+  /**
+   * Notes that a replay was opened from this case. A trial needs no such note, because its ID is
+   * never used again.
+   */
+  public void bind(RunId replay, String caseId) {
+    database.callOrRefuse(
+        it ->
+            Sql.update(
+                it,
+                "update suite_case_copy set opened = true where (tenant, run, case_id) = (?, ?, ?)",
+                replay.tenant(),
+                replay.id(),
+                caseId));
+  }
+
   public Holder findHolder(RunId replay) {
     return database
         .callOrRefuse(
@@ -61,7 +76,8 @@ public record DecisionStore(Database database, ContentKeyStore keys) {
                     CASE_OF_REPLAY,
                     row -> new OfCase(row.getString("suite"), row.getString("id")),
                     replay.tenant(),
-                    replay.id()))
+                    replay.id(),
+                    EvaluationRuns.isReserved(replay.id())))
         .orElse(new OfReplay(replay));
   }
 
@@ -108,6 +124,22 @@ public record DecisionStore(Database database, ContentKeyStore keys) {
       TrialQueries.regrade(connection, codec, saved.id(), it -> TrialReview.grade(it, decisions));
     }
     return true;
+  }
+
+  /** Removes a judge's decisions from all cases of a suite. The tenant's suites must be locked. */
+  static void removeJudge(
+      Connection connection, ContentKeyStore keys, String tenant, String suite, String judge)
+      throws SQLException {
+    List<String> cases =
+        Sql.query(
+            connection,
+            "select id from suite_case c join text_decisions on holder = 'suite-case|' || id where (tenant, suite) = (?, ?) for no key update of c",
+            row -> row.getString("id"),
+            tenant,
+            suite);
+    for (String id : cases) {
+      change(connection, keys, new OfCase(suite, id), it -> it.withoutJudge(judge));
+    }
   }
 
   /** Notes that a judge's run is about to get the holder's texts, so that it is erased with it. */

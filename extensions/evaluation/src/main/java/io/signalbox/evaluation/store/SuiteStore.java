@@ -67,12 +67,24 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
 
   /** Creates or changes a suite. */
   public void put(String tenant, String suite, Definition definition) {
-    change(tenant, it -> store(it, tenant, suite, definition, UPDATE));
+    change(tenant, it -> replace(it, tenant, suite, definition));
   }
 
   /** Creates a suite unless it exists. */
   public void create(String tenant, String suite, Definition definition) {
     change(tenant, it -> store(it, tenant, suite, definition, "nothing"));
+  }
+
+  /** A judge that is replaced may have been wrong, so its decisions must not pass another trial. */
+  private int replace(Connection connection, String tenant, String suite, Definition definition)
+      throws SQLException {
+    for (Suite before : SuiteQueries.query(connection, "name = ?", tenant, suite)) {
+      Optional<String> judge = before.rules().judge();
+      if (judge.isPresent() && !judge.equals(definition.rules().judge())) {
+        DecisionStore.removeJudge(connection, keys, tenant, suite, judge.get());
+      }
+    }
+    return store(connection, tenant, suite, definition, UPDATE);
   }
 
   private static int store(
@@ -212,7 +224,7 @@ public record SuiteStore(Database database, ContentKeyStore keys) {
                 "The suite '%s' has cases that were saved on this gateway. Import the files under another name, or ask to replace it."
                     .formatted(suite));
           }
-          store(connection, tenant, suite, imported.definition(), UPDATE);
+          replace(connection, tenant, suite, imported.definition());
           List<String> removed =
               before.stream()
                   .filter(it -> !isImported(it) || !kept.contains(it.name()))

@@ -98,6 +98,11 @@ public record TextDecisions(List<Entry> entries) {
     return new TextDecisions(all);
   }
 
+  TextDecisions withoutJudge(String judge) {
+    return new TextDecisions(
+        entries.stream().filter(it -> !it.decision().judge().equals(Optional.of(judge))).toList());
+  }
+
   private Stream<Entry> of(TextDifference text) {
     return entries.stream().filter(it -> it.id().equals(text.id()));
   }

@@ -71,6 +71,12 @@ public record TrialReview(String name, ReplayVerdict verdict, String reason, Lis
         status, detail, result.costMicros(), Optional.of(content), result.notes());
   }
 
+  /** Returns whether the verdict depends only on texts that have no decision yet. */
+  public boolean awaitsDecisions(Map<String, TextDecision> decisions) {
+    return verdict == ReplayVerdict.SAME
+        && conclude(decisions).verdict() == ReplayVerdict.UNDECIDED;
+  }
+
   private Conclusion conclude(Map<String, TextDecision> decisions) {
     List<Text> rejected = select(ReplayVerdict.DIFFERENT, decisions);
     List<Text> open = select(ReplayVerdict.UNDECIDED, decisions);

@@ -130,7 +130,8 @@ public record SuiteAccess(SuiteStore store, DefinitionGuard guard) implements Su
         content.input().isTextual() && recording.input() instanceof ObjectNode input
             ? recording.withInput(input.deepCopy().set("task", content.input()))
             : recording,
-        content.options(ReplayOptions.LIVE, false, TextRules.NONE).standIns());
+        content.options(ReplayOptions.LIVE, false, TextRules.NONE).standIns(),
+        () -> store.decisions().bind(JobService.runId(call), saved.id()));
   }
 
   /** A trial's replay has the exclusions with which it was graded. Another one gets today's. */

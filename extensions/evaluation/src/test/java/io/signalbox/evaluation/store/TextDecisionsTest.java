@@ -113,6 +113,28 @@ class TextDecisionsTest {
   }
 
   @Test
+  void noJudgeIsNeededOnceATextIsRejected() {
+    TrialReview review =
+        new TrialReview(
+            "sameEffects",
+            SAME,
+            "",
+            List.of(new TrialReview.Text("a", ""), new TrialReview.Text("b", "")));
+
+    assertThat(review.awaitsDecisions(Map.of("a", person(SAME)))).isTrue();
+    assertThat(review.awaitsDecisions(Map.of("a", person(DIFFERENT)))).isFalse();
+  }
+
+  @Test
+  void theRemovalOfAJudgeKeepsTheDecisionsOfOthers() {
+    TextDecisions own = TextDecisions.NONE.with(MAIL, person(SAME));
+    TextDecisions all = own.with(text("Other."), judge(SAME));
+
+    assertThat(all.withoutJudge("route/j")).isEqualTo(own);
+    assertThat(all.withoutJudge("route/k")).isEqualTo(all);
+  }
+
+  @Test
   void anAcceptedTextSavesNoTrialThatHasAnotherFault() {
     Map<String, TextDecision> accepted = Map.of(MAIL.id(), person(SAME));
 
