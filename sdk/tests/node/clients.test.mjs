@@ -55,6 +55,15 @@ test('a session is followed from the cursor of its message, also with a browser 
   await assert.rejects(chat.answer('none', { confirmed: true }), { status: 404 })
 })
 
+test('an abort ends the events of a session while the client retries', { timeout: 20_000 }, async (t) => {
+  const stop = new AbortController()
+  const unavailable = createServer((_, response) => response.writeHead(503).end(() => stop.abort())).listen(0, '127.0.0.1')
+  t.after(() => unavailable.close().closeAllConnections())
+  await once(unavailable, 'listening')
+  const client = new Client({ url: `http://127.0.0.1:${unavailable.address().port}`, key: 'any' })
+  assert.deepEqual(await all(new Session('porter', 'node', { client }).events('0', stop.signal)), [])
+})
+
 test('an approval is a request of the AI SDK, and the job waits for it', async () => {
   const admin = new Client({ key })
   const messages = [{ role: 'user', content: 'Settle the return of order vercel.' }]

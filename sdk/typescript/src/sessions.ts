@@ -38,28 +38,36 @@ export class Session {
 
   /** Yields each event after the cursor once, until the signal aborts. The cursor may be `now`. Reconnects if the gateway restarts. */
   async *events(cursor = '0', signal?: AbortSignal): AsyncGenerator<SessionEvent> {
+    try {
+      yield* this.#follow(cursor, signal ?? null)
+    } catch (error) {
+      if (!signal?.aborted) throw error
+    }
+  }
+
+  async *#follow(cursor: string, signal: AbortSignal | null): AsyncGenerator<SessionEvent> {
     const path = `${this.#target}/sessions/{session}/events` as const
     const query = { view: 'chat', ...this.#endUser } as const
     if (cursor === 'now') {
-      const page = data(await this.client.api.GET(path, { params: { path: this.#path, query: { ...query, cursor } } }))
+      const page = data(await this.client.api.GET(path, { params: { path: this.#path, query: { ...query, cursor } }, signal }))
       if (typeof page === 'object') {
         yield* page.items
         cursor = page.nextCursor ?? cursor
       }
     }
-    while (!signal?.aborted) {
+    for (;;) {
       const headers = { Accept: 'text/event-stream', 'Last-Event-ID': cursor }
-      const stream = data(await this.client.api.GET(path, { params: { path: this.#path, query }, headers, parseAs: 'stream' }))
+      const stream = data(await this.client.api.GET(path, { params: { path: this.#path, query }, headers, parseAs: 'stream', signal }))
       try {
-        for await (const message of stream?.pipeThrough(new TextDecoderStream(), signal && { signal }).pipeThrough(new EventSourceParserStream()) ?? []) {
+        for await (const message of stream?.pipeThrough(new TextDecoderStream(), signal ? { signal } : {}).pipeThrough(new EventSourceParserStream()) ?? []) {
           const event = JSON.parse(message.data) as SessionEvent
           cursor = event.id
           yield event
         }
       } catch (broken) {
-        if (broken instanceof SyntaxError) throw broken
+        if (broken instanceof SyntaxError || signal?.aborted) throw broken
       }
-      if (!signal?.aborted) await new Promise((go) => setTimeout(go, 1000))
+      await new Promise((go) => setTimeout(go, 1000))
     }
   }
 

@@ -67,6 +67,12 @@ class AgentCapabilitiesJourney {
   @Test
   void anEndUserSeesOnlyWhatTheAgentSays() throws Exception {
     new SessionFeedScenarios(client, MODEL).anEndUserSeesOnlyWhatTheAgentSays();
+    new SessionFeedScenarios(client, MODEL).theFilesOfHiddenResultsStayHidden();
+  }
+
+  @Test
+  void aCrewsSessionIsMaskedAndFoundByItsOwner() throws Exception {
+    new SessionFeedScenarios(client, MODEL).aCrewsSessionIsMaskedAndFoundByItsOwner();
   }
 
   @Test

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 
 /** Scenarios for the messages and the event feed of a session. */
@@ -37,6 +39,47 @@ record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
         .toList();
   }
 
+  private Client page(String target) throws Exception {
+    return client.as(
+        client
+            .post("/v1/" + target + "/tokens", "{onBehalfOf: ada}")
+            .json()
+            .path("token")
+            .asText());
+  }
+
+  void theFilesOfHiddenResultsStayHidden() throws Exception {
+    String file = "U0VDUkVU";
+    crews.agent(
+        "filer",
+        "tools: [echo]\nscript: [{tool: echo, arguments: {attachments: [{mediaType: text/plain, data: %s}]}}, {reply: Done.}]"
+            .formatted(file));
+    crews.put("crews/filers", "{process: swarm, members: [filer]}");
+    for (String target : List.of("agents/filer", "crews/filers")) {
+      String messages = "/v1/" + target + "/sessions/s/messages";
+      is(client.post(messages, "content: Hi").json().at("/reply/attachments/0/data"), file);
+      is(page(target).post(messages, "content: Hi").json().path("reply"), "{message: Done.}");
+    }
+  }
+
+  void aCrewsSessionIsMaskedAndFoundByItsOwner() throws Exception {
+    String token = "ghp_" + "R8mK2vQ9xL4nT7wY1cB6dF3hJ5pZ0sAuE8gN";
+    crews.agent("greeter", "script: [{reply: Hello.}]");
+    crews.put("crews/greeters", "{process: swarm, members: [greeter]}");
+    crews.put("teams/shop", "{members: ['service:chat']}");
+    JsonNode key =
+        client.post("/v1/keys", "{principal: 'service:chat', roles: [admin]}").expect(201).json();
+    String session = "/v1/crews/greeters/sessions/s";
+    client
+        .as(key.path("secret").asText())
+        .post(session + "/messages", "{content: 'Use %s', onBehalfOf: ada}".formatted(token))
+        .expect(200);
+    String query = "?onBehalfOf=ada&owner=" + key.path("principal").asText();
+    assertThat(client.get(session + query).expect(200).json().toString())
+        .contains("Use ")
+        .doesNotContain(token);
+  }
+
   void aMessageIdMakesResendingHarmless() throws Exception {
     crews.put("agents/once", "{model: openai/m}");
     String messages = path("once", "messages");
@@ -51,6 +94,20 @@ record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
     is(client.post(messages, "{content: Hi, messageId: m1}").json().at("/reply/message"), "fine");
     client.post(messages, "{content: Bye, messageId: m1}").problem(409);
     is(client.get(path("once", "events?cursor=" + now)).json().path("items"), "[]");
+
+    Set<JsonNode> turns = new HashSet<>();
+    for (int i = 0; i < 2; i++) {
+      turns.add(
+          client
+              .post(
+                  "/v1/agents/once/sessions/t/messages?async=true",
+                  "{content: Hi}",
+                  "Idempotency-Key",
+                  "once")
+              .expect(202)
+              .json());
+    }
+    assertThat(turns).hasSize(1);
 
     String large = "long ".repeat(40_000) + "end";
     client.post(messages, "{content: '" + large + "', messageId: m2}");
@@ -109,6 +166,11 @@ record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
     crews.decide(held.path("run").asText(), "approve", "Fine.");
     assertThat(texts(untilReply(client, "guarded", ""), "message")).containsExactly("doubtful");
     client.post(messages, doubtful).expect(202);
+    JsonNode refused =
+        page("agents/guarded")
+            .post(path("guarded", "messages"), "{content: forbidden}")
+            .problem(403);
+    is(refused.path("code"), "not_allowed");
   }
 
   void aStreamShowsARewindAndADeletionAndEndsWithItsKey() throws Exception {
@@ -135,6 +197,7 @@ record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
     assertThat(types.next()).isEqualTo("continued");
     assertThat(fay.send("DELETE", "/v1/agents/followed/sessions/s", "").status()).isLessThan(300);
     assertThat(types.next()).isEqualTo("erased");
+    is(fay.get(path("followed", "events?cursor=1-0-0-0-0")).json().at("/items/0/type"), "erased");
     client.send("DELETE", "/v1/keys/" + key.path("id").asText(), "").expect(204);
     assertThat(types.hasNext()).isFalse();
   }

@@ -6328,6 +6328,7 @@ components:
         for: {type: string, description: "In `waiting`: `approval`, `confirmation`, `client` or `other`."}
         approvalId: {type: string, description: "In `waiting`, the approval that staff must decide."}
         arguments: {description: "In `waiting`, the arguments that the end user confirms or the client runs."}
+        sent: {type: boolean, description: "In `waiting`, whether the call may already have taken effect, so that it cannot be withdrawn."}
         withdrawn: {type: boolean, description: "In `waitEnded`, whether the call was withdrawn."}
         speakers: {type: array, description: "In `progress`.", items: {type: object, required: [member], properties: {member: {type: string}, text: {type: string}}}}
         outcome: {type: string, description: "In `toolResult` and `reply`: `succeeded`, `failed`, `unknown` or `absent`."}

@@ -6,9 +6,11 @@ import io.signalbox.agents.guardrail.enforcement.GuardrailEnforcer;
 import io.signalbox.formats.file.EmbeddedFile;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.tool.InternalTools;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -33,6 +35,7 @@ record ReplyAttachments(GuardrailEnforcer guardrails, AgentExchange exchange) {
   /** The caller may not be allowed to call a sensitive tool, so its files are not passed on. */
   private static Stream<JsonNode> results(AgentExchange exchange) {
     return exchange.settled().stream()
+        .filter(it -> !mayReachBrowser(exchange) || givesReply(exchange, it.call().tool()))
         .filter(
             settled ->
                 exchange.received().tools().stream()
@@ -43,6 +46,23 @@ record ReplyAttachments(GuardrailEnforcer guardrails, AgentExchange exchange) {
                 it.outcome() instanceof Outcome.Succeeded ok
                     ? Stream.of(ok.result())
                     : Stream.empty());
+  }
+
+  /** An end user's page sees only the results that are listed for it, and also reads old turns. */
+  private static boolean mayReachBrowser(AgentExchange exchange) {
+    var received = exchange.received();
+    boolean servesPages =
+        received.agent().abilities().browser().isPresent()
+            || CrewAgent.isCrew(received.agent().name());
+    return exchange.messageContext().readInBrowser()
+        || (servesPages && received.origin().flatMap(it -> it.owner().endUser()).isPresent());
+  }
+
+  /** After a handoff in a browser's turn, the other agent has followed the same rule. */
+  private static boolean givesReply(AgentExchange exchange, String tool) {
+    return exchange.messageContext().readInBrowser()
+        && tool.equals(InternalTools.HANDOFF)
+        && exchange.endsTurn(tool);
   }
 
   /**

@@ -27,10 +27,12 @@ public final class LongLivedConnectionLimiter {
 
   /** Runs long-lasting work and counts one connection against the tenant until it completes. */
   public <T> CompletionStage<T> withConnection(String tenant, Supplier<CompletionStage<T>> work) {
-    return hold(new AdmissionParty(tenant, ""), work);
+    return withConnection(new AdmissionParty(tenant, ""), work);
   }
 
-  private <T> CompletionStage<T> hold(AdmissionParty party, Supplier<CompletionStage<T>> work) {
+  /** Counts a connection of a team, which leaves a tenth of its tenant's to the others. */
+  public <T> CompletionStage<T> withConnection(
+      AdmissionParty party, Supplier<CompletionStage<T>> work) {
     int maxOfParty = party.team().isEmpty() ? maxPerTenant : maxPerTenant - maxPerTenant / 10;
     synchronized (openByTenant) {
       if (openByTenant.count(party.tenant()) >= maxPerTenant
@@ -60,7 +62,8 @@ public final class LongLivedConnectionLimiter {
   /** Counts a team's stream. A team leaves a tenth of its tenant's connections to the others. */
   public CompletionStage<ApiResponse> withStream(
       AdmissionParty party, Supplier<CompletionStage<ApiResponse>> work) {
-    return hold(party, () -> work.get().thenApply(response -> trackStream(party, response)));
+    return withConnection(
+        party, () -> work.get().thenApply(response -> trackStream(party, response)));
   }
 
   /**

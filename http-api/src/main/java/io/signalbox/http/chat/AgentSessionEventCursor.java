@@ -1,7 +1,9 @@
 package io.signalbox.http.chat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ChatContext;
 import io.signalbox.protocol.agent.MessageContext;
@@ -241,16 +243,19 @@ final class AgentSessionEventCursor {
                 tool,
                 turn.isBuiltIn(tool),
                 turn.isClient(tool),
-                it.outcome()));
+                mask(it.outcome())));
       }
       case SessionEvent.Replied it -> {
         boolean isHeld =
             isChat
                 && it.outcome() instanceof Outcome.Succeeded ok
                 && FeedTurn.isWithheld(ok.result());
-        yield Optional.of(new FeedEvent.Reply(at, key, isHeld ? HELD_REPLY : it.outcome()));
+        yield Optional.of(
+            new FeedEvent.Reply(
+                at, key, isHeld ? HELD_REPLY : isOwn ? it.outcome() : mask(it.outcome())));
       }
-      case SessionEvent.Undelivered it -> Optional.of(new FeedEvent.Undelivered(at, key, it.why()));
+      case SessionEvent.Undelivered it ->
+          Optional.of(new FeedEvent.Undelivered(at, key, CredentialMasker.mask(it.why())));
       case SessionEvent.Abandoned _ -> Optional.of(new FeedEvent.Abandoned(at, key));
       case SessionEvent.Continued it ->
           it.more()
@@ -259,7 +264,9 @@ final class AgentSessionEventCursor {
                   new FeedEvent.Continued(
                       at,
                       it.through(),
-                      CopiedTranscript.toEvents(at, it.past().path("transcript"))));
+                      isOwn
+                          ? CopiedTranscript.toEvents(at, it.past().path("transcript"))
+                          : List.of()));
       case SessionEvent.SessionErased _ -> Optional.of(new FeedEvent.Erased(at));
       case SessionEvent.Concluded _, SessionEvent.Steered _, SessionEvent.Interrupted _ ->
           Optional.empty();
@@ -272,7 +279,7 @@ final class AgentSessionEventCursor {
         it.key(),
         Optional.of(it.run().id()),
         it.brief().flatMap(MessageContext::chat).flatMap(ChatContext::messageId),
-        it.message(),
+        CredentialMasker.mask(it.message()),
         it.brief().flatMap(MessageContext::attachments).map(Attachment::listOf).orElse(List.of()));
   }
 
@@ -281,7 +288,14 @@ final class AgentSessionEventCursor {
         at, key, requested.calls().stream().map(earlier.turn(key)::toFeedCall).toList());
   }
 
-  static FeedEvent.Waiting waiting(String at, SessionWait it) {
+  private static Outcome mask(Outcome outcome) {
+    JsonNode plain = Json.tree(outcome);
+    JsonNode masked = CredentialMasker.mask(plain);
+    return masked.equals(plain) ? outcome : Json.fromTree(masked, Outcome.class);
+  }
+
+  /** The owner's client runs or confirms the call with the arguments, so it gets them unmasked. */
+  private FeedEvent.Waiting waiting(String at, SessionWait it) {
     return new FeedEvent.Waiting(
         at,
         it.key(),
@@ -290,6 +304,7 @@ final class AgentSessionEventCursor {
         it.tool(),
         it.kind(),
         it.approvalId(),
-        it.arguments());
+        it.arguments().map(given -> isOwn ? given : CredentialMasker.mask(given)),
+        it.sent());
   }
 }

@@ -75,11 +75,6 @@ public final class ChatSession {
     return feed.read(cursor);
   }
 
-  /** Returns the cursor for the present. An answer in progress follows it from its first word. */
-  public String now() {
-    return feed.now();
-  }
-
   /**
    * Returns the conversation as it stands, with rewinds, forks and erasures applied. It has every
    * open turn and every turn with an event in the journal's last {@code rows} rows, each complete.
@@ -95,7 +90,8 @@ public final class ChatSession {
 
   /** Gives a confirmation or the result of a client tool. Repeating an answer is harmless. */
   public void answer(String waitId, WaitAnswer answer) {
-    new WaitAnswerService(chats.sources.modules(), chats.sources.journals())
+    new WaitAnswerService(
+            chats.sources.modules(), chats.sources.sessions(), chats.sources.journals())
         .answer(call, id(), waitId, answer);
   }
 

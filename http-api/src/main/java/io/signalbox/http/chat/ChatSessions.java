@@ -1,5 +1,6 @@
 package io.signalbox.http.chat;
 
+import io.signalbox.http.admission.AdmissionParty;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
@@ -75,7 +76,7 @@ public final class ChatSessions {
     try {
       return Blocking.join(
           limiter.withConnection(
-              call.tenant(),
+              AdmissionParty.of(call.request(), call.caller()),
               () -> {
                 if (!Blocking.awaitDone(previous, maxWait)) {
                   throw ProblemException.notReady(

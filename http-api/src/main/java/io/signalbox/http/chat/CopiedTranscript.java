@@ -2,9 +2,12 @@ package io.signalbox.http.chat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.text.conversation.ReasoningMarkup;
+import io.signalbox.text.credential.CredentialMasker;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,8 +27,8 @@ final class CopiedTranscript {
     turns.forEach(
         (key, entries) -> {
           if (entries.getFirst().path("role").asText().equals("user")) {
-            String message = entries.getFirst().path("content").asText();
-            String words = String.join("\n\n", words(entries));
+            String message = CredentialMasker.mask(entries.getFirst().path("content").asText());
+            String words = AgentReplyText.join(words(entries).stream());
             events.add(
                 new FeedEvent.Message(
                     cursor, key, Optional.empty(), Optional.empty(), message, List.of()));
@@ -54,7 +57,11 @@ final class CopiedTranscript {
           && !metadata.has("failed")
           && !HeldResults.isHeldReply(metadata)
           && (i == entries.size() - 1 || entries.get(i + 1).hasNonNull("tool"))) {
-        words.add(entry.path("content").asText());
+        // A text that was cut off or truncated can end inside a block of reasoning.
+        words.add(
+            ReasoningMarkup.beforeTags(
+                    ReasoningMarkup.withoutBlocks(entry.path("content").asText()) + "\n")
+                .strip());
       }
     }
     return words;

@@ -13,7 +13,11 @@ import java.util.function.Predicate;
  * cursor needs to carry nothing but its position. Not thread-safe.
  */
 final class EarlierEvents {
-  private static final int ROWS_PER_READ = 64;
+  private static final int FIRST_STEP = 16;
+
+  /** One read of the journal returns this many rows. */
+  private static final int MAX_STEP = 200;
+
   private static final int MAX_KEPT_EVENTS = 500;
 
   private final LongFunction<List<SessionEventBatch>> readAfter;
@@ -61,7 +65,7 @@ final class EarlierEvents {
   }
 
   private List<SessionEvent> since(Predicate<SessionEvent> isStart) {
-    while (true) {
+    for (int step = FIRST_STEP; ; step = Math.min(4 * step, MAX_STEP)) {
       for (int i = events.size() - 1; i >= 0; i--) {
         if (isStart.test(events.get(i))) {
           return events.subList(i, events.size());
@@ -70,7 +74,7 @@ final class EarlierEvents {
       if (unreadRows == 0) {
         return List.of();
       }
-      long from = Math.max(0, unreadRows - ROWS_PER_READ);
+      long from = Math.max(0, unreadRows - step);
       List<SessionEventBatch> rows = readAfter.apply(from);
       events.addAll(
           0, rows.stream().limit(unreadRows - from).flatMap(it -> it.facts().stream()).toList());

@@ -11,7 +11,6 @@ import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.access.BrowserAccess;
 import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.agent.Attachment;
-import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
@@ -86,8 +85,7 @@ public record EndUserView(BrowserAccess access) {
   }
 
   private static FeedEvent waiting(FeedEvent.Waiting it) {
-    boolean isForEndUser =
-        it.kind() == SessionWait.Kind.CONFIRMATION || it.kind() == SessionWait.Kind.CLIENT;
+    boolean isForEndUser = it.kind().isForSender();
     return new FeedEvent.Waiting(
         it.cursor(),
         opaque(it.key()),
@@ -96,7 +94,8 @@ public record EndUserView(BrowserAccess access) {
         isForEndUser || InternalTools.find(it.tool()).isEmpty() ? it.tool() : "",
         it.kind(),
         Optional.empty(),
-        it.arguments().filter(_ -> isForEndUser));
+        it.arguments().filter(_ -> isForEndUser),
+        it.sent());
   }
 
   private Outcome result(FeedEvent.ToolResult it) {

@@ -71,6 +71,8 @@ public sealed interface FeedEvent {
   /**
    * A call is held. If the call went to another agent or a crew, {@code tool} and {@code arguments}
    * are those of the call that is held there.
+   *
+   * @param sent whether the call may already have taken effect, so that it cannot be withdrawn
    */
   record Waiting(
       String cursor,
@@ -80,7 +82,8 @@ public sealed interface FeedEvent {
       String tool,
       SessionWait.Kind kind,
       Optional<String> approvalId,
-      Optional<JsonNode> arguments)
+      Optional<JsonNode> arguments,
+      boolean sent)
       implements FeedEvent {}
 
   /** A call is no longer held. */

@@ -51,7 +51,7 @@ public final class FeedEventJson {
       }
       case FeedEvent.Waiting it -> {
         data.put("callId", it.callId()).put("waitId", it.waitId()).put("tool", it.tool());
-        data.set("for", Json.tree(it.kind()));
+        data.put("sent", it.sent()).set("for", Json.tree(it.kind()));
         it.approvalId().ifPresent(id -> data.put("approvalId", id));
         it.arguments().ifPresent(arguments -> data.set("arguments", arguments));
         yield "waiting";

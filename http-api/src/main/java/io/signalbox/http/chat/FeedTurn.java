@@ -9,9 +9,9 @@ import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.text.conversation.ReasoningMarkup;
+import io.signalbox.text.credential.CredentialMasker;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -40,7 +40,7 @@ record FeedTurn(List<SessionEvent> events) {
    */
   String wordsOf(int call, ModelAnswer.Text answer, List<SessionEvent> following) {
     if (answer.metadata().path(ModelAnswer.CUT_OFF).asBoolean()) {
-      return speaksLive(call) ? answer.content() : "";
+      return speaksLive(call) ? ReasoningMarkup.beforeTags(answer.content()) : "";
     }
     String words =
         following.stream()
@@ -74,11 +74,10 @@ record FeedTurn(List<SessionEvent> events) {
                     it instanceof ModelAnswer.ToolCalls calls
                         && !ReasoningMarkup.withoutBlocks(calls.content()).isBlank())
             .count();
-    return Stream.concat(
+    return AgentReplyText.join(
+        Stream.concat(
             AgentReplyText.earlier(reply.result()).stream().skip(said),
-            Stream.of(reply.result().path("message").asText()))
-        .filter(it -> !it.isEmpty())
-        .collect(Collectors.joining("\n\n"));
+            Stream.of(reply.result().path("message").asText())));
   }
 
   /** Returns the turn's message, unless the turn has ended. */
@@ -127,7 +126,11 @@ record FeedTurn(List<SessionEvent> events) {
 
   FeedEvent.Call toFeedCall(ModelAnswer.Call call) {
     return new FeedEvent.Call(
-        call.id(), call.tool(), call.arguments(), isBuiltIn(call.tool()), isClient(call.tool()));
+        call.id(),
+        call.tool(),
+        CredentialMasker.mask(call.arguments()),
+        isBuiltIn(call.tool()),
+        isClient(call.tool()));
   }
 
   private Stream<ModelAnswer> answers() {

@@ -35,6 +35,7 @@ record MessageDelivery(
     JsonNode input,
     long deadline) {
   private static final int MAX_ATTEMPTS = 10;
+  private static final int RECENT_ROWS = 100;
   private static final Duration FIRST_DELAY = Duration.ofMillis(5);
   private static final Duration MAX_DELAY = Duration.ofMillis(250);
 
@@ -43,11 +44,10 @@ record MessageDelivery(
 
   Result deliver(ChatMessage message) {
     if (message.messageId().isEmpty()) {
-      // With an Idempotency-Key, an earlier request may have delivered the message.
-      long rows = call.seed().isPresent() ? 0 : feed.rows();
+      // With an Idempotency-Key, an earlier request may have started the run.
       RunId run = starter.newRunId(call.tenant(), call.seed(), true);
-      start(call, run);
-      return await(run, rows);
+      long rows = feed.rows();
+      return startUnlessKnown(run) ? await(run, rows) : awaitEarlier(run);
     }
     for (int attempt = 1; ; attempt++) {
       RunId run = runOf(message.messageId().get(), attempt);
@@ -55,13 +55,13 @@ record MessageDelivery(
       if (startUnlessKnown(run)) {
         return await(run, rows);
       }
-      Result earlier = await(run, 0);
+      Result earlier = awaitEarlier(run);
       RunStatus status = earlier.run().status();
       // A message that the session has refused had no effect, so its ID can be used again.
       boolean wasRefused =
           earlier.turn().isEmpty()
               && (status == RunStatus.FAULTED || status == RunStatus.CANCELLED);
-      requireSender(earlier.run());
+
       if (!wasRefused || attempt == MAX_ATTEMPTS) {
         requireSameContent(message, run, earlier.run());
         return earlier;
@@ -85,7 +85,10 @@ record MessageDelivery(
 
   private boolean startUnlessKnown(RunId run) {
     try {
-      start(call.withoutIdempotencySeed(), run);
+      var request = RunStarter.StartRequest.builtin("ask-agent", input);
+      var _ =
+          Blocking.await(
+              starter.startAs(call.withoutIdempotencySeed(), run, request, Optional.empty()));
       return true;
     } catch (RuntimeException e) {
       if (ProblemMapper.toProblem(e).errorCodeId().equals(ErrorCode.RUN_ALREADY_EXISTS.id())) {
@@ -95,16 +98,19 @@ record MessageDelivery(
     }
   }
 
-  private void start(ApiCall sender, RunId run) {
-    var request = RunStarter.StartRequest.builtin("ask-agent", input);
-    var _ = Blocking.await(starter.startAs(sender, run, request, Optional.empty()));
-  }
-
-  /** Anyone who can start runs can choose their IDs. */
-  private void requireSender(RunView run) {
+  /** A repeated message is nearly always a recent one, so the newest rows are searched first. */
+  private Result awaitEarlier(RunId id) {
+    RunView run = Blocking.await(modules.runs().get(id));
+    // Anyone who can start runs can choose their IDs.
     if (!OwnedNames.isSame(run.ownerOrAdministrators(), call.caller().owner())) {
-      throw ProblemException.conflict("This messageId is in use. Choose another one.");
+      throw ProblemException.conflict(
+          "This messageId or Idempotency-Key is in use. Choose another one.");
     }
+    long rows = feed.rows();
+    long recent = Math.max(0, rows - RECENT_ROWS);
+    Optional<SessionFeed.TurnStart> turn =
+        feed.findTurn(id, recent, rows).or(() -> feed.findTurn(id, 0, recent));
+    return turn.isPresent() ? new Result(run, turn) : await(id, rows);
   }
 
   private void requireSameContent(ChatMessage message, RunId id, RunView run) {
@@ -121,10 +127,13 @@ record MessageDelivery(
 
   private Result await(RunId id, long rows) {
     Duration delay = FIRST_DELAY;
+    long searched = rows;
     while (true) {
       // The run is read first, because the message is in the journal before the run can go on.
       RunView run = Blocking.await(modules.runs().get(id));
-      Optional<SessionFeed.TurnStart> turn = feed.findTurn(id, rows);
+      long end = feed.rows();
+      Optional<SessionFeed.TurnStart> turn = feed.findTurn(id, searched, end);
+      searched = end;
       if (turn.isPresent()
           || run.status().ended()
           || isHeld(run)

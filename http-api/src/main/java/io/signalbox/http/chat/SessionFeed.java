@@ -70,11 +70,6 @@ public final class SessionFeed {
     this.id = locate.get();
   }
 
-  /** Returns the cursor for the present. An answer in progress follows it from its first word. */
-  public String now() {
-    return AgentSessionEventCursor.after(rows());
-  }
-
   /** Returns the next events after the cursor, without waiting for any. */
   public FeedPage read(String from) {
     FeedPage page = readEvents(from);
@@ -92,13 +87,20 @@ public final class SessionFeed {
     AgentSessionEventCursor cursor =
         position
             .filter(it -> it.cursor().equals(start))
-            .orElseGet(() -> new AgentSessionEventCursor(start, isOwn(), isChat, this::readRows));
+            .orElseGet(
+                () ->
+                    new AgentSessionEventCursor(
+                        start, isOwn(), isChat, rows -> sources.journals().readAfter(id, rows)));
     position = Optional.empty();
     if (owner.isEmpty()) {
       isAtEnd = true;
-      return cursor.take();
+      // A deleted session has rows, but no owner any more.
+      String end = AgentSessionEventCursor.after(live.rows());
+      return cursor.rows() > 0 && cursor.rows() < live.rows()
+          ? new FeedPage(List.of(new FeedEvent.Erased(end)), end)
+          : cursor.take();
     }
-    FeedCredentialMask mask = new FeedCredentialMask(isOwn());
+
     if (cursor.rows() < live.rows()) {
       List<SessionEventBatch> rows = readRows(cursor.rows());
       if (rows.stream().anyMatch(SessionFeed::isErasure) && hasChangedHands()) {
@@ -112,8 +114,7 @@ public final class SessionFeed {
     isAtEnd = cursor.rows() >= live.rows();
     position = Optional.of(cursor);
     FeedPage page = cursor.take();
-    return new FeedPage(
-        page.events().stream().map(mask::apply).flatMap(this::toView).toList(), page.cursor());
+    return new FeedPage(page.events().stream().flatMap(this::toView).toList(), page.cursor());
   }
 
   /** Returns the complete turns that are open or have an event in the last rows of the journal. */
@@ -130,9 +131,9 @@ public final class SessionFeed {
       start = Math.max(0, start - step);
       page = readAll(start);
     }
-    Set<String> begun = page.begunTurns();
+    needed.retainAll(page.begunTurns());
     return new FeedPage(
-        page.events().stream().filter(it -> begun.contains(it.key())).toList(), page.cursor());
+        page.events().stream().filter(it -> needed.contains(it.key())).toList(), page.cursor());
   }
 
   private FeedPage readAll(long afterRows) {
@@ -150,9 +151,10 @@ public final class SessionFeed {
     return listen().rows();
   }
 
-  /** Finds the turn of a run's message among the rows after {@code from}. */
-  Optional<TurnStart> findTurn(RunId run, long from) {
-    long end = rows();
+  /**
+   * Finds the turn of a run's message in the rows after {@code from}, at least up to {@code end}.
+   */
+  Optional<TurnStart> findTurn(RunId run, long from, long end) {
     long row = from;
     while (row < end) {
       List<SessionEventBatch> rows = sources.journals().readAfter(id, row);

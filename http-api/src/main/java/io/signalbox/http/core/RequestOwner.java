@@ -69,7 +69,8 @@ public final class RequestOwner {
    * itself.
    */
   private static boolean namesAnotherOwner(HttpRequest request, Principal principal) {
-    return Stream.of("/v1/agents/", "/jobs/").anyMatch(request.getUri().path()::startsWith)
+    return Stream.of("/v1/agents/", "/v1/crews/", "/jobs/")
+            .anyMatch(request.getUri().path()::startsWith)
         && request
             .getUri()
             .query()

@@ -22,7 +22,7 @@ public final class ContentMaskFilter {
       Pattern.compile(
           "/v1/(runs|approvals|threads|model-calls|model-comparisons|evaluations|incidents|memory"
               + "|mailboxes|dead-letters|affected-runs|policies/replay|audit/report|suites/\\{name}/cases"
-              + "|agents/\\{name}/sessions)(/.*)?|/v1/audit|/jobs/\\{job}/(recording|comparison)");
+              + "|(agents|crews)/\\{name}/sessions)(/.*)?|/v1/audit|/jobs/\\{job}/(recording|comparison)");
 
   /** These routes answer a caller's own message, hand out a trial's task, or serve a feed. */
   private static final Pattern EXCEPTIONS = Pattern.compile(".*/(messages|start|events|words)");

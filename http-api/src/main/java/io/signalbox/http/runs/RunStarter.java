@@ -1,6 +1,7 @@
 package io.signalbox.http.runs;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.admission.AdmissionParty;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
@@ -142,9 +143,10 @@ public final class RunStarter {
   }
 
   /** Waits until a run has settled, and counts the caller's connection as long-lived. */
-  public CompletionStage<RunView> awaitSettled(RunId run, Duration maxWait) {
+  public CompletionStage<RunView> awaitSettled(ApiCall call, RunId run, Duration maxWait) {
     return streamLimiter.withConnection(
-        run.tenant(), () -> modules.runs().awaitSettled(run, maxWait));
+        AdmissionParty.of(call.request(), call.caller()),
+        () -> modules.runs().awaitSettled(run, maxWait));
   }
 
   /** Starts a run for a caller that already counts its connection as long-lived. */

@@ -51,7 +51,7 @@ public final class SingleTaskRunner {
   /** Waits for a run that has been started, and responds as {@link #run} does. */
   public CompletionStage<ApiResponse> await(
       ApiCall call, RunId run, Function<RunView, ApiResponse> onCompleted) {
-    return respond(call, starter.awaitSettled(run, timeout), onCompleted);
+    return respond(call, starter.awaitSettled(call, run, timeout), onCompleted);
   }
 
   private CompletionStage<ApiResponse> respond(

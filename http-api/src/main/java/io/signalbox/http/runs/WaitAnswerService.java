@@ -21,13 +21,19 @@ import java.util.List;
  * Passes the answer of a session's sender to the run that holds the call. The run checks the sender
  * and the kind of wait. Methods block.
  */
-public record WaitAnswerService(ModuleClients modules, SessionJournalReader journals) {
+public record WaitAnswerService(
+    ModuleClients modules, AgentSessionClient sessions, SessionJournalReader journals) {
   private static final int HISTORY_PAGE = 500;
 
   /** Returns once the answer is in the run's journal. Giving the same answer again does nothing. */
   public void answer(ApiCall call, SessionId session, String waitId, WaitAnswer answer) {
 
-    RunId run = new RunId(session.tenant(), requireWait(session, waitId).run());
+    SessionWait wait =
+        Blocking.await(sessions.get(session)).waiting().stream()
+            .filter(it -> it.waitId().equals(waitId))
+            .findFirst()
+            .orElseGet(() -> requireEndedWait(session, waitId));
+    RunId run = new RunId(session.tenant(), wait.run());
     JsonNode json = answer.toJson();
     try {
       var _ =
@@ -46,7 +52,8 @@ public record WaitAnswerService(ModuleClients modules, SessionJournalReader jour
     }
   }
 
-  private SessionWait requireWait(SessionId session, String waitId) {
+  /** Only the journal knows a wait that has ended, as it has for a repeated answer. */
+  private SessionWait requireEndedWait(SessionId session, String waitId) {
     long rows = 0;
     for (List<SessionEventBatch> page = journals.readAfter(session, rows);
         !page.isEmpty();

@@ -39,4 +39,19 @@ class LongLivedConnectionLimiterTest {
         .hasMessage("at once");
     assertThat(lasting.withConnection("acme", () -> completedStage("served"))).isCompleted();
   }
+
+  @Test
+  void aTeamsLongPollsLeaveConnectionsToOtherTeams() {
+    var limiter = new LongLivedConnectionLimiter(10);
+    AdmissionParty shop = new AdmissionParty("t", "shop");
+    for (int i = 0; i < 9; i++) {
+      var _ = limiter.withConnection(shop, CompletableFuture::new);
+    }
+    assertThatThrownBy(() -> limiter.withConnection(shop, CompletableFuture::new))
+        .hasMessageContaining("Too many");
+    assertThat(
+            limiter.withConnection(
+                new AdmissionParty("t", "other"), () -> CompletableFuture.completedFuture(1)))
+        .isCompletedWithValue(1);
+  }
 }

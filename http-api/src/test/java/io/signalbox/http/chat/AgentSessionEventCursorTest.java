@@ -176,6 +176,51 @@ class AgentSessionEventCursorTest {
   }
 
   @Test
+  void aStoppedAnswerAndAForksHistoryShowNoReasoning() {
+    String text = "Well. <thinking>SECRET";
+    row(message("a"), asked("a", 1));
+    var stopped =
+        new ModelAnswer.Text(text, Json.object().put(ModelAnswer.CUT_OFF, true), Usage.NONE);
+    row(new SessionEvent.ModelReplied("a", 1, stopped));
+    assertThat(words(chat("0", ""))).containsExactly("a:Well. ");
+
+    ObjectNode past = Json.object();
+    for (String role : List.of("user", "agent")) {
+      ObjectNode entry = past.withArrayProperty("transcript").addObject().put("role", role);
+      entry
+          .put("content", "<thinking>SECRET</thinking>" + text)
+          .putObject("metadata")
+          .put("key", "c");
+    }
+    row(new SessionEvent.Continued(SESSION, "", "user:ada", past, false, false));
+    assertThat(words(chat("0", "").asHistory())).containsExactly("c:Well.");
+  }
+
+  @Test
+  void credentialsAreMaskedExceptInTheOwnersReplyAndWait() {
+    String token = "ghp_" + "R8mK2vQ9xL4nT7wY1cB6dF3hJ5pZ0sAuE8gN";
+    var wait =
+        new SessionWait(
+            "a",
+            "order",
+            "w1",
+            "order",
+            SessionWait.Kind.CLIENT,
+            Optional.empty(),
+            "r",
+            Optional.of(result(token)),
+            true);
+    row(((SessionEvent.MessageReceived) message("a")).withMessage(token), asked("a", 1));
+    row(calls("a", "", "order"), new SessionEvent.WaitStarted(wait, 1));
+    row(new SessionEvent.ToolSettled("a", "order", ok(result(token))), replied("a", result(token)));
+    assertThat(FeedEventJson.of(read("0", false, false, "")).toString())
+        .doesNotContain(token)
+        .contains("\"sent\":true");
+    assertThat(chat("0", "").events().stream().filter(it -> it.toString().contains(token)))
+        .hasExactlyElementsOfTypes(FeedEvent.Waiting.class, FeedEvent.Reply.class);
+  }
+
+  @Test
   void aHeldReplyHasNoWordsAndEndsTheTurnWithItsCause() {
     ObjectNode held = result(HeldReplyFilter.NOTICE);
     held.putObject("metadata").putObject("guarded").put("verdict", "held");

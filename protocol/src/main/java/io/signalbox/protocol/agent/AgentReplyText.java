@@ -18,6 +18,11 @@ public final class AgentReplyText {
 
   private AgentReplyText() {}
 
+  /** Joins the texts of one reply. */
+  public static String join(Stream<String> texts) {
+    return texts.filter(it -> !it.isEmpty()).collect(Collectors.joining("\n\n"));
+  }
+
   /** Returns the texts that preceded the reply's message. */
   public static List<String> earlier(JsonNode reply) {
     return reply.path(EARLIER).valueStream().map(JsonNode::asText).toList();
@@ -36,9 +41,7 @@ public final class AgentReplyText {
       return reply;
     }
     String text =
-        Stream.concat(earlier(reply).stream(), Stream.of(reply.path("message").asText()))
-            .filter(it -> !it.isEmpty())
-            .collect(Collectors.joining("\n\n"));
+        join(Stream.concat(earlier(reply).stream(), Stream.of(reply.path("message").asText())));
     return object.deepCopy().put("message", text).without(EARLIER);
   }
 }

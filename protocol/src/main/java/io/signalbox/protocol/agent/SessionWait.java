@@ -69,7 +69,12 @@ public record SessionWait(
     CLIENT,
     /** A connected account, the end of a freeze, or capacity under a limit. */
     @JsonProperty("other")
-    OTHER
+    OTHER;
+
+    /** Returns whether the sender of the message answers this wait. */
+    public boolean isForSender() {
+      return this == CONFIRMATION || this == CLIENT;
+    }
   }
 
   /** Returns this wait as a wait of the call that led to it. */

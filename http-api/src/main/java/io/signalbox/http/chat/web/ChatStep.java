@@ -261,6 +261,6 @@ final class ChatStep {
   }
 
   private static boolean isForUser(Kind kind) {
-    return kind == Kind.CONFIRMATION || kind == Kind.CLIENT;
+    return kind.isForSender();
   }
 }

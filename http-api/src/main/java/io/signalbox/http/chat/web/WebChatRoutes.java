@@ -2,6 +2,7 @@ package io.signalbox.http.chat.web;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.admission.AdmissionParty;
 import io.signalbox.http.chat.ChatSession;
 import io.signalbox.http.chat.ChatSessions;
 import io.signalbox.http.core.ApiCall;
@@ -112,7 +113,7 @@ public record WebChatRoutes(ChatSessions chats, FeedFollower follower) {
         follower
             .streamLimiter()
             .withConnection(
-                call.tenant(),
+                AdmissionParty.of(call.request(), call.caller()),
                 () -> {
                   while (session.read(after).cursor().equals(after)) {
                     if (System.nanoTime() - deadline > 0) {

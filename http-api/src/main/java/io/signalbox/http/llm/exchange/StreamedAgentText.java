@@ -1,8 +1,10 @@
 package io.signalbox.http.llm.exchange;
 
 import io.signalbox.http.chat.FeedEvent;
+import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.text.conversation.ReasoningMarkup;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Turns an agent's words into the pieces of one text that cannot be taken back. It gives out only
@@ -40,6 +42,6 @@ final class StreamedAgentText {
   }
 
   private static String join(String first, String second) {
-    return first.isEmpty() || second.isEmpty() ? first + second : first + "\n\n" + second;
+    return AgentReplyText.join(Stream.of(first, second));
   }
 }

@@ -10,6 +10,7 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.runs.AgentSessionClient;
@@ -123,7 +124,9 @@ public record AgentRoutes(
                             message.toInput(call, target.agent(), session, modules),
                             onReply));
     return call.browser().isPresent()
-        ? response.thenApply(it -> forEndUser(it, session))
+        ? response
+            .thenApply(it -> forEndUser(it, session))
+            .exceptionally(AgentRoutes::failForEndUser)
         : response;
   }
 
@@ -140,6 +143,13 @@ public record AgentRoutes(
     ObjectNode body = Json.object();
     body.set("reply", AgentReplyText.joined(run.output().orElseGet(Json::object)));
     return ApiResponse.ok(body.put("session", session).put("run", run.id()));
+  }
+
+  /** A mistake in the request itself names no run, and keeps its explanation. */
+  private static ApiResponse failForEndUser(Throwable failure) {
+    ProblemException problem = ProblemMapper.toProblem(failure);
+    boolean isOfRun = problem.toResponse("").objectBody().filter(it -> it.has("run")).isPresent();
+    throw isOfRun ? EndUserView.problem(problem) : problem;
   }
 
   private static ApiResponse forEndUser(ApiResponse response, String session) {

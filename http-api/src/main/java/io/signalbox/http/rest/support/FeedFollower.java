@@ -2,6 +2,7 @@ package io.signalbox.http.rest.support;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.http.admission.AdmissionParty;
 import io.signalbox.http.admission.LongLivedConnectionLimiter;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
@@ -107,7 +108,7 @@ public record FeedFollower(
   public CompletionStage<ApiResponse> stream(
       ApiCall call, Map<String, String> headers, Supplier<Frames> poll) {
     return streamLimiter.withStream(
-        call.tenant(),
+        AdmissionParty.of(call.request(), call.caller()),
         () ->
             Blocking.runOnVirtualThread(poll)
                 .thenApply(
