@@ -197,7 +197,10 @@ record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
     assertThat(types.next()).isEqualTo("continued");
     assertThat(fay.send("DELETE", "/v1/agents/followed/sessions/s", "").status()).isLessThan(300);
     assertThat(types.next()).isEqualTo("erased");
-    is(fay.get(path("followed", "events?cursor=1-0-0-0-0")).json().at("/items/0/type"), "erased");
+    Eventually.get(
+        "a later reader learns of the deletion",
+        () -> fay.get(path("followed", "events?cursor=1-0-0-0-0")).json().path("items"),
+        it -> it.findValuesAsText("type").equals(List.of("erased")));
     client.send("DELETE", "/v1/keys/" + key.path("id").asText(), "").expect(204);
     assertThat(types.hasNext()).isFalse();
   }

@@ -70,8 +70,11 @@ record ReplyAttachments(GuardrailEnforcer guardrails, AgentExchange exchange) {
    * have been loaded. It blocks, so call it on a virtual thread.
    */
   void addTo(ObjectNode result) {
+    // The files of a crew's result may be those of its members' tools.
+    boolean hidesOwn =
+        CrewAgent.isCrew(exchange.received().agent().name()) && mayReachBrowser(exchange);
     List<Attachment> all =
-        Stream.concat(results(exchange), Stream.of(result))
+        Stream.concat(results(exchange), Stream.of(result).filter(_ -> !hidesOwn))
             .flatMap(it -> EmbeddedFile.findIn(it).stream())
             .map(EmbeddedFile::attachment)
             .distinct()
