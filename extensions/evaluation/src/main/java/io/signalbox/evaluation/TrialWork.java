@@ -88,7 +88,7 @@ record TrialWork(
         atBest.verdict(),
         CheckResult.shorten(atBest.reason()),
         comparison.texts().stream()
-            .map(it -> new TrialReview.Text(it.id(), TrialWarnings.describe(it)))
+            .map(it -> new TrialReview.Text(it.id(), it.place(), TrialWarnings.describe(it)))
             .distinct()
             .toList());
   }

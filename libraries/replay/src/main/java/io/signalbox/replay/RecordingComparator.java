@@ -234,7 +234,7 @@ public final class RecordingComparator {
     reviewEffects();
     failure.ifPresent(it -> verdict.addDifference(it.summary()));
     Optional<ReplayComparison.Answer> answer = verdict.compareEnding();
-    VerdictBuilder.Conclusion conclusion = verdict.conclude();
+    ReplayConclusion conclusion = verdict.conclude();
     warnings.addAll(ComparisonWarnings.ofUnchecked(same, verdict, exclusions.list(false)));
     return new ReplayComparison(
         conclusion.verdict(),

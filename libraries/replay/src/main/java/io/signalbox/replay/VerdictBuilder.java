@@ -38,9 +38,6 @@ final class VerdictBuilder {
 
   private boolean hasCompared;
 
-  /** A verdict with one sentence that explains it. */
-  record Conclusion(ReplayVerdict verdict, String reason) {}
-
   VerdictBuilder(
       Recording recorded,
       Recording replayed,
@@ -200,27 +197,24 @@ final class VerdictBuilder {
     return hasCompared;
   }
 
-  Conclusion conclude() {
+  ReplayConclusion conclude() {
+    return concludeAtBest()
+        .withTexts(
+            texts.stream()
+                .filter(it -> it.verdict() == ReplayVerdict.DIFFERENT)
+                .map(TextDifference::place)
+                .toList(),
+            texts.stream().filter(it -> it.verdict() == ReplayVerdict.UNDECIDED).count());
+  }
+
+  private ReplayConclusion concludeAtBest() {
     if (!differences.isEmpty()) {
-      return new Conclusion(ReplayVerdict.DIFFERENT, differences.getFirst());
+      return new ReplayConclusion(ReplayVerdict.DIFFERENT, differences.getFirst());
     }
-    Optional<TextDifference> rejected =
-        texts.stream().filter(it -> it.verdict() == ReplayVerdict.DIFFERENT).findFirst();
-    if (rejected.isPresent()) {
-      return new Conclusion(
-          ReplayVerdict.DIFFERENT,
-          "The change of " + rejected.get().place() + " was decided to be different.");
+    if (!gaps.isEmpty()) {
+      return new ReplayConclusion(ReplayVerdict.UNDECIDED, gaps.getFirst());
     }
-    long open = texts.stream().filter(it -> it.verdict() == ReplayVerdict.UNDECIDED).count();
-    if (!gaps.isEmpty() || open > 0) {
-      return new Conclusion(
-          ReplayVerdict.UNDECIDED,
-          gaps.isEmpty()
-              ? "A judge or a person must decide %d %s."
-                  .formatted(open, open == 1 ? "text that differs" : "texts that differ")
-              : gaps.getFirst());
-    }
-    return new Conclusion(
+    return new ReplayConclusion(
         ReplayVerdict.SAME,
         !hasCompared
             ? "There was no effect and no final answer to compare."

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.replay.ReplayConclusion;
 import io.signalbox.replay.ReplayVerdict;
 import io.signalbox.replay.TextDecision;
 import java.util.List;
@@ -22,9 +23,7 @@ public record TrialReview(String name, ReplayVerdict verdict, String reason, Lis
   public static final String FIELD = "review";
 
   /** A text that differs, with a short description of the change. */
-  public record Text(String id, String change) {}
-
-  private record Conclusion(ReplayVerdict verdict, String reason) {}
+  public record Text(String id, String place, String change) {}
 
   public TrialReview {
     texts = List.copyOf(texts);
@@ -37,7 +36,7 @@ public record TrialReview(String name, ReplayVerdict verdict, String reason, Lis
     }
     ObjectNode content = stored.deepCopy();
     TrialReview review = Json.MAPPER.convertValue(content.get(FIELD), TrialReview.class);
-    Conclusion conclusion = review.conclude(decisions);
+    ReplayConclusion conclusion = review.conclude(decisions);
     ArrayNode checks = content.withArray("checks");
     if (checks.path(0).has("verdict")) {
       checks.remove(0);
@@ -77,21 +76,18 @@ public record TrialReview(String name, ReplayVerdict verdict, String reason, Lis
         && conclude(decisions).verdict() == ReplayVerdict.UNDECIDED;
   }
 
-  private Conclusion conclude(Map<String, TextDecision> decisions) {
-    List<Text> rejected = select(ReplayVerdict.DIFFERENT, decisions);
-    List<Text> open = select(ReplayVerdict.UNDECIDED, decisions);
-    if (verdict != ReplayVerdict.DIFFERENT && !rejected.isEmpty()) {
-      return new Conclusion(
-          ReplayVerdict.DIFFERENT,
-          "A text was decided to be different. " + rejected.getFirst().change());
-    }
-    return verdict == ReplayVerdict.SAME && !open.isEmpty()
-        ? new Conclusion(
-            ReplayVerdict.UNDECIDED,
-            "A judge or a person must decide %d %s. %s"
-                .formatted(
-                    open.size(), open.size() == 1 ? "text" : "texts", open.getFirst().change()))
-        : new Conclusion(verdict, reason);
+  /** Adds the text that causes the verdict to the comparison's reason. */
+  private ReplayConclusion conclude(Map<String, TextDecision> decisions) {
+    ReplayConclusion actual =
+        new ReplayConclusion(verdict, reason)
+            .withTexts(
+                select(ReplayVerdict.DIFFERENT, decisions).stream().map(Text::place).toList(),
+                select(ReplayVerdict.UNDECIDED, decisions).size());
+    return actual.verdict() == verdict
+        ? actual
+        : new ReplayConclusion(
+            actual.verdict(),
+            actual.reason() + " " + select(actual.verdict(), decisions).getFirst().change());
   }
 
   private List<Text> select(ReplayVerdict wanted, Map<String, TextDecision> decisions) {

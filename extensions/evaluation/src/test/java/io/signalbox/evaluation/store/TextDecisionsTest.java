@@ -53,7 +53,10 @@ class TextDecisionsTest {
         TrialReview.FIELD,
         Json.tree(
             new TrialReview(
-                "sameEffects", atBest, "Why.", List.of(new TrialReview.Text(MAIL.id(), "")))));
+                "sameEffects",
+                atBest,
+                "Why.",
+                List.of(new TrialReview.Text(MAIL.id(), "mail:/body", "")))));
     return new Trial.Result(Trial.Status.PASSED, Optional.empty(), 0, Optional.of(content));
   }
 
@@ -119,7 +122,9 @@ class TextDecisionsTest {
             "sameEffects",
             SAME,
             "",
-            List.of(new TrialReview.Text("a", ""), new TrialReview.Text("b", "")));
+            List.of(
+                new TrialReview.Text("a", "mail:/body", ""),
+                new TrialReview.Text("b", "mail:/body", "")));
 
     assertThat(review.awaitsDecisions(Map.of("a", person(SAME)))).isTrue();
     assertThat(review.awaitsDecisions(Map.of("a", person(DIFFERENT)))).isFalse();
