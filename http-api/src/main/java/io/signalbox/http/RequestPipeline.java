@@ -175,7 +175,7 @@ final class RequestPipeline {
       long maxBytes,
       String reason,
       ActorSystem<?> system) {
-    CompletionStage<Done> drained = drain(request, maxBytes, system);
+    CompletionStage<Done> drained = RequestBodyReader.drain(request, maxBytes, system);
     try {
       RequestRouter.Match match = router.find(request);
       if (match.endpoint().access() == Access.OPEN) {
@@ -347,27 +347,7 @@ final class RequestPipeline {
     ApiResponse.JsonResponse response =
         resourceMetadata.addChallenge(
             request, ProblemMapper.toProblem(failure).toResponse(ApiCall.instance(request)));
-    return drain(request, bodyLimit(request), system).thenApply(_ -> render(request, response));
-  }
-
-  /**
-   * Discards the rest of the body for a limited time. Responding early closes the connection, and a
-   * client that is still sending would see a connection error instead of the response. A client
-   * that sent an Expect header receives the response anyway.
-   */
-  private static CompletionStage<Done> drain(
-      HttpRequest request, long maxBytes, ActorSystem<?> system) {
-    if (request.getHeader("Expect").isPresent()) {
-      return CompletableFuture.completedStage(Done.getInstance());
-    }
-    return request
-        .entity()
-        .withSizeLimit(RequestBodyReader.DRAIN_FACTOR * maxBytes)
-        .discardBytes(system)
-        .completionStage()
-        .exceptionally(
-            _ -> Done.getInstance()) // The body was already consumed or is not worth waiting for.
-        .toCompletableFuture()
-        .completeOnTimeout(Done.getInstance(), DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    return RequestBodyReader.drain(request, bodyLimit(request), system)
+        .thenApply(_ -> render(request, response));
   }
 }

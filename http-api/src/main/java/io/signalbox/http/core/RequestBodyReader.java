@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -76,7 +78,9 @@ public final class RequestBodyReader {
   private static final int MAX_SCALE = 1000;
 
   /** An oversized body is read and discarded up to this multiple of the limit. */
-  public static final int DRAIN_FACTOR = 4;
+  private static final int DRAIN_FACTOR = 4;
+
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
 
   private RequestBodyReader() {}
 
@@ -170,5 +174,26 @@ public final class RequestBodyReader {
   /** Returns whether the media type is JSON or is based on JSON. */
   public static boolean isJson(String mediaType) {
     return mediaType.equals("application/json") || mediaType.endsWith("+json");
+  }
+
+  /**
+   * Discards the rest of the body for a limited time. Responding early closes the connection, and a
+   * client that is still sending would see a connection error instead of the response. A client
+   * that sent an Expect header receives the response anyway.
+   */
+  public static CompletionStage<Done> drain(
+      HttpRequest request, long maxBytes, ActorSystem<?> system) {
+    if (request.getHeader("Expect").isPresent()) {
+      return CompletableFuture.completedStage(Done.getInstance());
+    }
+    return request
+        .entity()
+        .withSizeLimit(DRAIN_FACTOR * maxBytes)
+        .discardBytes(system)
+        .completionStage()
+        .exceptionally(
+            _ -> Done.getInstance()) // The body was already consumed or is not worth waiting for.
+        .toCompletableFuture()
+        .completeOnTimeout(Done.getInstance(), DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 }
