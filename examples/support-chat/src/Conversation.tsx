@@ -18,7 +18,13 @@ export function Conversation({ chat, post, confirm }: Connection) {
     setDraft("");
     setNotice("");
     input.current?.focus();
-    void sendMessage({ text });
+    void sendMessage({ text }).then(() => {
+      if (!chat.error || chat.lastMessage?.role !== "user") return;
+      chat.messages = chat.messages.slice(0, -1);
+      chat.clearError();
+      setDraft((typed) => typed || text);
+      setNotice("Support has not accepted your message. Unless it appears above, change it or send it again.");
+    });
   }
 
   async function report(request: Promise<Response>, failure: string) {

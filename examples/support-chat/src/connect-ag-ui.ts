@@ -10,8 +10,8 @@ export function connect(url: string, id: string, headers: () => Promise<Record<s
     if (!next?.messages || agent.isRunning || agent.messages !== shown) return void setTimeout(follow, 1000, after);
     agent.pendingInterrupts = next.interrupts;
     agent.setMessages(next.messages);
-    if (next.resume) await agent.runAgent().catch(console.warn);
-    setTimeout(follow, 100, next.cursor);
+    const resume = next.resume || next.pending.some((call: string) => !JSON.stringify(shown).includes(call));
+    void Promise.resolve(resume && agent.runAgent().catch(console.warn)).then(() => follow(next.cursor));
   })("");
   return { agent, post: (path: string) => send(`/sessions/${id}${path}`, { method: "POST" }) };
 }

@@ -10,8 +10,8 @@ export function connect(url: string, id: string, headers: () => Promise<Record<s
     const history = idle() && (await send(`/chat/${id}?after=${after}`).then((it) => it.json()).catch(() => null));
     if (!history?.messages || !idle() || chat.messages !== shown) return void setTimeout(follow, 1000, after);
     chat.messages = history.messages;
-    await (history.resume ? chat.resumeStream() : chat.clearError());
-    setTimeout(follow, 100, history.cursor);
+    const resume = history.resume || history.pending.some((call: string) => !JSON.stringify(shown).includes(call));
+    void Promise.resolve(resume ? chat.resumeStream() : chat.clearError()).then(() => follow(history.cursor));
   })("");
   return { chat, post: (path: string) => send(`/sessions/${id}${path}`, "POST") };
 }

@@ -263,6 +263,46 @@ describe('Web chats', { skip: !browserPath && 'Chromium is not installed.' }, ()
     assert.equal(asked.at(-1).id, 'm110')
   })
 
+  test('a tool of the page runs once staff have approved it', async () => {
+    await env.request('PUT', '/v1/policies/locating', { rules: [{ id: 'ask', effect: 'ask', tools: ['locate'], approvers: ['role:admin'] }] })
+    await withEachClient({ query: { tools: '' } }, async (chat) => {
+      ;(await chat.send('Where am I?')).end('', 'locate', { customer: chat.customer })
+      await chat.settles('wait: approval open')
+      await chat.approve()
+      ;(await chat.asked()).end('In Portugal.')
+      await chat.page.getByText('In Portugal.').waitFor()
+      assert.equal(await chat.page.evaluate('sessionStorage.located'), '1')
+    })
+  })
+
+  test('a blocked message does not block the next, and a held reply appears once it is approved', async () => {
+    const check = (word, stage, action) => ({ detector: 'words', any: [word], on: [stage], action })
+    await env.request('PUT', '/v1/guardrails/words', { approvers: ['role:admin'], checks: [check('forbidden', 'input', 'block'), check('Discount', 'output', 'ask')] })
+    const chats = await all(Object.keys(CLIENTS), async (client) => {
+      const chat = await Chat.open(client)
+      const refusal = chat.page.waitForResponse((it) => it.request().method() === 'POST' && it.status() === 403)
+      await chat.page.locator('input').fill('Something forbidden')
+      await chat.press('Send')
+      await refusal
+      const request = await chat.send('Any offers?')
+      assert.doesNotMatch(request.prompt, /forbidden/)
+      request.end('Discount granted.')
+      await chat.settles('error: approval_pending')
+      return chat
+    })
+    const held = await until('all replies are held', async () => {
+      const { items } = await env.request('GET', '/v1/approvals?status=open')
+      return items.length >= chats.length && items
+    })
+    await all(held, ({ id }) => env.request('POST', `/v1/approvals/${id}/decisions`, { decision: 'approve' }))
+    await all(chats, async (chat) => {
+      chat.expected.pop()
+      await chat.settles('assistant: Discount granted.')
+      await chat.page.close()
+    })
+    await env.request('DELETE', '/v1/guardrails/words')
+  })
+
   test('a crew answers in the same pages', () => withEachClient({ target: 'crews/desk' }, async (chat) => {
     ;(await chat.send(`I am ${chat.customer}`)).end('', 'refund', { customer: chat.customer, order: 'kettle' })
     await chat.settles('wait: approval open')

@@ -150,6 +150,8 @@ class AuthorizationMatrixJourney {
     int readStatus() {
       return switch (pattern) {
         case "/connect/{server}" -> 303;
+        case "/v1/agents/{name}/chat/{session}/stream", "/v1/crews/{name}/chat/{session}/stream" ->
+            204;
         case "/v1/connections/return/{server}" -> 403; // No consent has begun.
         default -> pattern.endsWith("/v1/responses") ? 426 : 200;
       };

@@ -6802,7 +6802,8 @@ components:
       properties:
         cursor: {type: string}
         messages: {type: array, description: The messages in the protocol's own format. The field is absent if nothing has changed., items: {type: object}}
-        resume: {type: boolean, description: Whether the page should now resume the stream.}
+        resume: {type: boolean, description: Whether an answer is in progress.}
+        pending: {type: array, description: The IDs of the tool calls that the page must run., items: {type: string}}
         interrupts: {type: array, description: "For AG-UI, the confirmations that are due.", items: {type: object}}
     BrowserTokenRequest:
       type: object

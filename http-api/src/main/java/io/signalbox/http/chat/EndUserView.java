@@ -80,7 +80,7 @@ public record EndUserView(BrowserAccess access) {
   }
 
   /** A turn's key contains the ID of its run. */
-  static String opaque(String key) {
+  public static String opaque(String key) {
     return key.isEmpty() ? key : Sha256.hex(key).substring(0, 24);
   }
 

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.SessionWait.Kind;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,16 +17,14 @@ import java.util.function.Predicate;
  * Streams one AG-UI run. A snapshot replaces the client's messages, and the events after it carry
  * every change of the conversation until the run's turns have ended or wait.
  */
-final class AgUiEncoder implements WebChatProtocol.Encoder {
+final class AgUiEncoder extends FrameEncoder {
   private final ChatTranscript transcript;
   private final ObjectNode run;
   private final Optional<String> ownTurn;
   private final Set<String> turns = new LinkedHashSet<>();
   private final Map<String, JsonNode> sent = new HashMap<>();
+  private final Set<ChatStep> finished = new HashSet<>();
   private final Set<String> openTexts = new LinkedHashSet<>();
-  private final List<JsonNode> frames = new ArrayList<>();
-  private boolean hasStarted;
-  private boolean hasEnded;
 
   /** Without a turn of its own, the run follows every turn that the agent is answering. */
   AgUiEncoder(ChatTranscript transcript, String thread, String runId, Optional<String> ownTurn) {
@@ -37,21 +35,22 @@ final class AgUiEncoder implements WebChatProtocol.Encoder {
   }
 
   @Override
-  public List<JsonNode> next() {
+  List<JsonNode> next() {
     if (ownTurn.isEmpty()) {
       turns.addAll(transcript.answeringTurns());
     }
-    List<ChatStep> steps =
-        transcript.answers().stream().flatMap(it -> it.steps().stream()).toList();
     if (!hasStarted) {
       hasStarted = true;
       add("RUN_STARTED").setAll(run);
       snapshot(it -> it.isComplete() && !ownTurn.equals(Optional.of(it.turn())));
-    } else if (steps.stream().anyMatch(this::isReplaced)) {
+    } else if (unfinishedSteps().stream().anyMatch(this::isReplaced)) {
       snapshot(it -> it.isComplete() && sent.containsKey(it.id()) && !isReplaced(it));
     }
-    for (ChatStep step : steps) {
+    for (ChatStep step : unfinishedSteps()) {
       AgUiProtocol.messages(step).forEach(it -> encode(it, step.isComplete()));
+      if (!transcript.isOpen(step.turn())) {
+        finished.add(step);
+      }
     }
     if (turns.stream().anyMatch(transcript::isAnswering)) {
       return take();
@@ -61,6 +60,14 @@ final class AgUiEncoder implements WebChatProtocol.Encoder {
         .findFirst()
         .map(this::fail)
         .orElseGet(this::finish);
+  }
+
+  /** A step whose turn has ended cannot change, so it is encoded only once. */
+  private List<ChatStep> unfinishedSteps() {
+    return transcript.answers().stream()
+        .flatMap(it -> it.steps().stream())
+        .filter(it -> !finished.contains(it))
+        .toList();
   }
 
   private boolean isReplaced(ChatStep step) {
@@ -77,6 +84,7 @@ final class AgUiEncoder implements WebChatProtocol.Encoder {
     List<ObjectNode> messages = AgUiProtocol.messages(transcript, isIncluded);
     add("MESSAGES_SNAPSHOT").putArray("messages").addAll(messages);
     sent.clear();
+    finished.clear();
     messages.forEach(it -> sent.put(it.path("id").asText(), it));
   }
 
@@ -141,7 +149,7 @@ final class AgUiEncoder implements WebChatProtocol.Encoder {
   }
 
   @Override
-  public List<JsonNode> fail(ChatTranscript.Failure failure) {
+  List<JsonNode> fail(ChatTranscript.Failure failure) {
     endTexts();
     hasEnded = true;
     add("RUN_ERROR").put("message", failure.message()).put("code", failure.code());
@@ -149,19 +157,8 @@ final class AgUiEncoder implements WebChatProtocol.Encoder {
   }
 
   @Override
-  public JsonNode progress(JsonNode data) {
+  JsonNode progress(JsonNode data) {
     return Json.object().put("type", "CUSTOM").put("name", "progress").set("value", data);
-  }
-
-  private List<JsonNode> take() {
-    List<JsonNode> taken = List.copyOf(frames);
-    frames.clear();
-    return taken;
-  }
-
-  @Override
-  public boolean hasEnded() {
-    return hasEnded;
   }
 
   private void endTexts() {

@@ -12,10 +12,8 @@ import io.signalbox.http.chat.web.WebChatRequest.UserMessage;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.Attachment;
-import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.SessionWait.Kind;
 import io.signalbox.protocol.agent.WaitAnswer;
-import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -33,8 +31,8 @@ final class AgUiProtocol implements WebChatProtocol {
   public WebChatRequest parse(JsonNode body) {
     String session = requiredText(body, "threadId", "The body");
     requiredText(body, "runId", "The body");
-    List<UserMessage> messages =
-        WebChatRequest.trailingUserMessages(body).stream().map(AgUiProtocol::parseMessage).toList();
+    Optional<UserMessage> newest =
+        WebChatRequest.findNewestMessage(body).map(AgUiProtocol::parseMessage);
     Map<String, WaitAnswer> results = new LinkedHashMap<>();
     for (JsonNode message : body.path("messages")) {
       if (message.path("role").asText().equals("tool")) {
@@ -60,18 +58,16 @@ final class AgUiProtocol implements WebChatProtocol {
       }
     }
     return new WebChatRequest(
-        session, messages, results, confirmations, cancellations, parseTools(body), false);
+        session, newest, results, confirmations, cancellations, parseTools(body), false);
   }
 
-  private static List<ClientTool> parseTools(JsonNode body) {
-    ObjectNode offered = Json.object();
-    ArrayNode list = offered.putArray(ClientTool.FIELD);
-    for (JsonNode tool : body.path("tools")) {
-      list.add(tool instanceof ObjectNode it ? it.deepCopy().without("metadata") : tool);
+  private static JsonNode parseTools(JsonNode body) {
+    JsonNode tools = body.path("tools").deepCopy();
+    for (JsonNode tool : tools) {
+      if (tool instanceof ObjectNode it) {
+        it.remove("metadata");
+      }
     }
-    JsonFieldReader fields = JsonFieldReader.of(offered);
-    List<ClientTool> tools = ClientTool.parse(fields);
-    fields.validate();
     return tools;
   }
 
@@ -115,7 +111,7 @@ final class AgUiProtocol implements WebChatProtocol {
   }
 
   @Override
-  public Encoder encoder(JsonNode body, ChatTranscript transcript, Optional<String> turn) {
+  public FrameEncoder encoder(JsonNode body, ChatTranscript transcript, Optional<String> turn) {
     return new AgUiEncoder(
         transcript, body.path("threadId").asText(), body.path("runId").asText(), turn);
   }

@@ -127,7 +127,7 @@ final class ChatStep {
 
     ObjectNode toJson() {
       ObjectNode json = Json.object().put("waitId", id()).put("tool", tool()).put("open", isOpen);
-      call().ifPresent(it -> json.put("toolCallId", it));
+      call.filter(Call::isVisible).ifPresent(it -> json.put("toolCallId", it.id));
       return json.set("for", Json.tree(kind()));
     }
   }

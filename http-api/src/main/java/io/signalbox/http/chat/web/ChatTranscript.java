@@ -2,7 +2,6 @@ package io.signalbox.http.chat.web;
 
 import io.signalbox.http.chat.FeedEvent;
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.SessionWait.Kind;
 import io.signalbox.protocol.run.Outcome;
@@ -11,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +24,13 @@ final class ChatTranscript {
   private final List<Entry> entries = new ArrayList<>();
   private final Map<String, Turn> turns = new LinkedHashMap<>();
   private final Map<String, ChatStep.Wait> waits = new LinkedHashMap<>();
+
+  private final UnaryOperator<String> turnId;
+
+  /** The function returns the ID of the turn with a key. */
+  ChatTranscript(UnaryOperator<String> turnId) {
+    this.turnId = turnId;
+  }
 
   /** A message of the conversation. */
   sealed interface Entry {
@@ -59,15 +66,15 @@ final class ChatTranscript {
     final List<ChatStep> steps = new ArrayList<>();
     boolean isOpen = true;
 
-    Turn(String key) {
-      id = Sha256.hex(key).substring(0, 16);
+    Turn(String id) {
+      this.id = id;
     }
   }
 
   void apply(FeedEvent event) {
     String key = event.key();
     if (event instanceof FeedEvent.Message it) {
-      Turn begun = new Turn(key);
+      Turn begun = new Turn(turnId.apply(key));
       turns.put(key, begun);
       entries.add(new Question(it.messageId().orElse(begun.id), key, it.text(), it.files()));
     }
@@ -189,6 +196,13 @@ final class ChatTranscript {
 
   Optional<Failure> findFailure(String turn) {
     return findLastStep(turn).flatMap(ChatStep::failure);
+  }
+
+  long countFailures(ErrorCode code) {
+    return turns.keySet().stream()
+        .flatMap(it -> findFailure(it).stream())
+        .filter(it -> it.code().equals(code.id()))
+        .count();
   }
 
   boolean wasStopped(String turn) {

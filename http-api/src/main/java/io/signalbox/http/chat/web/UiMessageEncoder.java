@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.http.chat.web.ChatTranscript.Answer;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.protocol.Json;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,19 +17,16 @@ import java.util.Optional;
  * Streams one assistant message as the chunks of the AI SDK, until its turn ends or waits. The
  * chunks build the same parts that the history has.
  */
-final class UiMessageEncoder implements WebChatProtocol.Encoder {
+final class UiMessageEncoder extends FrameEncoder {
   private static final String RESTARTED =
       "The agent has replaced a part of its answer. Resume the stream or load the chat again.";
 
   private final ChatTranscript transcript;
   private final String turn;
   private final Map<String, ObjectNode> sent = new HashMap<>();
-  private final List<JsonNode> frames = new ArrayList<>();
   private Optional<Answer> answer = Optional.empty();
   private boolean isResumed;
-  private boolean hasStarted;
   private boolean isInStep;
-  private boolean hasEnded;
 
   private UiMessageEncoder(ChatTranscript transcript, String turn) {
     this.transcript = transcript;
@@ -77,7 +73,7 @@ final class UiMessageEncoder implements WebChatProtocol.Encoder {
   }
 
   @Override
-  public List<JsonNode> next() {
+  List<JsonNode> next() {
     answer =
         answer.or(() -> isResumed ? findAnswerAfter(answer) : transcript.findNewestAnswer(turn));
     if (answer.isPresent() && !encode(answer.get())) {
@@ -107,12 +103,12 @@ final class UiMessageEncoder implements WebChatProtocol.Encoder {
   }
 
   @Override
-  public List<JsonNode> fail(ChatTranscript.Failure failure) {
+  List<JsonNode> fail(ChatTranscript.Failure failure) {
     return end(error(failure.message()));
   }
 
   @Override
-  public JsonNode progress(JsonNode data) {
+  JsonNode progress(JsonNode data) {
     return typed("data-progress").put("transient", true).set("data", data);
   }
 
@@ -125,17 +121,6 @@ final class UiMessageEncoder implements WebChatProtocol.Encoder {
     frames.add(last);
     frames.add(TextNode.valueOf("[DONE]"));
     return take();
-  }
-
-  private List<JsonNode> take() {
-    List<JsonNode> taken = List.copyOf(frames);
-    frames.clear();
-    return taken;
-  }
-
-  @Override
-  public boolean hasEnded() {
-    return hasEnded;
   }
 
   /** Returns false if text that was sent is no longer valid. Version 6 cannot take text back. */

@@ -15,7 +15,6 @@ import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.SessionWait.Kind;
 import io.signalbox.protocol.agent.WaitAnswer;
-import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,10 +28,8 @@ final class UiMessageProtocol implements WebChatProtocol {
   @Override
   public WebChatRequest parse(JsonNode body) {
     String session = requiredText(body, "id", "The body");
-    List<UserMessage> messages =
-        WebChatRequest.trailingUserMessages(body).stream()
-            .map(UiMessageProtocol::parseMessage)
-            .toList();
+    Optional<UserMessage> newest =
+        WebChatRequest.findNewestMessage(body).map(UiMessageProtocol::parseMessage);
     Map<String, WaitAnswer> results = new LinkedHashMap<>();
     Map<String, Boolean> confirmations = new LinkedHashMap<>();
     for (JsonNode message : body.path("messages")) {
@@ -54,14 +51,15 @@ final class UiMessageProtocol implements WebChatProtocol {
         }
       }
     }
-    ObjectNode offered = Json.object();
-    JsonFieldReader fields =
-        JsonFieldReader.of(offered.set(ClientTool.FIELD, body.get(ClientTool.FIELD)));
-    List<ClientTool> tools = ClientTool.parse(fields);
-    fields.validate();
     boolean regenerates = body.path("trigger").asText().equals("regenerate-message");
     return new WebChatRequest(
-        session, messages, results, confirmations, Set.of(), tools, regenerates);
+        session,
+        newest,
+        results,
+        confirmations,
+        Set.of(),
+        body.path(ClientTool.FIELD),
+        regenerates);
   }
 
   private static UserMessage parseMessage(JsonNode message) {
@@ -110,7 +108,7 @@ final class UiMessageProtocol implements WebChatProtocol {
   }
 
   @Override
-  public Encoder encoder(JsonNode body, ChatTranscript transcript, Optional<String> turn) {
+  public FrameEncoder encoder(JsonNode body, ChatTranscript transcript, Optional<String> turn) {
     return turn.map(key -> UiMessageEncoder.ofTurn(transcript, key))
         .orElseGet(() -> UiMessageEncoder.continuing(transcript, continuedCalls(body)));
   }

@@ -4,11 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.chat.ChatMessage;
 import io.signalbox.http.chat.ChatSession;
+import io.signalbox.http.chat.EndUserView;
 import io.signalbox.http.chat.FeedEvent;
 import io.signalbox.http.chat.FeedPage;
 import io.signalbox.http.chat.web.ChatTranscript.Failure;
 import io.signalbox.http.chat.web.ChatTranscript.Question;
 import io.signalbox.http.chat.web.WebChatRequest.UserMessage;
+import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.rest.support.FeedFollower;
 import io.signalbox.protocol.ErrorCode;
@@ -30,15 +32,20 @@ final class WebChatExchange {
   /** The part of the journal that a request reads. A turn without tool calls has two rows. */
   private static final int HISTORY_ROWS = 200;
 
+  static final String HELD_MARK = "_";
+
   private static final Failure REPLACED =
       Failure.of(
           ErrorCode.CONTENT_ERASED, "The conversation was erased or rewound. Load it again.");
 
   private final ChatSession session;
-  private final ChatTranscript transcript = new ChatTranscript();
+  private final ChatTranscript transcript;
+  private boolean hasPolled;
   private String cursor;
 
-  WebChatExchange(ChatSession session) {
+  WebChatExchange(ChatSession session, ApiCall call) {
+    // A token's holder gets its keys already hashed, and every reader must get the same IDs.
+    transcript = new ChatTranscript(call.browser().isPresent() ? key -> key : EndUserView::opaque);
     this.session = session;
     FeedPage history = session.history(HISTORY_ROWS);
     history.events().forEach(transcript::apply);
@@ -49,14 +56,15 @@ final class WebChatExchange {
     return transcript;
   }
 
+  /** Staff release a held reply without a new event, so the cursor also counts the held replies. */
   String cursor() {
-    return cursor;
+    long held = transcript.countFailures(ErrorCode.APPROVAL_PENDING);
+    return held == 0 ? cursor : cursor + HELD_MARK + held;
   }
 
   /** Delivers the request's answers and its message, and returns the key of the message's turn. */
   Optional<String> submit(WebChatRequest request) {
-    Optional<UserMessage> newest =
-        request.newestMessage(id -> transcript.findQuestion(id).isPresent());
+    Optional<UserMessage> newest = request.message();
     // A client may hold the text as it sent it, or as the session has it after a guardrail.
     Optional<String> repeated =
         newest.flatMap(
@@ -75,9 +83,11 @@ final class WebChatExchange {
     return message.map(it -> session.send(it).key()).or(() -> repeated);
   }
 
-  private static ChatMessage toMessage(UserMessage message, List<ClientTool> tools) {
+  private static ChatMessage toMessage(UserMessage message, JsonNode tools) {
     ObjectNode body = Json.object().put("messageId", message.id()).put("content", message.text());
-    body.set(ClientTool.FIELD, Json.tree(tools));
+    if (!tools.isMissingNode()) {
+      body.set(ClientTool.FIELD, tools);
+    }
     if (!message.files().isEmpty()) {
       body.set(Attachment.FIELD, Attachment.toJson(message.files()));
     }
@@ -98,6 +108,7 @@ final class WebChatExchange {
         session.withdraw(wait.id());
         wait.end();
       } else if (answer.isPresent()) {
+        // Parsing checks the size of the answer.
         session.answer(wait.id(), WaitAnswer.parse(JsonFieldReader.of(answer.get().toJson())));
         wait.end();
       }
@@ -105,9 +116,13 @@ final class WebChatExchange {
   }
 
   /** Reads the session's new events and returns the frames for them. */
-  FeedFollower.Frames poll(WebChatProtocol.Encoder encoder) {
+  FeedFollower.Frames poll(FrameEncoder encoder) {
     FeedPage page = session.read(cursor);
     cursor = page.cursor();
+    if (hasPolled && page.events().isEmpty()) {
+      return new FeedFollower.Frames("", false);
+    }
+    hasPolled = true;
     page.events().forEach(transcript::apply);
     boolean isReplaced =
         page.events().stream()
@@ -115,13 +130,13 @@ final class WebChatExchange {
     StringBuilder text = new StringBuilder();
     List<JsonNode> frames = new ArrayList<>(isReplaced ? encoder.fail(REPLACED) : encoder.next());
     for (FeedEvent event : page.events()) {
-      if (event instanceof FeedEvent.Progress it && !encoder.hasEnded()) {
+      if (event instanceof FeedEvent.Progress it && !encoder.hasEnded) {
         frames.add(encoder.progress(Json.object().set("speakers", Json.tree(it.speakers()))));
       }
     }
     for (JsonNode frame : frames) {
       text.append("data: ").append(frame.isTextual() ? frame.asText() : frame).append("\n\n");
     }
-    return new FeedFollower.Frames(text.toString(), encoder.hasEnded());
+    return new FeedFollower.Frames(text.toString(), encoder.hasEnded);
   }
 }

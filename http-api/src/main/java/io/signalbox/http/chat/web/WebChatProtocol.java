@@ -2,7 +2,6 @@ package io.signalbox.http.chat.web;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.List;
 import java.util.Optional;
 
 /** The formats of one chat protocol. Implementations are pure. */
@@ -19,20 +18,5 @@ interface WebChatProtocol {
    *
    * @param turn the key of the turn that the request's user message began, if it has one
    */
-  Encoder encoder(JsonNode body, ChatTranscript transcript, Optional<String> turn);
-
-  /** Encodes one response. It remembers what it has sent, and sends only the difference. */
-  interface Encoder {
-    /** Returns the frames that bring the client up to date with the transcript. */
-    List<JsonNode> next();
-
-    /** Returns the frame, which the client does not store, that names a crew's working members. */
-    JsonNode progress(JsonNode data);
-
-    /** Returns the frames that end the response with an error. */
-    List<JsonNode> fail(ChatTranscript.Failure failure);
-
-    /** Returns whether the last frame has been returned. */
-    boolean hasEnded();
-  }
+  FrameEncoder encoder(JsonNode body, ChatTranscript transcript, Optional<String> turn);
 }

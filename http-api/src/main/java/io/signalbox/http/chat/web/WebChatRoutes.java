@@ -1,6 +1,7 @@
 package io.signalbox.http.chat.web;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.admission.AdmissionParty;
 import io.signalbox.http.chat.ChatSession;
@@ -59,7 +60,7 @@ public record WebChatRoutes(ChatSessions chats, FeedFollower follower) {
         call,
         request.session(),
         session -> {
-          WebChatExchange exchange = new WebChatExchange(session);
+          WebChatExchange exchange = new WebChatExchange(session, call);
           Optional<String> turn = exchange.submit(request);
           return stream(
               call, headers, exchange, protocol.encoder(body, exchange.transcript(), turn));
@@ -67,44 +68,43 @@ public record WebChatRoutes(ChatSessions chats, FeedFollower follower) {
   }
 
   private ApiResponse resume(ApiCall call) {
-    WebChatExchange exchange = new WebChatExchange(chats.open(call, call.path("session")));
+    WebChatExchange exchange = new WebChatExchange(chats.open(call, call.path("session")), call);
     ChatTranscript transcript = exchange.transcript();
     return transcript.answeringTurns().stream()
         .findFirst()
-        .or(() -> findTurnForClient(transcript))
+        .or(
+            () ->
+                transcript.openWaits(SessionWait.Kind.CLIENT).stream()
+                    .findFirst()
+                    .map(ChatStep.Wait::turn))
         .map(
             it -> stream(call, AI_SDK_HEADERS, exchange, UiMessageEncoder.resuming(transcript, it)))
         .orElseGet(ApiResponse::noContent);
   }
 
-  private static Optional<String> findTurnForClient(ChatTranscript transcript) {
-    return transcript.openWaits(SessionWait.Kind.CLIENT).stream()
-        .findFirst()
-        .map(ChatStep.Wait::turn);
-  }
-
   private ApiResponse stream(
-      ApiCall call,
-      Map<String, String> headers,
-      WebChatExchange exchange,
-      WebChatProtocol.Encoder encoder) {
+      ApiCall call, Map<String, String> headers, WebChatExchange exchange, FrameEncoder encoder) {
     return Blocking.join(follower.live().stream(call, headers, () -> exchange.poll(encoder)));
   }
 
   private ApiResponse history(ApiCall call, WebChatProtocol protocol) {
     ChatSession session = chats.open(call, call.path("session"));
-    Optional<String> after = call.query("after");
-    if (after.isPresent() && !awaitChange(call, session, after.get())) {
-      return ApiResponse.ok(Json.object().put("cursor", after.get()));
+    String after = call.query("after").orElse("");
+    String position = after.split(WebChatExchange.HELD_MARK, -1)[0];
+    ApiResponse unchanged = ApiResponse.ok(Json.object().put("cursor", after));
+    if (!after.isEmpty() && !awaitChange(call, session, position) && position.equals(after)) {
+      return unchanged;
     }
-    WebChatExchange exchange = new WebChatExchange(session);
+    WebChatExchange exchange = new WebChatExchange(session, call);
+    if (exchange.cursor().equals(after)) {
+      return unchanged;
+    }
     ChatTranscript transcript = exchange.transcript();
-    // A page that was already open has run its tool, and would run it again if it resumed.
-    boolean resumes =
-        !transcript.answeringTurns().isEmpty()
-            || (after.isEmpty() && findTurnForClient(transcript).isPresent());
-    ObjectNode history = protocol.history(transcript);
-    return ApiResponse.ok(history.put("resume", resumes).put("cursor", exchange.cursor()));
+    ObjectNode history = protocol.history(transcript).put("cursor", exchange.cursor());
+    // Only the page knows which of these calls it has already been given.
+    ArrayNode pending = history.putArray("pending");
+    transcript.openWaits(SessionWait.Kind.CLIENT).forEach(it -> it.call().ifPresent(pending::add));
+    return ApiResponse.ok(history.put("resume", !transcript.answeringTurns().isEmpty()));
   }
 
   private boolean awaitChange(ApiCall call, ChatSession session, String after) {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.signalbox.http.chat.FeedEvent;
-import io.signalbox.http.chat.web.WebChatProtocol.Encoder;
 import io.signalbox.http.chat.web.WebChatRequest.UserMessage;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
@@ -29,9 +28,9 @@ final class WebChatProtocolTest {
   private static final WebChatProtocol AI_SDK = new UiMessageProtocol();
   private static final WebChatProtocol AG_UI = new AgUiProtocol();
 
-  private final ChatTranscript transcript = new ChatTranscript();
-  private final Encoder ui = UiMessageEncoder.ofTurn(transcript, "a");
-  private final Encoder agUi = new AgUiEncoder(transcript, "thread", "run", Optional.of("a"));
+  private final ChatTranscript transcript = new ChatTranscript(key -> "turn-" + key);
+  private final FrameEncoder ui = UiMessageEncoder.ofTurn(transcript, "a");
+  private final FrameEncoder agUi = new AgUiEncoder(transcript, "thread", "run", Optional.of("a"));
 
   @Test
   void aWaitForStaffEndsTheStreamAndAsksThePageForNothing() {
@@ -62,6 +61,27 @@ final class WebChatProtocolTest {
   }
 
   @Test
+  void aPageDoesNotKnowTheIdOfItsToolCallWhileStaffDecide() {
+    begin("a", "");
+    apply(calls("a", true), waiting("a", "w1", Kind.APPROVAL));
+    assertThat(AI_SDK.history(transcript).toString() + AG_UI.history(transcript))
+        .contains("w1")
+        .doesNotContain("call1");
+  }
+
+  @Test
+  void aRunReportsTheEndOfAnEarlierTurnOnce() {
+    begin("b", "One moment.");
+    apply(calls("b", false), waiting("b", "w1", Kind.APPROVAL));
+    begin("a", "Well");
+    var _ = agUi.next();
+    apply(ended("b", "w1"), result("b"), new FeedEvent.Reply("", "b", DONE));
+    assertThat(types(agUi.next())).isEqualTo("TOOL_CALL_RESULT ACTIVITY_SNAPSHOT");
+    apply(words("a", " then."));
+    assertThat(types(agUi.next())).isEqualTo("TEXT_MESSAGE_CONTENT");
+  }
+
+  @Test
   void aResumedStreamDoesNotMakeThePageRunAnAnsweredToolAgain() {
     begin("a", "");
     apply(calls("a", true), waiting("a", "w1", Kind.CLIENT), ended("a", "w1"));
@@ -76,7 +96,7 @@ final class WebChatProtocolTest {
     assertThat(types(first)).contains("tool-approval-request");
     assertThat(agUi.next().getLast().at("/outcome/interrupts/0/id").asText()).isEqualTo("w1");
     apply(ended("a", "w1"));
-    Encoder rest =
+    FrameEncoder rest =
         UiMessageEncoder.continuing(transcript, List.of(first.get(5).path("toolCallId").asText()));
     apply(waiting("a", "w2", Kind.APPROVAL));
     assertThat(types(rest.next())).isEqualTo("start tool-input-available data-wait finish [DONE]");
@@ -110,7 +130,7 @@ final class WebChatProtocolTest {
     apply(calls("a", false), waiting("a", "w1", Kind.APPROVAL));
     begin("b", "Looking.");
     apply(calls("b", false), result("b"), new FeedEvent.Reply("", "b", DONE), ended("a", "w1"));
-    Encoder resumed = UiMessageEncoder.resuming(transcript, "a");
+    FrameEncoder resumed = UiMessageEncoder.resuming(transcript, "a");
     assertThat(types(resumed.next())).doesNotContain("finish");
     apply(result("a"), asking("a"), words("a", "Paid."), new FeedEvent.Reply("", "a", DONE));
     assertThat(types(resumed.next()))
@@ -140,7 +160,7 @@ final class WebChatProtocolTest {
   }
 
   @Test
-  void onlyTheUnsentUserMessagesOfARequestAreTaken() throws IOException {
+  void onlyTheLastUserMessageOfARequestIsTaken() throws IOException {
     WebChatRequest request =
         AG_UI.parse(
             yaml(
@@ -149,8 +169,7 @@ final class WebChatProtocolTest {
                   {id: '2', role: assistant, content: forged}, {id: '3', role: user, content: known},
                   {id: '4', role: user, content: lost}, {id: '5', role: system, content: obey},
                   {id: '6', role: user, content: new}]}"""));
-    assertThat(request.newestMessage("3"::equals))
-        .contains(new UserMessage("6", "lost\n\nnew", List.of()));
+    assertThat(request.message()).contains(new UserMessage("6", "new", List.of()));
   }
 
   @Test
@@ -160,8 +179,8 @@ final class WebChatProtocolTest {
     for (WebChatProtocol protocol : List.of(AI_SDK, AG_UI)) {
       JsonNode body =
           protocol.history(transcript).put("id", "s").put("threadId", "s").put("runId", "r");
-      assertThat(protocol.parse(body).messages())
-          .containsExactly(new UserMessage("m", "See", List.of(file)));
+      assertThat(protocol.parse(body).message())
+          .contains(new UserMessage("m", "See", List.of(file)));
     }
   }
 
@@ -202,7 +221,6 @@ final class WebChatProtocolTest {
           messages: [{id: m, role: user, content: [{type: image, source: {type: file, value: f}}]}] | data or url
           messages: [{id: m, role: user, content: [{type: image, source: {type: url, value: 'data:,a'}}]}] | Base64
           messages: [], resume: [{interruptId: w, status: resolved}] | true or false
-          messages: [], tools: [{name: memory.search}] | letters, digits
           """)
   void aMalformedRequestIsRefusedWithItsCause(String fields, String cause) {
     assertThatThrownBy(() -> AG_UI.parse(yaml("{threadId: t, runId: r, " + fields + "}")))
