@@ -3,6 +3,7 @@ import type { DynamicToolUIPart, ToolUIPart } from "ai";
 /** The data of a part "data-wait": a tool call that waits for somebody other than the customer. */
 export interface Wait {
   waitId: string;
+  sent: boolean;
   toolCallId: string;
   open: boolean;
 }
@@ -26,6 +27,7 @@ export function RefundCard({ part, wait, onConfirm, onWithdraw }: Props) {
 
   if (part.state === "output-available") return card("done", "The refund has been made.");
   if (part.state === "output-error" || part.state === "output-denied") return card("", "The refund was not made.");
+  if (wait?.sent) return card("waiting", "Our staff are checking this refund.");
   if (wait) {
     return card("waiting", "Waiting for our staff. You can keep chatting.", <button onClick={() => onWithdraw(wait.waitId)}>Withdraw request</button>);
   }

@@ -126,7 +126,12 @@ final class ChatStep {
     }
 
     ObjectNode toJson() {
-      ObjectNode json = Json.object().put("waitId", id()).put("tool", tool()).put("open", isOpen);
+      ObjectNode json =
+          Json.object()
+              .put("waitId", id())
+              .put("tool", tool())
+              .put("open", isOpen)
+              .put("sent", event.sent());
       call.filter(Call::isVisible).ifPresent(it -> json.put("toolCallId", it.id));
       return json.set("for", Json.tree(kind()));
     }
