@@ -12,32 +12,41 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads what an agent or a workflow has answered in a recording. It is pure. */
 final class RecordedAnswers {
   private static final List<String> CREW_COUNTS = List.of("messages", "tokens", "money");
 
+  /** The usage and the counts of an agent's reply, and the texts of {@link #earlierTexts}. */
+  private static final List<String> BESIDE_ANSWER =
+      List.of("metadata", "toolCalls", "repeatedModelCalls", AgentReplyText.EARLIER);
+
   private RecordedAnswers() {}
 
   /**
-   * Returns what the agent said in the turns before its last one. A workflow or a single message
-   * has no such turns, because its output is all that its caller gets.
+   * Returns what the model said before the final answer, on one side of a comparison. The texts
+   * come from the model calls, because the results of older recordings lack them.
    */
-  static String earlierTurns(Recording recording, Recording original) {
-    if (!Set.of("job", "thread").contains(original.source().kind())
-        && original.input().path("messages").size() < 2) {
-      return "";
-    }
+  static String earlierTexts(Recording side, Recording recorded, Recording replayed) {
     List<ModelReply> replies =
-        recording.modelSteps().flatMap(it -> RecordedMessages.reply(it).stream()).toList();
-    int end = replies.size() - 1;
-    while (end > 0 && !replies.get(end - 1).toolCalls().isEmpty()) {
-      end--;
+        side.modelSteps().flatMap(it -> RecordedMessages.reply(it).stream()).toList();
+    boolean isHosted = recorded.input().has("messages");
+    Stream<ModelReply> said;
+    if (isHosted || Set.of("job", "thread").contains(recorded.source().kind())) {
+      // The last reply is the answer, unless a hosted agent has answered with a tool call.
+      boolean endsWithCall =
+          isHosted && !replies.isEmpty() && !replies.getLast().toolCalls().isEmpty();
+      said = replies.stream().limit(Math.max(0, replies.size() - (endsWithCall ? 0 : 1)));
+    } else {
+      // The caller of a workflow gets such texts only if the output has them.
+      boolean isInOutput =
+          Stream.concat(recorded.result().stream(), replayed.result().stream())
+              .anyMatch(it -> it.findValue(AgentReplyText.EARLIER) != null);
+      said = replies.stream().filter(it -> isInOutput && !it.toolCalls().isEmpty());
     }
-    return replies.stream()
-        .limit(Math.max(end, 0))
-        .map(ModelReply::text)
-        .filter(it -> !it.isEmpty())
+    return said.map(ModelReply::text)
+        .filter(it -> !it.isBlank())
         .collect(Collectors.joining("\n\n"));
   }
 
@@ -68,9 +77,8 @@ final class RecordedAnswers {
     if (value.path("message").isTextual()
         && value.path("metadata").isObject()
         && value.path("toolCalls").isNumber()) {
-      ObjectNode said = ((ObjectNode) AgentReplyText.joined(value)).deepCopy();
-      said.retain("message", "data", AgentReplyText.EARLIER);
-      return said.size() == 1 ? said.path("message") : said;
+      ObjectNode said = ((ObjectNode) value).deepCopy().remove(BESIDE_ANSWER);
+      return said.size() == 1 ? said.path("message") : withoutMetadata(said);
     }
     if (value.path("ended").isArray()
         && CREW_COUNTS.stream().allMatch(it -> value.path(it).isNumber())) {

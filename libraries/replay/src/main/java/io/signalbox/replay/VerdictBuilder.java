@@ -130,8 +130,8 @@ final class VerdictBuilder {
         Optional.empty(),
         TextDifference.ANSWER,
         "(earlier)",
-        TextNode.valueOf(RecordedAnswers.earlierTurns(recorded, recorded)),
-        TextNode.valueOf(RecordedAnswers.earlierTurns(replayed, recorded)));
+        TextNode.valueOf(RecordedAnswers.earlierTexts(recorded, recorded, replayed)),
+        TextNode.valueOf(RecordedAnswers.earlierTexts(replayed, recorded, replayed)));
     JsonNode before = exclusions.apply(TextDifference.ANSWER, RecordedAnswers.answer(recorded));
     JsonNode now = exclusions.apply(TextDifference.ANSWER, RecordedAnswers.answer(replayed));
     if (before.equals(now)) {

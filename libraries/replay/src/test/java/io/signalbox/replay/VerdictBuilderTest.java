@@ -54,7 +54,7 @@ class VerdictBuilderTest {
         Optional.empty());
   }
 
-  private static RecordedStep reply(String message) {
+  static RecordedStep reply(String message) {
     return new RecordedStep.ModelStep(
         ModelApi.CHAT,
         "m",
@@ -68,7 +68,7 @@ class VerdictBuilderTest {
         Optional.empty());
   }
 
-  private static Recording answering(String result, RecordedStep... steps) {
+  static Recording answering(String result, RecordedStep... steps) {
     Recording it = job(steps);
     return new Recording(
         it.version(),
@@ -80,7 +80,7 @@ class VerdictBuilderTest {
         0);
   }
 
-  private static ReplayComparison compare(
+  static ReplayComparison compare(
       Recording recorded, Recording replayed, String... exclude) {
     return RecordingComparator.compare(
         recorded, replayed, List.of(), ComparisonOptions.NONE.excluding(List.of(exclude)));
