@@ -126,6 +126,7 @@ def test_in_a_replay_the_sdk_reaches_nothing_else(gateway, admin, shop, taped, m
             patch.setenv(name, value)
         assert "stale-value" not in os.environ.values()
         assert it.url == f"{gateway.url}/replays/{it.name}"
+        assert os.environ["SIGNALBOX_URL"] == os.environ["SIGNALBOX_REPLAY"] == f"{gateway.url}/jobs/{it.name}"
         assert json.loads(os.environ["MY_SERVERS"]) == [it.mcp_url, it.mcp_url]
         with pytest.raises(SignalboxError, match="in a replay"):
             admin.call_tool("shop.note", {"arguments": {"order": "taped"}})

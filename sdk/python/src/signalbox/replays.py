@@ -58,11 +58,15 @@ class Replay(Job):
         address = _LOOPBACK.pattern.join(map(re.escape, _LOOPBACK.split(self.client.url)))
         gateway = re.compile(rf"(?i:{address})(?![\w.:@-])(/(?:jobs|replays)/[\w.:@%~+-]+)?")
         variables = {name: gateway.sub(lambda _: self.url, value) for name, value in os.environ.items() if gateway.search(value)}
+        # An SDK of an earlier version finds the gateway's address by removing /jobs/NAME from this one.
+        sdk_url = f"{self.client.url}/jobs/{segment(self.name)}" if self.url == self.client.url + self._address else self.url
+        variables.update({name: sdk_url for name, value in os.environ.items() if gateway.fullmatch(value.removesuffix("/"))})
         variables.update({name: "withheld-by-signalbox-replay" for name in os.environ if _PROVIDER_KEY.fullmatch(name)})
         fits = "\0" not in self.task and len(self.task.encode(errors="replace")) <= _MAX_TASK_BYTES
         # As a base URL, the job's address leads to the job's endpoints and to no other job.
         for names, value in (
-            ("SIGNALBOX_URL SIGNALBOX_REPLAY ANTHROPIC_BASE_URL ANTHROPIC_API_URL GOOGLE_GEMINI_BASE_URL", self.url),
+            ("SIGNALBOX_URL SIGNALBOX_REPLAY", sdk_url),
+            ("ANTHROPIC_BASE_URL ANTHROPIC_API_URL GOOGLE_GEMINI_BASE_URL", self.url),
             ("MODEL_URL OPENAI_BASE_URL OPENAI_API_BASE", self.base_url),
             ("TOOLS_URL", self.mcp_url),
             ("SIGNALBOX_KEY KEY OPENAI_API_KEY CODEX_API_KEY ANTHROPIC_API_KEY GEMINI_API_KEY", self.key),

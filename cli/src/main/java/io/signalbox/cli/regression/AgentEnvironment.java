@@ -1,5 +1,6 @@
 package io.signalbox.cli.regression;
 
+import io.signalbox.cli.CliPathEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -83,6 +84,9 @@ record AgentEnvironment(OpenedReplay replay, String url, String key, boolean isP
 
   /** Covers variables of the agent's own, such as one that holds the address of a real job. */
   private String redirect(String value, Pattern gateway, Optional<String> gatewayKey) {
+    if (!isProxied && gateway.matcher(value.replaceFirst("/$", "")).matches()) {
+      return sdkUrl();
+    }
     String redirected =
         gateway
             .matcher(value)
@@ -105,8 +109,8 @@ record AgentEnvironment(OpenedReplay replay, String url, String key, boolean isP
 
   private Map<String, String> addresses() {
     Map<String, String> variables = new HashMap<>();
-    set(variables, baseUrl(), "SIGNALBOX_URL");
-    set(variables, jobUrl(), "SIGNALBOX_REPLAY");
+    set(variables, isProxied ? url : sdkUrl(), "SIGNALBOX_URL");
+    set(variables, isProxied ? jobUrl() : sdkUrl(), "SIGNALBOX_REPLAY");
     set(variables, jobUrl(), "ANTHROPIC_BASE_URL", "ANTHROPIC_API_URL", "GOOGLE_GEMINI_BASE_URL");
     set(variables, jobUrl() + "/v1", "MODEL_URL", "OPENAI_BASE_URL", "OPENAI_API_BASE");
     set(variables, jobUrl() + "/mcp", "TOOLS_URL");
@@ -122,6 +126,14 @@ record AgentEnvironment(OpenedReplay replay, String url, String key, boolean isP
   /** Without the proxy, the job's own address is the base, because it leads to no other job. */
   private String baseUrl() {
     return isProxied ? url : jobUrl();
+  }
+
+  /**
+   * An SDK of an earlier version finds the gateway's address by removing /jobs/NAME from this one.
+   * Every SDK confirms that the job is a replay before it joins it.
+   */
+  private String sdkUrl() {
+    return url + "/jobs/" + CliPathEncoder.encode(replay.job());
   }
 
   private String jobUrl() {

@@ -57,7 +57,16 @@ class AgentEnvironmentTest {
         .containsEntry("NO_PROXY", "intra,127.0.0.1");
     assertThat(apply("", false, shell))
         .containsEntry("MY_API", PROXY + "/replays/new/v1")
-        .containsEntry("SIGNALBOX_URL", PROXY + "/replays/new");
+        .containsEntry("TOOLS_URL", PROXY + "/replays/new/mcp");
+  }
+
+  @Test
+  void withoutTheProxyAnEarlierSdkGetsTheAddressFromWhichItFindsTheGateway() {
+    assertThat(apply("", false, Map.of("MY_GATEWAY", GATEWAY + "/")))
+        .containsEntry("SIGNALBOX_URL", PROXY + "/jobs/new")
+        .containsEntry("SIGNALBOX_REPLAY", PROXY + "/jobs/new")
+        .containsEntry("MY_GATEWAY", PROXY + "/jobs/new")
+        .doesNotContainValue(PROXY);
   }
 
   @Test
