@@ -57,7 +57,6 @@ record ComparisonPrinter(TerminalWriter out) {
   private void printTexts(JsonNode comparison, String run, boolean usesVerdict) {
     List<JsonNode> texts = comparison.path("texts").valueStream().toList();
     for (JsonNode text : texts.subList(0, Math.min(texts.size(), MAX_ROWS))) {
-      JsonNode decision = text.path("decision");
       String path = text.path("path").asText();
       out.println(
           AnsiStyle.BOLD.apply(usesVerdict ? "Text " : "Not checked: "),
@@ -72,14 +71,7 @@ record ComparisonPrinter(TerminalWriter out) {
       if (usesVerdict || row.path("status").asText("same").equals("same")) {
         printChange("", text);
       }
-      if (decision.isObject()) {
-        out.println(
-            "  Decided by %s. %s"
-                .formatted(
-                    decision.path(decision.has("judge") ? "judge" : "by").asText(),
-                    decision.path("reason").asText())
-                .stripTrailing());
-      }
+      printDecision(text);
     }
     if (texts.size() > MAX_ROWS) {
       out.println("--json lists the other " + (texts.size() - MAX_ROWS) + " texts.");
@@ -88,6 +80,19 @@ record ComparisonPrinter(TerminalWriter out) {
         && comparison.path("verdict").asText().equals("undecided")
         && !texts.isEmpty()) {
       out.println("Decide with: ./signalbox review " + run + " --same ID, or --different ID");
+    }
+  }
+
+  /** Prints who has decided a text and why, if it has a decision. */
+  void printDecision(JsonNode text) {
+    JsonNode decision = text.path("decision");
+    if (decision.isObject()) {
+      out.println(
+          "  Decided by %s. %s"
+              .formatted(
+                  decision.path(decision.has("judge") ? "judge" : "by").asText(),
+                  decision.path("reason").asText())
+              .stripTrailing());
     }
   }
 

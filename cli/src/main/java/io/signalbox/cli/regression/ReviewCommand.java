@@ -1,17 +1,16 @@
 package io.signalbox.cli.regression;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.CliPathEncoder;
 import io.signalbox.cli.GatewayClient;
 import io.signalbox.cli.ServerCommand;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The {@code review} command, which decides the texts of a replay and prints its verdict. */
@@ -22,28 +21,25 @@ public final class ReviewCommand extends ServerCommand {
   @Parameters(index = "0", paramLabel = "RUN", description = "The replay's run.")
   private String run = "";
 
-  @Option(names = "--same", paramLabel = "ID", description = "Accept this text.")
-  private List<String> accepted = new ArrayList<>();
-
-  @Option(names = "--different", paramLabel = "ID", description = "Reject this text.")
-  private List<String> rejected = new ArrayList<>();
-
-  @Option(names = "--reason", paramLabel = "TEXT", description = "Why you decide so.")
-  private Optional<String> reason = Optional.empty();
-
-  @Option(
-      names = "--judge",
-      paramLabel = "MODEL",
-      description = "The model or route that decides the remaining texts.")
-  private Optional<String> judge = Optional.empty();
+  @Mixin private DecisionOptions options = new DecisionOptions();
 
   @Override
   protected int execute(GatewayClient client) throws CliException {
-    decide(client, accepted, "same");
-    decide(client, rejected, "different");
     JsonNode comparison = client.get(path(run) + "/comparison");
-    if (judge.isPresent()) {
-      comparison = askJudge(client, run, judge.get(), comparison);
+    // A text that occurs twice has one decision, which must not be undone twice.
+    Set<String> seen = new HashSet<>();
+    List<JsonNode> texts =
+        comparison
+            .path("texts")
+            .valueStream()
+            .filter(it -> seen.add(it.path("id").asText()))
+            .toList();
+    for (DecisionOptions.Decision it :
+        options.select(texts, "Run review without options to list the texts.")) {
+      comparison = client.query(path(run) + "/decisions", it.body());
+    }
+    if (options.judge().isPresent()) {
+      comparison = askJudge(client, run, options.judge().get(), comparison);
     }
     ReplayResult result = ReplayResult.of(comparison, true);
     if (isJsonOutput()) {
@@ -55,15 +51,6 @@ public final class ReviewCommand extends ServerCommand {
       out.println(result.label());
     }
     return result.exitCode();
-  }
-
-  private void decide(GatewayClient client, List<String> texts, String verdict)
-      throws CliException {
-    for (String id : texts) {
-      ObjectNode body = CliJson.object().put("text", id).put("verdict", verdict);
-      reason.ifPresent(it -> body.put("reason", it));
-      var _ = client.query(path(run) + "/decisions", body);
-    }
   }
 
   /** Returns the comparison after the judge's decisions, or with a warning if it was not asked. */

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -28,20 +28,7 @@ final class ReviewEvaluationCommand extends ServerCommand {
   @Parameters(paramLabel = "EVALUATION", description = "The evaluation's ID.")
   private String evaluation = "";
 
-  @Option(names = "--same", paramLabel = "ID", description = "Accept this text. Repeatable.")
-  private List<String> accepted = List.of();
-
-  @Option(names = "--different", paramLabel = "ID", description = "Reject this text. Repeatable.")
-  private List<String> rejected = List.of();
-
-  @Option(names = "--undo", paramLabel = "ID", description = "Remove a decision. Repeatable.")
-  private List<String> undone = List.of();
-
-  @Option(names = "--reason", paramLabel = "TEXT", description = "Why you decide so.")
-  private Optional<String> reason = Optional.empty();
-
-  @Option(names = "--judge", paramLabel = "MODEL", description = "Ask it about the open texts.")
-  private Optional<String> judge = Optional.empty();
+  @Mixin private DecisionOptions options = new DecisionOptions();
 
   @Option(names = "--all", description = "Also list the texts that are decided.")
   private boolean listsAll;
@@ -49,16 +36,15 @@ final class ReviewEvaluationCommand extends ServerCommand {
   @Override
   protected int execute(GatewayClient client) throws CliException {
     String path = "/v1/evaluations/" + CliPathEncoder.encode(evaluation);
-    Map<String, String> verdicts = new LinkedHashMap<>();
-    accepted.forEach(it -> verdicts.put(it, "same"));
-    undone.forEach(it -> verdicts.put(it, "undecided"));
-    rejected.forEach(it -> verdicts.put(it, "different"));
-    if (!verdicts.isEmpty()) {
-      decide(client, path, verdicts);
+    if (options.hasDecisions()) {
+      for (DecisionOptions.Decision it :
+          options.select(load(client, path, true), "List the texts with --all.")) {
+        send(client, path, it.text(), it.body());
+      }
     }
-    if (judge.isPresent()) {
+    if (options.judge().isPresent()) {
       for (JsonNode text : load(client, path, false)) {
-        send(client, path, text, CliJson.object().put("judge", judge.get()));
+        send(client, path, text, CliJson.object().put("judge", options.judge().get()));
       }
     }
     List<JsonNode> texts = load(client, path, listsAll);
@@ -71,26 +57,6 @@ final class ReviewEvaluationCommand extends ServerCommand {
       new EvaluationPrinter(out).printResult(report);
     }
     return EvaluationPrinter.resultOf(report).exitCode();
-  }
-
-  /** Checks all IDs first, so that a wrong one changes nothing. */
-  private void decide(GatewayClient client, String path, Map<String, String> verdicts)
-      throws CliException {
-    List<JsonNode> texts =
-        load(client, path, true).stream()
-            .filter(it -> verdicts.containsKey(it.path("id").asText()))
-            .toList();
-    for (String id : verdicts.keySet()) {
-      if (texts.stream().noneMatch(it -> it.path("id").asText().equals(id))) {
-        throw CliException.local(
-            "The evaluation has no text " + id + ".", "List its texts with --all.");
-      }
-    }
-    for (JsonNode text : texts) {
-      ObjectNode body = CliJson.object().put("verdict", verdicts.get(text.path("id").asText()));
-      reason.ifPresent(it -> body.put("reason", it));
-      send(client, path, text, body);
-    }
   }
 
   private static void send(GatewayClient client, String path, JsonNode text, ObjectNode body)
@@ -141,14 +107,6 @@ final class ReviewEvaluationCommand extends ServerCommand {
                 text.path("verdict").asText()));
     out.println(AnsiStyle.RED.apply("  - " + text.path("recorded")));
     out.println(AnsiStyle.GREEN.apply("  + " + text.path("replayed")));
-    JsonNode decision = text.path("decision");
-    if (decision.isObject()) {
-      out.println(
-          "  Decided by %s. %s"
-              .formatted(
-                  decision.path(decision.has("judge") ? "judge" : "by").asText(),
-                  decision.path("reason").asText())
-              .stripTrailing());
-    }
+    new ComparisonPrinter(out).printDecision(text);
   }
 }
