@@ -218,7 +218,7 @@ public enum ErrorCode {
       "Record the work again with its content kept, or in smaller jobs."),
   REPLAY_UNAVAILABLE(
       Category.RUNS,
-      "A node of the cluster has a version that would execute a replay for real.",
+      "A node of the cluster has a version that would execute a replay for real or ignore its options.",
       "Finish the upgrade of all nodes."),
   REPLAY_NOT_OPEN(
       Category.RUNS,

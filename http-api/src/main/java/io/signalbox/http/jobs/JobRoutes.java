@@ -8,6 +8,7 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.NamespaceScopeGuard;
 import io.signalbox.http.runs.RunStarter;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
@@ -96,7 +97,7 @@ public record JobRoutes(JobService jobs, SuiteCaseSource suiteCases) {
   /** Starts the newest version of a run's workflow, crew or agent with the run's input. */
   private ApiResponse replayRun(ApiCall call) {
     JsonFieldReader fields = JsonFieldReader.of(call.jsonOrEmpty());
-    ReplayOptions options = ReplayOptions.read(fields);
+    ReplayOptions options = readOptions(fields, jobs.modules().runs().allNodesHoldChats());
     fields.validate();
     RunId source = new RunId(call.tenant(), call.path("id"));
     RunView run = recordings().requireReadable(call, source);
@@ -161,7 +162,7 @@ public record JobRoutes(JobService jobs, SuiteCaseSource suiteCases) {
       fields.validate();
       return describe(call, jobs.open(call, task));
     }
-    ReplayOptions options = ReplayOptions.read(fields);
+    ReplayOptions options = readOptions(fields, jobs.modules().runs().allNodesHoldChats());
     if (task.isPresent()) {
       fields.addError(JobFacts.TASK, "cannot be given, because a replay has its recording's task");
     }
@@ -186,6 +187,17 @@ public record JobRoutes(JobService jobs, SuiteCaseSource suiteCases) {
     RunView job = jobs.replays().openJob(call, call.path(JobRequest.JOB), found.recording(), all);
     found.onOpened().run();
     return describe(call, job);
+  }
+
+  /** A node of an earlier version would ignore the newer options, so they wait for the upgrade. */
+  static ReplayOptions readOptions(JsonFieldReader fields, boolean areAllNodesUpgraded) {
+    ReplayOptions options = ReplayOptions.read(fields);
+    if (!areAllNodesUpgraded && (options.reviewsTexts() || options.exclude().isPresent())) {
+      throw ProblemException.conflict(
+              "A node of this cluster has an earlier version, which ignores text and exclude. Finish the upgrade first.")
+          .withCode(ErrorCode.REPLAY_UNAVAILABLE);
+    }
+    return options;
   }
 
   private static boolean isSource(JsonNode source) {
