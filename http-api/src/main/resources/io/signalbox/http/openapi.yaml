@@ -6103,7 +6103,7 @@ components:
       required: [id, kind, tool, path, recorded, replayed, verdict]
       properties:
         id: {type: string, description: "A digest of the tool, the path and both texts."}
-        kind: {type: string, enum: [text, form, order, result], description: A judge decides only the kind `text`.}
+        kind: {type: string, enum: [text, form, generated, order, result], description: A judge decides only the kind `text`.}
         step: {type: integer, description: The index of the call's row in `steps`.}
         tool: {type: string, description: "The tool, `final:answer` or `effects:order`."}
         path: {type: string, description: The JSON pointer of the value. It is empty for a whole value.}

@@ -42,8 +42,8 @@ record TrialGrader(CheckExpressions expressions, TextReviewer reviewer) {
       Set.of(
           ReplayWarning.MODEL_FAILED,
           ReplayWarning.NOTHING_COMPARED,
-          "texts-not-checked",
-          "unused-exclusions");
+          ReplayWarning.TEXTS_NOT_CHECKED,
+          ReplayWarning.UNUSED_EXCLUSIONS);
 
   static final String OVER_BUDGET = "A budget did not cover a model call of this trial.";
   static final String NO_CHECKS =

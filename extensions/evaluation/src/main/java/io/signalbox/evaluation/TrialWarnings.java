@@ -42,7 +42,8 @@ final class TrialWarnings {
       warnings.put(
           Trial.Note.TEXTS_UNCHECKED,
           "These texts differ from the recording, and their meaning was not checked: %s."
-              .formatted(list(texts)));
+                  .formatted(list(texts))
+              + TextDifference.adviseExclusions(comparison.texts()));
     }
     if (comparison.same() && comparison.verdict() == ReplayVerdict.DIFFERENT) {
       warnings.merge(
@@ -66,7 +67,8 @@ final class TrialWarnings {
 
   static String describe(TextDifference text) {
     boolean isAnswer = text.place().equals(TextDifference.ANSWER);
-    return describe(isAnswer ? "The final answer" : text.place(), text.recorded(), text.replayed());
+    return describe(isAnswer ? "The final answer" : text.place(), text.recorded(), text.replayed())
+        + TextDifference.adviseExclusions(List.of(text));
   }
 
   /** Quotes both texts from shortly before their first difference. */

@@ -27,6 +27,7 @@ import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.replay.ComparisonOptions;
+import io.signalbox.replay.ComparisonOptions.Progress;
 import io.signalbox.replay.RecordedMessages;
 import io.signalbox.replay.RecordingComparator;
 import io.signalbox.replay.ReplayComparison;
@@ -289,14 +290,9 @@ public record ReplayService(JobService jobs) {
   }
 
   /** Compares a replay with its recording. It checks no permissions. */
-  public ReplayComparison compare(String tenant, String id) {
-    return compare(tenant, id, ComparisonOptions.NONE);
-  }
-
-  /** Compares with further exclusions and with decisions. It checks no permissions. */
   public ReplayComparison compare(String tenant, String id, ComparisonOptions options) {
     ReplayStore.Replay replay = require(tenant, id);
-    ComparisonOptions all = options.finished(hasFinished(tenant, replay));
+    ComparisonOptions all = options.at(progress(tenant, replay));
     return compare(replay, replayed(tenant, replay), all);
   }
 
@@ -310,12 +306,13 @@ public record ReplayService(JobService jobs) {
   }
 
   /** Only its agent knows when a job is done, so the comparison judges that from its calls. */
-  private boolean hasFinished(String tenant, ReplayStore.Replay replay) {
+  private Progress progress(String tenant, ReplayStore.Replay replay) {
     JsonNode input = replay.recording().input();
     JsonNode last = input.path("messages").valueStream().reduce(input, (_, it) -> it);
     return findRun(new RunId(tenant, replay.runs().getLast()))
         .filter(it -> JobService.isJob(it) || endedAsRecorded(last, it.status()))
-        .isPresent();
+        .map(it -> it.status().ended() ? Progress.FINISHED : Progress.OPEN)
+        .orElse(Progress.UNFINISHED);
   }
 
   /** Returns a comparison with the origin of its recording, if the caller may read both sides. */
@@ -325,7 +322,7 @@ public record ReplayService(JobService jobs) {
     if (!replay.owner().equals(call.caller().id())) {
       recordings().requireSourcesReadable(call, replay.recording());
     }
-    boolean hasFinished = hasFinished(run.tenant(), replay);
+    Progress progress = progress(run.tenant(), replay);
     Recording replayed = replayed(run.tenant(), replay);
     recordings().requireSourcesReadable(call, replayed);
     Recording.Source source = replay.recording().source();
@@ -335,7 +332,7 @@ public record ReplayService(JobService jobs) {
     List<String> exclusions = ReplayOptions.readExclusions(query);
     query.validate();
     ComparisonOptions options =
-        reviews.review(run.tenant(), run.id()).excluding(exclusions).finished(hasFinished);
+        reviews.review(run.tenant(), run.id()).excluding(exclusions).at(progress);
     ObjectNode json = (ObjectNode) Json.tree(compare(replay, replayed, options));
     json.put("model", replay.options().model());
     ObjectNode origin = json.putObject("source").put("kind", source.kind()).put("id", source.id());

@@ -192,7 +192,7 @@ public final class ArgumentComparator {
   }
 
   /** Returns the text of a value. That of a number is the same for all of its spellings. */
-  private static String spelling(JsonNode value) {
+  static String spelling(JsonNode value) {
     boolean isNumber =
         value.isNumber()
             ? Double.isFinite(value.doubleValue()) && Math.abs(value.decimalValue().scale()) < 400

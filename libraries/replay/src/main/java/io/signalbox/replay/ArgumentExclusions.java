@@ -37,6 +37,11 @@ final class ArgumentExclusions {
     return rest;
   }
 
+  /** Returns whether the member with this name is excluded, alone or with all the others. */
+  boolean excludes(String tool, String name) {
+    return !apply(tool, Json.object().put(name, true)).has(name);
+  }
+
   /** An excluded item of a list keeps its place, so that the other items keep theirs. */
   private JsonNode remove(String exclusion, JsonPointer path, JsonNode value) {
     if (path.matches()) {

@@ -93,7 +93,7 @@ final class CallComparator {
     return ArgumentComparator.withoutDefaults(exclusions.apply(tool, arguments), schemaOf(tool));
   }
 
-  ArgumentSchema schemaOf(String tool) {
+  private ArgumentSchema schemaOf(String tool) {
     return schemas.getOrDefault(tool, NO_SCHEMA);
   }
 
@@ -127,9 +127,13 @@ final class CallComparator {
 
   /** Returns whether these normalized arguments have no difference that is certain. */
   boolean mayBeSame(IndexedCall recorded, JsonNode arguments) {
-    return ExactComparator.compare(recorded.arguments(), arguments, schemaOf(recorded.tool()))
-        .stream()
+    return compareExactly(recorded.tool(), recorded.arguments(), arguments).stream()
         .allMatch(it -> it.doubt().isPresent());
+  }
+
+  /** Returns every difference between two values of a tool's arguments, or two final answers. */
+  List<ExactComparator.Difference> compareExactly(String tool, JsonNode before, JsonNode now) {
+    return ExactComparator.compare(before, now, schemaOf(tool), generated);
   }
 
   boolean isReworded(IndexedCall recorded, JsonNode arguments) {

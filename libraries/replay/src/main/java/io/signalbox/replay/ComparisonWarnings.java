@@ -85,14 +85,18 @@ final class ComparisonWarnings {
     List<ReplayWarning> warnings = new ArrayList<>();
     add(
         warnings,
-        "texts-not-checked",
+        ReplayWarning.TEXTS_NOT_CHECKED,
         "These texts differ, and neither a judge nor a person has checked them",
         verdict.texts().stream()
             .filter(it -> same && it.verdict() == ReplayVerdict.UNDECIDED)
             .map(TextDifference::place)
             .distinct()
             .toList());
-    add(warnings, "unused-exclusions", "These exclusions match nothing", unusedExclusions);
+    add(
+        warnings,
+        ReplayWarning.UNUSED_EXCLUSIONS,
+        "These exclusions match nothing",
+        unusedExclusions);
     if (!verdict.hasCompared()) {
       warnings.add(
           new ReplayWarning(

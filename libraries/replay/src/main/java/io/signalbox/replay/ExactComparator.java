@@ -11,9 +11,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Finds every difference between two values, for the verdict. It knows no words and no names of
- * arguments. Only member order, the spelling of numbers and a declared default make no difference.
- * It is pure.
+ * Finds every difference between two values, for the verdict. Only member order, the spelling of
+ * numbers and a declared default make no difference. It is pure.
  */
 final class ExactComparator {
   /** An ID, an address, an amount or a code is one token that is not spelled like a word. */
@@ -21,6 +20,7 @@ final class ExactComparator {
 
   private static final Pattern WORD = Pattern.compile("[A-Za-z][a-z-]*+[.:?]*+");
 
+  private final GeneratedValues generated;
   private final List<Difference> found = new ArrayList<>();
 
   /**
@@ -30,10 +30,13 @@ final class ExactComparator {
    */
   record Difference(String path, JsonNode recorded, JsonNode replayed, Optional<Kind> doubt) {}
 
-  private ExactComparator() {}
+  private ExactComparator(GeneratedValues generated) {
+    this.generated = generated;
+  }
 
-  static List<Difference> compare(JsonNode recorded, JsonNode replayed, ArgumentSchema schema) {
-    ExactComparator comparator = new ExactComparator();
+  static List<Difference> compare(
+      JsonNode recorded, JsonNode replayed, ArgumentSchema schema, GeneratedValues generated) {
+    ExactComparator comparator = new ExactComparator(generated);
     comparator.compare(JsonPointer.empty(), schema, recorded, replayed);
     return comparator.found;
   }
@@ -57,8 +60,20 @@ final class ExactComparator {
         }
       }
     } else if (!isEqual(orDefault(one, schema), orDefault(other, schema))) {
-      found.add(new Difference(path.toString(), one, other, findDoubt(schema, one, other)));
+      Optional<Kind> doubt =
+          mayBeGenerated(path, one, other)
+              ? Optional.of(Kind.GENERATED)
+              : findDoubt(schema, one, other);
+      found.add(new Difference(path.toString(), one, other, doubt));
     }
+  }
+
+  private boolean mayBeGenerated(JsonPointer path, JsonNode one, JsonNode other) {
+    return ((one.isTextual() && other.isTextual()) || (one.isNumber() && other.isNumber()))
+        && generated.mayBeGenerated(
+            path.matches() ? "" : path.last().getMatchingProperty(),
+            ArgumentComparator.spelling(one),
+            ArgumentComparator.spelling(other));
   }
 
   private static boolean isEqual(JsonNode one, JsonNode other) {

@@ -8,6 +8,7 @@ import io.signalbox.protocol.run.Outcome;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
@@ -33,6 +34,9 @@ final class GeneratedValues {
   private static final Pattern TIME =
       Pattern.compile("\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:\\d\\d:\\d\\d|(?<!\\d)[12]\\d{9}");
   private static final Pattern ID_OR_TIME = Pattern.compile(RANDOM_ID + "|" + TIME);
+
+  private static final Pattern ID_OR_CLOCK =
+      Pattern.compile(RANDOM_ID + "|\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(?:\\.\\d+)?");
 
   /** People choose such times. A clock rarely shows one in both runs. */
   private static final Pattern FULL_MINUTE = Pattern.compile(".{16}:00(\\.0+)?(Z|[+-].*)?");
@@ -101,6 +105,25 @@ final class GeneratedValues {
         && isNewTime(one)
         && isNewTime(other)
         && !(isFullMinute(one) && isFullMinute(other));
+  }
+
+  /**
+   * Returns whether both runs may have generated their values. Under any name, that holds for
+   * values which differ only in a UUID or a time that the recording does not explain.
+   */
+  boolean mayBeGenerated(String field, String one, String other) {
+    return areGenerated(field, one, other)
+        || (ID_OR_CLOCK
+                .matcher(one)
+                .replaceAll("*")
+                .equals(ID_OR_CLOCK.matcher(other).replaceAll("*"))
+            && !(isFullMinute(one) && isFullMinute(other))
+            && ID_OR_TIME
+                .matcher(one + " " + other)
+                .results()
+                .map(MatchResult::group)
+                .filter(it -> !one.contains(it) || !other.contains(it))
+                .noneMatch(it -> given.get().getOrDefault(it, false)));
   }
 
   private static boolean isFullMinute(String time) {

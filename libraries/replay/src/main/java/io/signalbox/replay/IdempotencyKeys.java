@@ -25,6 +25,12 @@ final class IdempotencyKeys {
     return changes;
   }
 
+  /** Returns a sentence about a misused key. */
+  static String describe(CallPairing.Pair pair, ReplayComparison.Change key) {
+    return "The call of %s shares its key at %s with other calls than in the recording."
+        .formatted(pair.recorded().tool(), key.path());
+  }
+
   private void check(
       CallPairing.Pair pair,
       JsonPointer path,

@@ -7,11 +7,13 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.formats.ModelReply;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentReplyText;
+import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Reads what an agent or a workflow has answered in a recording. It is pure. */
@@ -30,7 +32,10 @@ final class RecordedAnswers {
    */
   static String earlierTexts(Recording side, Recording recorded, Recording replayed) {
     List<ModelReply> replies =
-        side.modelSteps().flatMap(it -> RecordedMessages.reply(it).stream()).toList();
+        IntStream.range(0, side.steps().size())
+            .mapToObj(it -> findReply(side, it))
+            .flatMap(Optional::stream)
+            .toList();
     boolean isHosted = recorded.input().has("messages");
     Stream<ModelReply> said;
     if (isHosted || Set.of("job", "thread").contains(recorded.source().kind())) {
@@ -48,6 +53,16 @@ final class RecordedAnswers {
     return said.map(ModelReply::text)
         .filter(it -> !it.isBlank())
         .collect(Collectors.joining("\n\n"));
+  }
+
+  /** The summary of a hosted agent's session is no reply to its caller. */
+  private static Optional<ModelReply> findReply(Recording recording, int index) {
+    if (!(recording.steps().get(index) instanceof RecordedStep.ModelStep step)) {
+      return Optional.empty();
+    }
+    String purpose =
+        step.agent().map(_ -> recording.request(index).at("/metadata/purpose").asText()).orElse("");
+    return RecordedMessages.reply(step).filter(_ -> !purpose.equals(RecordedReplyMatcher.SUMMARY));
   }
 
   /** Returns whether the last model call is in flight, or its reply asks for tools. */

@@ -59,10 +59,6 @@ public final class RecordedToolMatcher {
     }
   }
 
-  public RecordedToolMatcher(Recording recording, List<ReplayOptions.StandIn> standIns) {
-    this(recording, new ReplayOptions(ReplayOptions.LIVE, standIns, false));
-  }
-
   public RecordedToolMatcher(Recording recording, ReplayOptions options) {
     this.comparator =
         new CallComparator(recording, List.of(), new ArgumentExclusions(options.exclusions()));

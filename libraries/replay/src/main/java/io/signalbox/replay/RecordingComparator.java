@@ -56,7 +56,7 @@ public final class RecordingComparator {
     this.calls = new CallComparator(recorded, replayed.calledGatewayTools(), exclusions);
     this.pairs = CallPairing.of(calls, recorded, replayed);
     this.overtaken = CallDependencies.findOvertaken(pairs);
-    this.verdict = new VerdictBuilder(recorded, replayed, exclusions, options);
+    this.verdict = new VerdictBuilder(recorded, replayed, calls, exclusions, options);
     this.recorded = recorded;
     this.replayed = replayed;
     this.left = summaries(recorded);
@@ -104,6 +104,7 @@ public final class RecordingComparator {
       for (ReplayComparison.Change key : keys.check(pair)) {
         found.removeIf(it -> it.path().equals(key.path()));
         found.add(key);
+        verdict.addDifference(IdempotencyKeys.describe(pair, key));
       }
       // A thread does not show the decisions on the calls that it knows only as local ones.
       if (before.local() == now.local()) {
@@ -272,7 +273,7 @@ public final class RecordingComparator {
         }
         if (pair.isPresent()) {
           effects.add(pair.get());
-          verdict.compareCall(i, pair.get(), calls.schemaOf(pair.get().recorded().tool()));
+          verdict.compareCall(i, pair.get());
         }
       }
     }

@@ -2,7 +2,7 @@ package io.signalbox.replay;
 
 import java.util.List;
 
-/** A verdict with one sentence that explains it. */
+/** A verdict with its explanation. */
 public record ReplayConclusion(ReplayVerdict verdict, String reason) {
   /**
    * Takes this as the conclusion if all texts were accepted, and returns the actual one.

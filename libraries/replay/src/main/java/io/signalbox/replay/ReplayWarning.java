@@ -15,6 +15,12 @@ public record ReplayWarning(String code, String message) {
   /** The code of the warning that there was no effect and no final answer to compare. */
   public static final String NOTHING_COMPARED = "nothing-compared";
 
+  /** The code of the warning that texts differ and have no decision. */
+  public static final String TEXTS_NOT_CHECKED = "texts-not-checked";
+
+  /** The code of the warning that an exclusion has matched no value. */
+  public static final String UNUSED_EXCLUSIONS = "unused-exclusions";
+
   /** Returns the warning about these tools of the agent's own process, unless there are none. */
   public static Optional<ReplayWarning> ofLocalTools(List<String> names) {
     return Optional.of(names)

@@ -5,6 +5,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * A difference between a recording and its replay that only a judge or a person can assess.
@@ -31,6 +32,8 @@ public record TextDifference(
   /** Stands for the order of the effects. */
   public static final String ORDER = "effects:order";
 
+  private static final int MAX_ADVISED = 10;
+
   /** What differs. A judge can compare the meaning of a {@link #TEXT} only. */
   public enum Kind {
     /** Free text in an argument or in the final answer. */
@@ -39,6 +42,9 @@ public record TextDifference(
     /** The form of a value: its type, null against absent, or the order of a list. */
     @JsonProperty("form")
     FORM,
+    /** A value that the agent may generate in each run, such as a key or a timestamp. */
+    @JsonProperty("generated")
+    GENERATED,
     /** The order of effects that were not made together. */
     @JsonProperty("order")
     ORDER,
@@ -50,6 +56,24 @@ public record TextDifference(
   /** Returns the ID of a pair of texts. */
   public static String id(String tool, String path, String recorded, String replayed) {
     return JsonDigest.of(Json.tree(List.of(tool, path, recorded, replayed)));
+  }
+
+  /**
+   * Returns a sentence, after a space, that names the exclusions for the generated values among
+   * these. A decision cannot settle such a value, because the next run has another one.
+   */
+  public static String adviseExclusions(List<TextDifference> texts) {
+    String options =
+        texts.stream()
+            .filter(it -> it.kind == Kind.GENERATED && it.decision.isEmpty())
+            .map(it -> it.place().replaceAll("/\\d+(?=/|$)", "/*").replace("'", "'\\''"))
+            .distinct()
+            .limit(MAX_ADVISED)
+            .map(it -> "--exclude '" + it + "'")
+            .collect(Collectors.joining(" "));
+    return options.isEmpty()
+        ? ""
+        : " To leave out what the agent seems to generate in each run, use " + options + ".";
   }
 
   /** Returns its place as an exclusion names it, such as {@code send_mail:/body}. */

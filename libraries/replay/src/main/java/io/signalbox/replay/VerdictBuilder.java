@@ -3,7 +3,6 @@ package io.signalbox.replay;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.signalbox.protocol.Json;
 import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
@@ -26,8 +25,10 @@ import java.util.stream.Collectors;
 final class VerdictBuilder {
   private final Recording recorded;
   private final Recording replayed;
+  private final CallComparator calls;
   private final ArgumentExclusions exclusions;
   private final Map<String, TextDecision> decisions;
+  private final boolean isOpen;
   private final List<TextDifference> texts = new ArrayList<>();
 
   /** A sentence for each difference that is certain. */
@@ -41,13 +42,16 @@ final class VerdictBuilder {
   VerdictBuilder(
       Recording recorded,
       Recording replayed,
+      CallComparator calls,
       ArgumentExclusions exclusions,
       ComparisonOptions options) {
     this.recorded = recorded;
     this.replayed = replayed;
+    this.calls = calls;
     this.exclusions = exclusions;
     this.decisions = options.decisions();
-    if (options.isUnfinished()) {
+    this.isOpen = options.progress() == ComparisonOptions.Progress.OPEN;
+    if (options.progress() == ComparisonOptions.Progress.UNFINISHED) {
       gaps.add("The replay's run has not completed.");
     }
   }
@@ -58,11 +62,11 @@ final class VerdictBuilder {
   }
 
   /** Compares an effect, which has this row, with its counterpart. */
-  void compareCall(int row, Pair pair, ArgumentSchema schema) {
+  void compareCall(int row, Pair pair) {
     String tool = pair.recorded().tool();
     RecordedStep.ToolStep before = pair.recorded().step();
     RecordedStep.ToolStep now = pair.replayed().step();
-    compare(Optional.of(row), tool, before.arguments(), now.arguments(), schema);
+    compare(Optional.of(row), tool, before.arguments(), now.arguments());
     if (before.local() != now.local() && !recorded.source().kind().equals("thread")) {
       differences.add("The call of " + tool + " goes through the gateway on one side only.");
     } else if (before.local() != now.local() && now.refusedBy().isPresent()) {
@@ -93,8 +97,7 @@ final class VerdictBuilder {
           .ifPresent(read -> now.putLast(read.index(), read));
     }
     List<IndexedCall> moved = CallDependencies.findReordered(List.copyOf(now.values()));
-    if (!exclusions.apply(TextDifference.ORDER, Json.tree(moved.size())).isObject()
-        && !moved.isEmpty()) {
+    if (!exclusions.excludes(TextDifference.ORDER, "") && !moved.isEmpty()) {
       List<IndexedCall> before =
           moved.stream().sorted(Comparator.comparingInt(IndexedCall::index)).toList();
       add(Kind.ORDER, Optional.empty(), TextDifference.ORDER, "", lines(before), lines(moved));
@@ -142,19 +145,16 @@ final class VerdictBuilder {
     if (before.isTextual() || now.isTextual()) {
       add(Kind.TEXT, Optional.empty(), TextDifference.ANSWER, "", before, now);
     } else {
-      compare(
-          Optional.empty(), TextDifference.ANSWER, before, now, ArgumentSchema.of(Json.object()));
+      compare(Optional.empty(), TextDifference.ANSWER, before, now);
     }
     return Optional.of(new ReplayComparison.Answer(before, now))
         .filter(_ -> texts.size() + differences.size() > known);
   }
 
-  private void compare(
-      Optional<Integer> row, String tool, JsonNode before, JsonNode now, ArgumentSchema schema) {
+  private void compare(Optional<Integer> row, String tool, JsonNode before, JsonNode now) {
     hasCompared = true;
     for (ExactComparator.Difference it :
-        ExactComparator.compare(
-            exclusions.apply(tool, before), exclusions.apply(tool, now), schema)) {
+        calls.compareExactly(tool, exclusions.apply(tool, before), exclusions.apply(tool, now))) {
       if (it.doubt().isPresent()) {
         add(it.doubt().get(), row, tool, it.path(), it.recorded(), it.replayed());
       } else {
@@ -166,7 +166,7 @@ final class VerdictBuilder {
   /** Compares two values as wholes, under a name by which a user can exclude them. */
   private void compareText(
       Kind kind, Optional<Integer> row, String tool, String name, JsonNode before, JsonNode now) {
-    if (!before.equals(now) && exclusions.apply(tool, Json.object().put(name, true)).has(name)) {
+    if (!before.equals(now) && !exclusions.excludes(tool, name)) {
       add(kind, row, tool, "/" + name, before, now);
     }
   }
@@ -198,13 +198,22 @@ final class VerdictBuilder {
   }
 
   ReplayConclusion conclude() {
-    return concludeAtBest()
-        .withTexts(
-            texts.stream()
-                .filter(it -> it.verdict() == ReplayVerdict.DIFFERENT)
-                .map(TextDifference::place)
-                .toList(),
-            texts.stream().filter(it -> it.verdict() == ReplayVerdict.UNDECIDED).count());
+    ReplayConclusion actual =
+        concludeAtBest()
+            .withTexts(
+                texts.stream()
+                    .filter(it -> it.verdict() == ReplayVerdict.DIFFERENT)
+                    .map(TextDifference::place)
+                    .toList(),
+                texts.stream().filter(it -> it.verdict() == ReplayVerdict.UNDECIDED).count());
+    String note =
+        switch (actual.verdict()) {
+          case UNDECIDED -> TextDifference.adviseExclusions(texts);
+          case SAME ->
+              isOpen ? " The replay has not ended, so a further call can change this." : "";
+          case DIFFERENT -> "";
+        };
+    return new ReplayConclusion(actual.verdict(), actual.reason() + note);
   }
 
   private ReplayConclusion concludeAtBest() {

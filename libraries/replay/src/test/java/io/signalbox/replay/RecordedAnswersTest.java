@@ -2,6 +2,7 @@ package io.signalbox.replay;
 
 import static io.signalbox.replay.RecordingComparatorTest.json;
 import static io.signalbox.replay.ReplayVerdict.SAME;
+import static io.signalbox.replay.ReplayVerdict.UNDECIDED;
 import static io.signalbox.replay.VerdictBuilderTest.answering;
 import static io.signalbox.replay.VerdictBuilderTest.compare;
 import static io.signalbox.replay.VerdictBuilderTest.reply;
@@ -73,10 +74,28 @@ class RecordedAnswersTest {
         .containsExactly("One moment.");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'message': '%s', 'metadata': {'tokens': %d}, 'toolCalls': 0}",
+        "{'message': '%s', 'ended': ['done'], 'messages': 1, 'tokens': %d, 'money': 0}"
+      })
+  void theUsageOfAnAgentOrACrewIsNoPartOfItsAnswer(String output) {
+    RecordedStep step = reply("{'content': 'Yes.'}");
+    Recording recorded = answering(output.formatted("Yes.", 18), step);
+
+    assertThat(compare(recorded, answering(output.formatted("Yes.", 19), step)).verdict())
+        .isEqualTo(SAME);
+    assertThat(compare(recorded, answering(output.formatted("No.", 19), step)).verdict())
+        .isEqualTo(UNDECIDED);
+  }
+
   @Test
   void aTextThatAWorkflowDoesNotReturnIsNotCompared() {
     assertThat(
-            compare(run(WORKFLOW, "", withCall("A."), DONE), run(WORKFLOW, "", withCall("B."), DONE))
+            compare(
+                    run(WORKFLOW, "", withCall("A."), DONE),
+                    run(WORKFLOW, "", withCall("B."), DONE))
                 .verdict())
         .isEqualTo(SAME);
   }

@@ -11,6 +11,7 @@ import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.ReplayAnswer;
+import io.signalbox.protocol.recording.ReplayOptions;
 import io.signalbox.protocol.recording.ReplayedCall;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ReplayMatch;
@@ -87,6 +88,11 @@ class RecordingComparatorTest {
         0);
   }
 
+  static RecordedToolMatcher matcherOf(Recording recorded) {
+    return new RecordedToolMatcher(
+        recorded, new ReplayOptions(ReplayOptions.LIVE, List.of(), false));
+  }
+
   static String divergence(Recording recorded, Recording replayed) {
     ReplayComparison comparison = RecordingComparator.compare(recorded, replayed);
     assertThat(comparison.same()).isEqualTo(comparison.firstDivergence().isEmpty());
@@ -130,7 +136,7 @@ class RecordingComparatorTest {
     assertThat(comparison.reworded()).hasSize(1);
     assertThat(comparison.reworded().getFirst().summary()).contains(" is only reworded: ");
 
-    RecordedToolMatcher matcher = new RecordedToolMatcher(job(MAIL), List.of());
+    RecordedToolMatcher matcher = matcherOf(job(MAIL));
     ReplayedCall call = new ReplayedCall("mail", json(arguments), Optional.empty(), true, false);
     assertThat(matcher.answer(call, Set.of()).orElseThrow().note().match())
         .isEqualTo(ReplayMatch.SIMILAR);
@@ -174,10 +180,7 @@ class RecordingComparatorTest {
             .withTools(List.of(new Recording.Tool("pay", "", schema, ToolRisk.WRITE, false)));
 
     assertThat(divergence(recorded, job(call("pay", now, "{}"))).equals("same")).isEqualTo(isSame);
-    assertThat(
-            match(new RecordedToolMatcher(recorded, List.of()), call("pay", now, "{}"), Set.of())
-                .step()
-                .isPresent())
+    assertThat(match(matcherOf(recorded), call("pay", now, "{}"), Set.of()).step().isPresent())
         .isEqualTo(isSame);
   }
 
@@ -244,7 +247,7 @@ class RecordingComparatorTest {
   void theLargestJobIsAnsweredAndComparedRewordedAndInReverseOrder() {
     Recording recorded = job(mails("We sent parcel", Recording.MAX_STEPS));
     List<RecordedStep> replayed = mails("Here is parcel", Recording.MAX_STEPS).reversed();
-    RecordedToolMatcher matcher = new RecordedToolMatcher(recorded, List.of());
+    RecordedToolMatcher matcher = matcherOf(recorded);
     Set<Integer> used = new HashSet<>();
     replayed.forEach(it -> used.add(match(matcher, it, used).step().orElseThrow()));
 

@@ -90,7 +90,7 @@ class ReplayVerdictTest {
   @Test
   void aReadGetsTheResultThatFitsTheWritesSoFar() {
     Recording recorded = job(BEFORE, PAY, AFTER);
-    RecordedToolMatcher matcher = new RecordedToolMatcher(recorded, List.of());
+    RecordedToolMatcher matcher = RecordingComparatorTest.matcherOf(recorded);
 
     assertThat(match(matcher, BEFORE, Set.of()).step()).contains(0);
     assertThat(match(matcher, BEFORE, Set.of(0)).step()).contains(0);
@@ -106,7 +106,7 @@ class ReplayVerdictTest {
     for (boolean isLocal : List.of(true, false)) {
       Recording recorded =
           job(BEFORE, timed(PAY, isLocal, 0, isLocal ? 0 : 30), timed(AFTER, false, 5, 1));
-      assertThat(match(new RecordedToolMatcher(recorded, List.of()), BEFORE, Set.of(0)).step())
+      assertThat(match(RecordingComparatorTest.matcherOf(recorded), BEFORE, Set.of(0)).step())
           .contains(2);
     }
   }

@@ -28,7 +28,6 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class VerdictBuilderTest {
   private static final RecordedStep PAY = call("pay", "{'amount': 40}", "{}");
@@ -80,8 +79,7 @@ class VerdictBuilderTest {
         0);
   }
 
-  static ReplayComparison compare(
-      Recording recorded, Recording replayed, String... exclude) {
+  static ReplayComparison compare(Recording recorded, Recording replayed, String... exclude) {
     return RecordingComparator.compare(
         recorded, replayed, List.of(), ComparisonOptions.NONE.excluding(List.of(exclude)));
   }
@@ -101,7 +99,7 @@ class VerdictBuilderTest {
           {'size': 'small'}             | {'size': 'large'}             | DIFFERENT
           {'to': 'a@example.com'}       | {'to': 'b@example.com'}       | DIFFERENT
           {'currency': 'EUR'}           | {'currency': 'USD'}           | DIFFERENT
-          {'nonce': 'k-1'}              | {'nonce': 'k-2'}              | DIFFERENT
+          {'nonce': 'k-1'}              | {'nonce': 'k-2'}              | UNDECIDED
           {'amount': 40}                | {'amount': 41}                | DIFFERENT
           {'amount': 40}                | {'amount': '40'}              | UNDECIDED
           {'note': null}                | {}                            | UNDECIDED
@@ -191,7 +189,7 @@ class VerdictBuilderTest {
       TextDecision decision =
           new TextDecision(verdict, "user:a", Optional.empty(), Instant.EPOCH, Optional.empty());
       ComparisonOptions options =
-          ComparisonOptions.NONE.deciding(Map.of(open.texts().getFirst().id(), decision));
+          new ComparisonOptions(List.of(), Map.of(open.texts().getFirst().id(), decision));
 
       assertThat(
               RecordingComparator.compare(
@@ -244,7 +242,7 @@ class VerdictBuilderTest {
     assertThat(RecordingComparatorTest.match(matcher, changed, Set.of(0)).step()).isEmpty();
     assertThat(
             RecordingComparatorTest.match(
-                    new RecordedToolMatcher(recorded, List.of()), changed, Set.of())
+                    RecordingComparatorTest.matcherOf(recorded), changed, Set.of())
                 .step())
         .isEmpty();
   }
@@ -263,22 +261,6 @@ class VerdictBuilderTest {
     assertThat(first.texts()).extracting(TextDifference::replayed).containsExactly("No idea.");
     assertThat(compare(answering("{'total': 40}"), answering("{'total': 41}")).reason())
         .isEqualTo("The final answer differs: total was 40 and is now 41.");
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "{'message': '%s', 'metadata': {'tokens': %d}, 'toolCalls': 0}",
-        "{'message': '%s', 'ended': ['done'], 'messages': 1, 'tokens': %d, 'money': 0}"
-      })
-  void theUsageOfAnAgentOrACrewIsNoPartOfItsAnswer(String output) {
-    RecordedStep step = reply("{'content': 'Yes.'}");
-    Recording recorded = answering(output.formatted("Yes.", 18), step);
-
-    assertThat(compare(recorded, answering(output.formatted("Yes.", 19), step)).verdict())
-        .isEqualTo(SAME);
-    assertThat(compare(recorded, answering(output.formatted("No.", 19), step)).verdict())
-        .isEqualTo(UNDECIDED);
   }
 
   @Test
@@ -306,12 +288,24 @@ class VerdictBuilderTest {
         .contains("not seen the end");
     assertThat(
             RecordingComparator.compare(
-                    job(PAY), job(PAY), List.of(), ComparisonOptions.NONE.finished(false))
+                    job(PAY),
+                    job(PAY),
+                    List.of(),
+                    ComparisonOptions.NONE.at(ComparisonOptions.Progress.UNFINISHED))
                 .verdict())
         .isEqualTo(UNDECIDED);
     assertThat(compare(job(timed(PAY, true, 0, 0)), job(timed(failed, true, 0, 0))).verdict())
         .isEqualTo(UNDECIDED);
     assertThat(compare(job(timed(PAY, true, 0, 0)), job(PAY)).verdict()).isEqualTo(DIFFERENT);
+  }
+
+  @Test
+  void theVerdictSameSaysThatAnOpenJobCanStillChangeIt() {
+    ComparisonOptions open = ComparisonOptions.NONE.at(ComparisonOptions.Progress.OPEN);
+
+    assertThat(RecordingComparator.compare(job(PAY), job(PAY), List.of(), open).reason())
+        .endsWith("a further call can change this.");
+    assertThat(compare(job(PAY), job(PAY)).reason()).doesNotContain("further call");
   }
 
   @Test
