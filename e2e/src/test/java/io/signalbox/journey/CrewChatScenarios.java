@@ -212,25 +212,27 @@ interface CrewChatScenarios {
           .put(
               "crews/outer",
               "{members: [{crew: approved}], tasks: [{name: t, member: approved, description: T}]}");
-      send(client(), "outer", "content: Refund to eve@example.org");
+      JsonNode accepted = say(client(), "outer", "Refund to eve@example.org").expect(202).json();
       JsonNode first = event(client(), "outer", "waiting", 1);
+      assertThat(accepted.path("approvalId")).isEqualTo(first.path("approvalId"));
       is(first.path("tool"), "approved");
-      send(client(), "outer", "content: Refund again to eve@example.org");
-      JsonNode second = event(client(), "outer", "waiting", 2);
+      assertThat(reply("outer", "Refund again to eve@example.org")).contains("already waits");
 
       client()
           .post(session("outer") + "/waits/" + first.path("waitId").asText() + "/withdraw", "{}")
           .expect(200);
       approval(first, "withdrawn");
-      assertThat(event(client(), "outer", "reply", 1).toString()).contains("withdrawn");
+      assertThat(event(client(), "outer", "reply", 2).toString()).contains("withdrawn");
       assertThat(shop.received("/refund")).isEmpty();
 
+      send(client(), "outer", "content: Refund to eve@example.org after all");
+      JsonNode second = event(client(), "outer", "waiting", 2);
       approval(second, "open");
       olga.post(
               "/v1/approvals/" + second.path("approvalId").asText() + "/decisions",
               "decision: approve")
           .expect(200);
-      assertThat(event(client(), "outer", "reply", 2).toString()).contains("paid");
+      assertThat(event(client(), "outer", "reply", 3).toString()).contains("paid");
       assertThat(shop.received("/refund")).hasSize(1);
       is(client().get(session("outer")).json().path("waiting"), "[]");
     }
@@ -319,10 +321,12 @@ interface CrewChatScenarios {
     crews().agent("pager", "script: [{tool: read_page}, {reply: 'Saw {{result}}'}]");
     crews().put("crews/pager", "{process: swarm, members: [pager]}");
     Client ada = browser("pager", "ada");
+    // The tools are the largest part of an input that is too large to stay in the journal.
     send(
         ada,
         "pager",
-        "{content: Look, clientTools: [{name: read_page, description: Reads, parameters: {type: object}}]}");
+        "{content: %s, clientTools: [{name: read_page, description: %s}]}"
+            .formatted("a".repeat(12_000), "b".repeat(15_000)));
     String waitId = event(ada, "pager", "waiting", 1).path("waitId").asText();
     ada.post(session("pager") + "/waits/" + waitId + "/answer", "result: a kettle");
     is(event(ada, "pager", "words", 1).path("text"), "Saw a kettle");

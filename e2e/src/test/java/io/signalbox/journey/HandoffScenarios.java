@@ -210,6 +210,24 @@ interface HandoffScenarios {
                   .toString())
           .contains("rule-of-two");
     }
+
+    crews()
+        .agent(
+            "herald",
+            "tools: [announce]\nscript: [{tool: announce, arguments: {}}, {reply: Done}]");
+    String chat = "/v1/crews/office/sessions/s";
+    crews().put("crews/office", "{process: swarm, members: [payroll]}");
+    crews().client().post(chat + "/messages", "content: Look it up").expect(200);
+    crews().put("crews/office", "{process: swarm, members: [herald]}");
+    JsonNode held =
+        crews().client().post(chat + "/messages", "content: Announce it").expect(202).json();
+    assertThat(
+            crews()
+                .client()
+                .get("/v1/approvals/" + held.path("approvalId").asText())
+                .json()
+                .toString())
+        .contains("rule-of-two", "an earlier reply of the crew");
   }
 
   @Test

@@ -6719,6 +6719,7 @@ components:
               run: {type: string, description: The run that holds the call.}
               arguments: {description: The arguments of a call that waits for `confirmation` or `client`.}
               sent: {type: boolean, description: "Whether the call may already have taken effect, so that it cannot be withdrawn."}
+              digest: {type: string, description: "For a write, a hash of its tool and arguments."}
         transcript:
           type: array
           items:

@@ -16,6 +16,9 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,19 +31,21 @@ import java.util.stream.Stream;
  * @param steps the exchange's events in order, except ordinary {@code ModelAsked} events
  * @param setAsideAt the model call after which another turn last overtook this one; 0 if none has
  * @param number the turn's position in the session, fixed when it is first overtaken; 0 until then
+ * @param resumedOn the day on which a wait of the turn last ended
  */
 record AgentExchange(
     MessageReceived received,
     int asked,
     List<SessionEvent> steps,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) int setAsideAt,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) int number) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) int number,
+    Optional<LocalDate> resumedOn) {
   AgentExchange {
     steps = List.copyOf(steps);
   }
 
   static AgentExchange of(MessageReceived received) {
-    return new AgentExchange(received, 0, List.of(), 0, 0);
+    return new AgentExchange(received, 0, List.of(), 0, 0, Optional.empty());
   }
 
   String key() {
@@ -49,21 +54,35 @@ record AgentExchange(
 
   /** Returns the exchange with its message text filled in from the loaded blob. */
   AgentExchange withResolvedMessage() {
-    return new AgentExchange(received.withResolvedMessage(), asked, steps, setAsideAt, number);
+    return new AgentExchange(
+        received.withResolvedMessage(), asked, steps, setAsideAt, number, resumedOn);
   }
 
   AgentExchange withModelCall(int call) {
-    return new AgentExchange(received, call, steps, setAsideAt, number);
+    return new AgentExchange(received, call, steps, setAsideAt, number, resumedOn);
   }
 
   AgentExchange with(SessionEvent step) {
     List<SessionEvent> extended = new ArrayList<>(steps);
     extended.add(step);
-    return new AgentExchange(received, asked, extended, setAsideAt, number);
+    return new AgentExchange(received, asked, extended, setAsideAt, number, resumedOn);
+  }
+
+  /** A replay keeps the day of its recording. */
+  AgentExchange resumedAt(Instant at) {
+    return received.origin().flatMap(MessageOrigin::replay).isPresent()
+        ? this
+        : new AgentExchange(
+            received,
+            asked,
+            steps,
+            setAsideAt,
+            number,
+            Optional.of(LocalDate.ofInstant(at, ZoneOffset.UTC)));
   }
 
   AgentExchange setAside(int position) {
-    return new AgentExchange(received, asked, steps, asked, position);
+    return new AgentExchange(received, asked, steps, asked, position, resumedOn);
   }
 
   /** Returns whether the turn was overtaken and has not asked the model since. */
@@ -87,10 +106,6 @@ record AgentExchange(
 
   String caller() {
     return received.origin().map(MessageOrigin::startedBy).orElse("unknown");
-  }
-
-  boolean interrupts() {
-    return SessionStepPlanner.whenBusy(received.agent(), received.brief()).equals("interrupt");
   }
 
   boolean awaitsModel() {

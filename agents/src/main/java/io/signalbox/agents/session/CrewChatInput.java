@@ -3,11 +3,13 @@ package io.signalbox.agents.session;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.ChatContext;
 import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.SessionWait;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -33,6 +35,7 @@ final class CrewChatInput {
     String message = received.message();
     List<String> trusted = new ArrayList<>(List.of(received.vouched().orElse(message)));
     List<String> earlier = new ArrayList<>();
+    List<String> replies = new ArrayList<>();
     int length = 0;
     Set<String> keys = new HashSet<>();
     for (RememberedTurn turn : state.memory().reversed()) {
@@ -52,6 +55,7 @@ final class CrewChatInput {
         break;
       }
       earlier.addFirst(text);
+      replies.add(reply);
       trusted.add(SessionText.truncate(turn.vouched().orElse(asked), MAX_TEXT_LENGTH));
     }
     String compacted = state.history().text();
@@ -72,11 +76,22 @@ final class CrewChatInput {
       earlier.add(WaitingTurnText.describe(waits) + WAITING);
       trusted.add(earlier.getLast());
     }
+    String ended = WaitingTurnText.endedWaits(state, exchange);
+    if (!ended.isEmpty()) {
+      earlier.add(ended);
+      trusted.add(ended);
+    }
     earlier.addFirst(message.isBlank() ? "[a message without text]" : message);
     ObjectNode input = Json.object().put("topic", String.join("\n\n", earlier));
     input.set(CrewAgent.TRUSTED_TEXTS, Json.tree(trusted));
+    if (state.shownHistory().sensitive()) {
+      input.set(CrewAgent.SENSITIVE_TEXTS, Json.tree(replies));
+    }
     waits.forEach(it -> input.withArrayProperty(CrewAgent.WAIT_IDS).add(it.waitId()));
-    exchange.messageContext().chat().ifPresent(it -> it.withoutMessageId().addTo(input));
+    exchange
+        .messageContext()
+        .chat()
+        .ifPresent(it -> ChatContext.of(Optional.empty(), it.clientTools()).addTo(input));
     TurnInput given = TurnRecord.of(exchange).input();
     if (given.hasData()) {
       input.set(

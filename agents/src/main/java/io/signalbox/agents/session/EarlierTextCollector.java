@@ -2,12 +2,11 @@ package io.signalbox.agents.session;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.protocol.Json;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.text.conversation.ReasoningMarkup;
-import java.util.List;
 import java.util.stream.Stream;
 
 /** Adds to a reply what the model wrote together with its tool calls. All methods are pure. */
@@ -21,12 +20,14 @@ final class EarlierTextCollector {
 
   /** Adds the texts of all answers if a tool call is the reply, and those in that call's result. */
   static ObjectNode addTo(ObjectNode reply, AgentExchange exchange, JsonNode result) {
-    return add(
-        reply,
-        Stream.concat(texts(exchange, Long.MAX_VALUE), AgentReplyText.earlier(result).stream()));
+    // The list or any of its texts may be a blob reference, so the nodes are copied unread.
+    Stream<JsonNode> handed =
+        Stream.ofNullable(result.get(AgentReplyText.EARLIER))
+            .flatMap(it -> it.isArray() ? it.valueStream() : Stream.of(it));
+    return add(reply, Stream.concat(texts(exchange, Long.MAX_VALUE), handed));
   }
 
-  private static Stream<String> texts(AgentExchange exchange, long answers) {
+  private static Stream<JsonNode> texts(AgentExchange exchange, long answers) {
     return exchange
         .modelReplies()
         .limit(answers)
@@ -36,11 +37,13 @@ final class EarlierTextCollector {
                 it instanceof ModelAnswer.ToolCalls calls
                     ? Stream.of(ReasoningMarkup.withoutBlocks(calls.content()))
                     : Stream.empty())
-        .filter(it -> !it.isBlank());
+        .filter(it -> !it.isBlank())
+        .map(TextNode::valueOf);
   }
 
-  private static ObjectNode add(ObjectNode reply, Stream<String> texts) {
-    List<String> all = texts.toList();
-    return all.isEmpty() ? reply : reply.set(AgentReplyText.EARLIER, Json.tree(all));
+  private static ObjectNode add(ObjectNode reply, Stream<JsonNode> texts) {
+    reply.remove(AgentReplyText.EARLIER);
+    texts.forEach(it -> reply.withArrayProperty(AgentReplyText.EARLIER).add(it));
+    return reply;
   }
 }

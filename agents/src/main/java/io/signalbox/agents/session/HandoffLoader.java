@@ -183,7 +183,9 @@ record HandoffLoader(
               Stream.concat(filter.turns().stream(), own.turns().stream()).min(Integer::compare));
       links.addFirst(
           new Link(
-              session, new AgentExchange(received.withResolvedMessage(), 0, events, 0, 0), filter));
+              session,
+              new AgentExchange(received.withResolvedMessage(), 0, events, 0, 0, Optional.empty()),
+              filter));
       next = source(links.getFirst().exchange());
     }
     return links;

@@ -67,7 +67,7 @@ final class HandoffResults {
             .toList();
   }
 
-  private static String status(Outcome outcome) {
+  static String status(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Succeeded _ -> "succeeded";
       case Outcome.Failed _, Outcome.Absent _ -> "failed";

@@ -104,6 +104,7 @@ record PromptBuilder(
             + earlierAttemptsText(),
         turn.withFiles(answers ? List.of() : turn.input().files(), shown.files()),
         true);
+    prompt.addChanges(WaitingTurnText.endedWaits(state, exchange));
     if (plans) {
       prompt.addPlanRequest();
     } else if (isLast) {

@@ -78,12 +78,7 @@ record RememberedTurn(
 
   /** The history already has the turn's beginning, and the later turn that withdrew its calls. */
   private static boolean addsNothing(AgentExchange exchange) {
-    return exchange.isSetAside()
-        && exchange.waits().wereWithdrawnByAgent()
-        && exchange.pending().isEmpty()
-        && exchange.settled().stream()
-            .filter(it -> exchange.lastCalls().contains(it.call()))
-            .allMatch(it -> WaitDecider.wasWithdrawn(it.outcome()));
+    return exchange.isSetAside() && exchange.waits().wereWithdrawnByAgent();
   }
 
   /** The reason for a failure is left out, because it may quote content that was rejected. */

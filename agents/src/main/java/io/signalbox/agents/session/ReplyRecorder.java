@@ -42,6 +42,9 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
         Blocking.await(blobs.resolve(session.tenant(), offloaded)).withResolvedMessage();
     ObjectNode result =
         exchange.lastStep(SessionEvent.Concluded.class).orElseThrow().result().deepCopy();
+    if (result.has(AgentReplyText.EARLIER)) {
+      result.set(AgentReplyText.EARLIER, Json.tree(AgentReplyText.earlier(result)));
+    }
     Optional<Outcome> withheld = checkToolReply(exchange, result);
     if (withheld.isPresent()) {
       return withheld.get();
@@ -132,34 +135,39 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
                             false,
                             Optional.empty()),
                         ""));
-    Optional<String> successor = Optional.ofNullable(result.at("/handoff/to").textValue());
-    boolean sensitive = hasSensitiveHistory || SensitiveReads.occurredIn(exchange);
-    var entry =
-        new Remark(
-            exchange.key(),
-            !exchange.inConversation() ? "answer" : successor.isPresent() ? "handoff" : "reply",
-            session.agent(),
-            successor.or(() -> exchange.sender().filter(_ -> !exchange.oneWay())),
-            result.path("message").asText(),
-            Optional.ofNullable(result.get("data")),
-            "",
-            Optional.of(session),
-            sensitive,
-            Optional.ofNullable(result.get(Attachment.FIELD)).map(JsonNode::size));
+    Remark entry = toRemark(session, exchange, result, hasSensitiveHistory);
     ConversationStore.AppendResult placed =
         services.conversations().append(id, entry, EarlierCallsText.results(exchange));
     if (exchange.inConversation()) {
-      result.remove("message");
+      String last = result.path("message").asText();
+      result.remove(List.of("message", AgentReplyText.EARLIER));
       result
           .put("by", session.agent())
           .put("position", placed.position())
           .put("stalled", placed.stalled());
-      result.set("mentions", Json.tree(EndWordMatcher.findStated(entry.text(), floor.mentions())));
-      if (EndWordMatcher.isBare(entry.text(), floor.mentions())) {
+      result.set("mentions", Json.tree(EndWordMatcher.findStated(last, floor.mentions())));
+      if (EndWordMatcher.isBare(last, floor.mentions())) {
         result.put("bare", true);
       }
       result.set("usage", Json.tree(exchange.usage()));
     }
+  }
+
+  /** Returns all that the agent has written in its turn. This method is pure. */
+  static Remark toRemark(
+      SessionId session, AgentExchange exchange, JsonNode result, boolean hasSensitiveHistory) {
+    Optional<String> successor = Optional.ofNullable(result.at("/handoff/to").textValue());
+    return new Remark(
+        exchange.key(),
+        !exchange.inConversation() ? "answer" : successor.isPresent() ? "handoff" : "reply",
+        session.agent(),
+        successor.or(() -> exchange.sender().filter(_ -> !exchange.oneWay())),
+        AgentReplyText.joined(result).path("message").asText(),
+        Optional.ofNullable(result.get("data")),
+        "",
+        Optional.of(session),
+        hasSensitiveHistory || SensitiveReads.occurredIn(exchange),
+        Optional.ofNullable(result.get(Attachment.FIELD)).map(JsonNode::size));
   }
 
   private void addToMemory(

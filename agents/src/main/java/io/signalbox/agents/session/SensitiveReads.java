@@ -1,5 +1,7 @@
 package io.signalbox.agents.session;
 
+import io.signalbox.protocol.agent.AgentReplyText;
+import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.EarlierCall;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.run.Outcome;
@@ -8,8 +10,6 @@ import java.util.stream.Stream;
 
 /** Finds out whether a turn has read sensitive data. All methods are pure. */
 final class SensitiveReads {
-  /** Marks a reply to another agent that may repeat sensitive data. */
-  static final String MARK = "sensitive";
 
   private SensitiveReads() {}
 
@@ -19,9 +19,10 @@ final class SensitiveReads {
         || exchange.settled().stream()
             .anyMatch(
                 it ->
-                    AgentExchange.sendsMessage(it.call())
+                    (AgentExchange.sendsMessage(it.call())
+                            || CrewAgent.isCrew(exchange.received().agent().name()))
                         && it.outcome() instanceof Outcome.Succeeded ok
-                        && ok.result().has(MARK));
+                        && ok.result().has(AgentReplyText.SENSITIVE));
   }
 
   /** Returns whether the agent has called a sensitive tool in this or an earlier attempt. */

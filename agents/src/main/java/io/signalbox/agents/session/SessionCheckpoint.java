@@ -75,11 +75,22 @@ record SessionCheckpoint(
             it ->
                 Json.tree(
                     new SessionCheckpoint(
-                        it.memory(),
+                        memoryWithoutWaits(it),
                         it.history(),
                         SessionTranscript.limitForTransfer(it.transcript()),
                         it.home(),
                         replay)));
+  }
+
+  /** The open turns stay behind, so none of their calls waits in the session that continues. */
+  static List<RememberedTurn> memoryWithoutWaits(SessionState state) {
+    return state.memory().stream()
+        .map(
+            it ->
+                it.work().flatMap(work -> state.open(work.key())).isPresent()
+                    ? WaitingTurnText.withoutWaits(it)
+                    : it)
+        .toList();
   }
 
   /** Returns the checkpoint with the turns of its earlier parts. */

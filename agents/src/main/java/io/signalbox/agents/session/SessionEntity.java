@@ -61,6 +61,7 @@ public final class SessionEntity
   private final SessionModelCaller models;
   private final SessionJournalWriter writer;
   private final SessionInputHandler inputs;
+  private final NoticeOrder notices = new NoticeOrder();
 
   private enum Idle implements SessionCommand {
     IDLE
@@ -190,6 +191,7 @@ public final class SessionEntity
           writer.persistDecision(state, decider.toolSettled(state, it, now), now);
       case SessionCommand.Abandon it ->
           writer.persistDecision(state, decider.abandon(state, it, now), now);
+      case SessionCommand.Waiting it when !notices.accept(state, it) -> Effect().noReply();
       case SessionCommand.Waiting it ->
           writer.persistDecision(state, new WaitDecider(state).onNotice(it, now), now);
       case SessionCommand.Withdraw it -> {

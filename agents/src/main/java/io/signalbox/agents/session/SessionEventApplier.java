@@ -49,14 +49,16 @@ final class SessionEventApplier {
       case SessionEvent.Concluded _,
           SessionEvent.Undelivered _,
           SessionEvent.WaitStarted _,
-          SessionEvent.WaitEnded _,
           SessionEvent.Interrupted _ ->
           withStep(state, event);
+      case SessionEvent.WaitEnded it ->
+          withStep(state, it).withExchange(it.key(), turn -> turn.resumedAt(at));
       case SessionEvent.Steered it -> steered(state, it);
       case SessionEvent.Continued it ->
           state.withCheckpoint(
               SessionCheckpoint.of(it.past()).after(it.appends() ? state.memory() : List.of()));
-      case SessionEvent.Replied it -> ended(state, it.key(), it.outcome(), it.keepsFailure());
+      case SessionEvent.Replied it ->
+          ended(state, it.key(), it.reportedOutcome(), it.keepsFailure());
       case SessionEvent.Abandoned it -> ended(state, it.key(), ABANDONED, it.keepsFailure());
       case SessionEvent.SessionErased it ->
           it.leavesSessionUsable() ? SessionState.empty(state.id()) : state.asErased();
@@ -187,7 +189,8 @@ final class SessionEventApplier {
                       it.asked(),
                       it.steps(),
                       it.setAsideAt(),
-                      it.number()));
+                      it.number(),
+                      it.resumedOn()));
       case DROP -> state; // The reply event that follows ends the exchange.
     };
   }

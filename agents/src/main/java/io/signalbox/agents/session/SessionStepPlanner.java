@@ -25,17 +25,21 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
   static final String PLAN = "plan";
   static final String SUMMARY = "summary";
 
-  /** Earlier versions stored this outcome without its code. */
-  private static final Outcome.Failed SUPERSEDED =
-      failed("runtime", 409, "a newer message has interrupted this one");
-
   /** Returns the next event, or empty while the session waits for the model, a tool or storage. */
   static Optional<SessionEvent> next(SessionState state) {
-    return state
-        .active()
-        .filter(it -> !it.awaitsModel() && it.lastStep(SessionEvent.Concluded.class).isEmpty())
-        .filter(it -> !MemoryRecall.isPending(it))
-        .flatMap(it -> new SessionStepPlanner(state, it).next());
+    return state.started().stream()
+        .flatMap(it -> new SessionToolResponder(state, it).stopCall().stream())
+        .findFirst()
+        .or(
+            () ->
+                state
+                    .active()
+                    .filter(
+                        it ->
+                            !it.awaitsModel()
+                                && it.lastStep(SessionEvent.Concluded.class).isEmpty())
+                    .filter(it -> !MemoryRecall.isPending(it))
+                    .flatMap(it -> new SessionStepPlanner(state, it).next()));
   }
 
   static String whenBusy(AgentDefinition agent, Optional<MessageContext> brief) {
@@ -112,16 +116,16 @@ record SessionStepPlanner(SessionState state, AgentExchange exchange) {
   }
 
   SessionEvent interruption() {
-    Outcome.Failed failure =
+    return new SessionEvent.Replied(
+        exchange.key(),
         exchange.steps(SessionEvent.Interrupted.class).findAny().isPresent()
             ? failed("runtime", 409, "The caller has stopped this turn.")
-            : SUPERSEDED;
-    return new SessionEvent.Replied(exchange.key(), failure.withCode(ErrorCode.INTERRUPTED));
+                .withCode(ErrorCode.INTERRUPTED)
+            : SessionEvent.Replied.SUPERSEDED);
   }
 
   static boolean isInterruption(Outcome outcome) {
-    return outcome.equals(SUPERSEDED)
-        || (outcome instanceof Outcome.Failed it && it.errorCode() == ErrorCode.INTERRUPTED);
+    return outcome instanceof Outcome.Failed it && it.errorCode() == ErrorCode.INTERRUPTED;
   }
 
   /** The later turn has told the user of the withdrawal, so this one needs no reply of its own. */

@@ -1,13 +1,14 @@
 package io.signalbox.agents.session;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.session.AgentOutputValidator.Verdict;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
-import io.signalbox.protocol.tool.ToolRisk;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -33,17 +34,11 @@ record SessionToolResponder(SessionState state, AgentExchange exchange) {
         && state.history().pinned().size() >= CompactedHistory.MAX_PINNED) {
       return refuse(CompactedHistory.MAX_PINNED + " facts are pinned already, which is the limit.");
     }
-    if (call.tool().startsWith(InternalTools.CREW)
-        && exchange.offeredTool(call.tool()).filter(InternalTools::isInternal).isPresent()
-        && new TurnScheduler(state).interruptedBy(exchange).isPresent()) {
-      // The run cancels the crew when the turn ends.
-      return Optional.of(
-          new Outcome.Unknown("The crew was stopped, and its actions so far were not undone."));
-    }
+
     if (WaitWithdrawals.isCall(exchange, call)) {
       return new WaitWithdrawals(state).result(call);
     }
-    Optional<Outcome> repeated = findRepeated(call);
+    Optional<Outcome> repeated = new RepeatedWrites(state, exchange).answer(call);
     if (repeated.isPresent()) {
       return repeated;
     }
@@ -59,43 +54,37 @@ record SessionToolResponder(SessionState state, AgentExchange exchange) {
                     : Optional.of(new Outcome.Succeeded(Json.object(), Usage.NONE)));
   }
 
-  /** A write that an overtaken turn still has to report is not made a second time. */
-  private Optional<Outcome> findRepeated(ModelAnswer.Call call) {
-    boolean onlyReads =
-        !AgentExchange.sendsMessage(call)
-            && exchange.received().tools().stream()
-                .anyMatch(it -> it.name().equals(call.tool()) && it.risk() == ToolRisk.READ);
-    return state.started().stream()
-        .filter(turn -> !onlyReads && !turn.key().equals(exchange.key()))
-        .flatMap(
-            turn ->
-                turn.lastCalls().stream()
-                    .filter(it -> isSame(it, call) && mayTakeEffect(turn, it))
-                    .map(it -> WaitingTurnText.repeated(turn, it)))
-        .findFirst();
+  /** Ends a call of an interrupted turn that has not started, or that other agents work on. */
+  Optional<SessionEvent> stopCall() {
+    if (new TurnScheduler(state).interruptedBy(exchange).isEmpty()) {
+      return Optional.empty();
+    }
+    List<ModelAnswer.Call> started = exchange.readyCalls();
+    Outcome notMade =
+        SessionStepPlanner.failed(
+                "runtime", 409, "The turn was stopped, so this call was not made.")
+            .withCode(ErrorCode.INTERRUPTED);
+    Outcome stopped =
+        new Outcome.Unknown("It was stopped, and its actions so far were not undone.");
+    // These go first, because the end of a started call would let them start.
+    return exchange.pending().stream()
+        .filter(it -> !started.contains(it))
+        .<SessionEvent>map(it -> new SessionEvent.ToolSettled(exchange.key(), it.id(), notMade))
+        .findFirst()
+        .or(
+            () ->
+                started.stream()
+                    .filter(this::endsWithTurn)
+                    .findFirst()
+                    .map(it -> new SessionEvent.ToolSettled(exchange.key(), it.id(), stopped)));
   }
 
-  private static boolean mayTakeEffect(AgentExchange turn, ModelAnswer.Call call) {
-    return turn.pending().contains(call)
-        || (turn.waits().hasWaited(call)
-            && turn.settled().stream()
-                .anyMatch(
-                    it -> it.call().equals(call) && !(it.outcome() instanceof Outcome.Failed)));
-  }
-
-  private static boolean isSame(ModelAnswer.Call one, ModelAnswer.Call other) {
-    return one.tool().equals(other.tool())
-        && one.arguments().equals(SessionToolResponder::compare, other.arguments());
-  }
-
-  /** A model may write the same amount as 20 and as 20.0. */
-  private static int compare(JsonNode one, JsonNode other) {
-    boolean isSameAmount =
-        one.isNumber()
-            && other.isNumber()
-            && Double.isFinite(one.doubleValue() - other.doubleValue())
-            && one.decimalValue().compareTo(other.decimalValue()) == 0;
-    return isSameAmount || one.equals(other) ? 0 : 1;
+  /** The run stops a crew or an agent when the turn ends. What they hold is withdrawn first. */
+  private boolean endsWithTurn(ModelAnswer.Call call) {
+    boolean awaitsAgent = Set.of(InternalTools.HANDOFF, InternalTools.ASK).contains(call.tool());
+    return exchange.offeredTool(call.tool()).isPresent()
+        && (call.tool().startsWith(InternalTools.CREW) || (awaitsAgent && exchange.isDirect()))
+        && exchange.waits().of(call).isEmpty();
   }
 
   private static Optional<Outcome> refuse(String failure) {

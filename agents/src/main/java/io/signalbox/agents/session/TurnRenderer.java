@@ -194,6 +194,14 @@ final class TurnRenderer {
     }
   }
 
+  /** Ends the prompt with what has changed while calls waited, so that its prefix stays cached. */
+  void addChanges(String endedWaits) {
+    String changes = (dateNotice(exchange.resumedOn()) + endedWaits).strip();
+    if (!changes.isEmpty() && !exchange.isRemote()) {
+      addNotice(changes);
+    }
+  }
+
   void addMalformedCallNotice() {
     addNotice(
         "Your last tool call was malformed, so it was not executed. Call one of your tools with a JSON object as its arguments, or reply.");
@@ -203,7 +211,8 @@ final class TurnRenderer {
   private void addNotice(String notice) {
     messages.addAll(
         switch (messages.removeLast()) {
-          case PromptMessage.Tool it -> List.of(it.withNotice(notice));
+          case PromptMessage.Tool it ->
+              List.of(it.withNotice((it.notice() + "\n" + notice).strip()));
           case PromptMessage.User it ->
               List.of(new PromptMessage.User(it.text() + "\n\n" + notice, it.attachments()));
           case PromptMessage.Agent it -> List.of(it, new PromptMessage.User(notice));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.model.provider.ThinkBlock;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.text.conversation.ReasoningMarkup;
@@ -49,12 +50,18 @@ record TurnReplyBuilder(AgentExchange exchange) {
     result.set(
         "metadata",
         metadata instanceof ObjectNode it
-            ? it.deepCopy().without(List.of("thoughts", ThinkBlock.MARKER, ModelAnswer.REMOTE_DATA))
+            ? it.deepCopy()
+                .without(
+                    List.of(
+                        "thoughts",
+                        ThinkBlock.MARKER,
+                        ModelAnswer.REMOTE_DATA,
+                        RepeatedWrites.FIELD))
             : metadata);
     EarlierTextCollector.addTo(result, exchange).put("toolCalls", exchange.calls().size());
     MemoryRecall.failure(exchange).ifPresent(it -> result.set("recallError", it));
     if (exchange.sender().isPresent() && SensitiveReads.occurredIn(exchange)) {
-      result.put(SensitiveReads.MARK, true);
+      result.put(AgentReplyText.SENSITIVE, true);
     }
     if (HandoffLoader.source(exchange).isPresent()) {
       HandoffResults.listCalls(exchange)

@@ -63,9 +63,14 @@ record TurnScheduler(SessionState state) {
         .or(
             () ->
                 startable()
-                    .filter(it -> turn.asked() > 0 && it.interrupts())
+                    .filter(it -> turn.asked() > 0 && interrupts(it))
                     .map(AgentExchange::caller)
                     .findFirst());
+  }
+
+  private static boolean interrupts(AgentExchange message) {
+    return SessionStepPlanner.whenBusy(message.received().agent(), message.received().brief())
+        .equals("interrupt");
   }
 
   /** Returns the state in which this turn is the one that asked the model last. */

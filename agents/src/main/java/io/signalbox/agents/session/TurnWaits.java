@@ -34,8 +34,13 @@ record TurnWaits(AgentExchange exchange) {
     return exchange.steps(WaitEnded.class);
   }
 
-  boolean hasWaited(ModelAnswer.Call call) {
-    return exchange.steps(WaitStarted.class).anyMatch(it -> it.held().callId().equals(call.id()));
+  /** Returns the open and the ended waits. */
+  Stream<SessionWait> all() {
+    return exchange.steps(WaitStarted.class).map(WaitStarted::held);
+  }
+
+  boolean wasWithdrawn(SessionWait held) {
+    return ended().anyMatch(it -> it.withdrawn() && it.waitId().startsWith(held.subject()));
   }
 
   /** Returns whether the turn has nothing to do until one of its waits ends. */
@@ -54,7 +59,7 @@ record TurnWaits(AgentExchange exchange) {
         .reduce(0L, Math::max);
   }
 
-  /** Returns whether later turns' models withdrew all that waited since the model last answered. */
+  /** Returns whether later turns' models withdrew every call of the model's last answer. */
   boolean wereWithdrawnByAgent() {
     List<String> calls = exchange.lastCalls().stream().map(ModelAnswer.Call::id).toList();
     Map<String, Boolean> bySubject =
@@ -65,6 +70,11 @@ record TurnWaits(AgentExchange exchange) {
                     it -> SessionWait.subjectOf(it.waitId()),
                     WaitEnded::byAgent,
                     (_, last) -> last));
-    return !bySubject.isEmpty() && !bySubject.containsValue(false);
+    return !bySubject.isEmpty()
+        && !bySubject.containsValue(false)
+        && exchange.pending().isEmpty()
+        && exchange.settled().stream()
+            .filter(it -> calls.contains(it.call().id()))
+            .allMatch(it -> WaitDecider.wasWithdrawn(it.outcome()));
   }
 }

@@ -3,11 +3,13 @@ package io.signalbox.agents.session;
 import io.signalbox.agents.session.SessionDecider.Decision;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunCommand;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -17,12 +19,36 @@ import java.util.stream.Stream;
 record WaitDecider(SessionState state) {
   /** Journals the difference between a run's notice and the waits that the session knows. */
   Decision onNotice(SessionCommand.Waiting notice, Instant at) {
+    return state
+        .open(notice.key())
+        .filter(it -> notice.version() >= it.waits().version(notice.run()))
+        .map(it -> decide(it, notice, at))
+        .orElse(Decision.NOTHING);
+  }
+
+  /** A repeated write is withdrawn at once, and never becomes a wait. */
+  private Decision decide(AgentExchange turn, SessionCommand.Waiting notice, Instant at) {
+    List<SessionWait> repeated =
+        notice.waits().stream().filter(new RepeatedWrites(state, turn)::includes).toList();
     SessionEvent[] changes =
-        state.open(notice.key()).stream()
-            .filter(it -> notice.version() >= it.waits().version(notice.run()))
-            .flatMap(it -> changes(it, notice))
+        changes(turn, notice)
+            .filter(
+                it ->
+                    !(it instanceof SessionEvent.WaitStarted start
+                        && repeated.contains(start.held())))
             .toArray(SessionEvent[]::new);
-    return changes.length == 0 ? Decision.NOTHING : SessionDecider.advance(state, at, changes);
+    Decision decision =
+        changes.length == 0 ? Decision.NOTHING : SessionDecider.advance(state, at, changes);
+    Stream<SessionEffect> withdrawals =
+        repeated.stream()
+            .map(
+                it ->
+                    new SessionEffect.Withdraw(
+                        new RunId(state.id().tenant(), it.run()),
+                        it.waitId(),
+                        RunCommand.Withdraw.AS_REPEATED));
+    return new Decision(
+        decision.events(), Stream.concat(decision.effects().stream(), withdrawals).toList());
   }
 
   private Stream<SessionEvent> changes(AgentExchange turn, SessionCommand.Waiting notice) {

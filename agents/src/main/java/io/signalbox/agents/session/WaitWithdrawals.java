@@ -84,10 +84,8 @@ record WaitWithdrawals(SessionState state) {
                     .refused()
                     .<Outcome>map(
                         it ->
-                            it.equals(TOO_LATE)
-                                ? SessionStepPlanner.failed("runtime", 409, it.detail())
-                                    .withCode(ErrorCode.WAIT_ENDED)
-                                : SessionStepPlanner.failed("validation", 404, it.detail()))
+                            SessionStepPlanner.failed("runtime", 409, it.detail())
+                                .withCode(it.code().flatMap(ErrorCode::parse).orElseThrow()))
                     .orElseGet(
                         () ->
                             new Outcome.Succeeded(

@@ -7,6 +7,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.WorkflowError;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -21,6 +22,8 @@ final class WaitingTurnText {
       message below goes on. Its last calls are shown again with their results, and were not made \
       a second time. Take into account what was said since.]
       """;
+
+  private static final String WAITING = "waiting";
 
   private WaitingTurnText() {}
 
@@ -85,16 +88,79 @@ final class WaitingTurnText {
     return waits.isEmpty() ? "" : "\n\n[From earlier messages: " + describe(waits) + "]";
   }
 
+  /** Corrects the history, which describes the calls of other turns as they were when overtaken. */
+  static String endedWaits(SessionState state, AgentExchange current) {
+    return state.started().stream()
+        .filter(turn -> !turn.key().equals(current.key()))
+        .flatMap(
+            turn ->
+                turn.waits()
+                    .all()
+                    .filter(
+                        it ->
+                            turn.lastCalls().stream()
+                                .anyMatch(call -> call.id().equals(it.callId())))
+                    .filter(
+                        it ->
+                            turn.waits().open().stream()
+                                .noneMatch(
+                                    open -> !open.sent() && open.subject().equals(it.subject())))
+                    .map(
+                        it ->
+                            "[The %s (%s) no longer waits. %s]"
+                                .formatted(name(it), it.subject(), describeEnd(turn, it))))
+        .distinct()
+        .collect(Collectors.joining("\n"));
+  }
+
+  private static String describeEnd(AgentExchange turn, SessionWait ended) {
+    if (turn.waits().wasWithdrawn(ended)) {
+      return "It was withdrawn.";
+    }
+    return turn.settled().stream()
+            .filter(
+                it ->
+                    it.call().id().equals(ended.callId()) && it.call().tool().equals(ended.tool()))
+            .map(it -> "Its status is: " + HandoffResults.status(it.outcome()) + ".")
+            .findFirst()
+            .orElse("It may have been made.")
+        + " The user gets its result separately. Do not repeat it.";
+  }
+
+  /** Returns an overtaken turn for a copy of the history, in which the turn never goes on. */
+  static RememberedTurn withoutWaits(RememberedTurn turn) {
+    Outcome unknown = new Outcome.Unknown("It no longer waits here, and its result is not known.");
+    UnaryOperator<RecordedCall> close =
+        call ->
+            call.outcome() instanceof Outcome.Failed it && it.kind().equals(WAITING)
+                ? new RecordedCall(
+                    call.id(),
+                    call.tool(),
+                    call.arguments(),
+                    call.edited(),
+                    unknown,
+                    call.trimmed())
+                : call;
+    return new RememberedTurn(
+        turn.message(),
+        "[this turn has no reply]",
+        turn.vouched(),
+        turn.calls(),
+        turn.work()
+            .map(it -> it.withRounds(it.rounds().stream().map(round -> round.mapCalls(close)))));
+  }
+
+  private static String name(SessionWait held) {
+    return held.tool().isEmpty() ? "request" : "call of " + held.tool();
+  }
+
   static String describe(List<SessionWait> waits) {
     return waits.stream()
         .filter(it -> !it.sent())
         .map(
             it ->
                 "The %s {\"waitId\":\"%s\"} still waits for %s and has not been done."
-                    .formatted(
-                        it.tool().isEmpty() ? "request" : "call of " + it.tool(),
-                        it.waitId(),
-                        awaited(it.kind())))
+                    .formatted(name(it), it.waitId(), awaited(it.kind())))
         .collect(Collectors.joining(" "));
   }
 
@@ -108,9 +174,9 @@ final class WaitingTurnText {
   }
 
   /** The rule marks the text as the gateway's own, so that taint tracking does not count it. */
-  private static Outcome notDone(String detail) {
+  static Outcome notDone(String detail) {
     var error = WorkflowError.standard("runtime", 202, "Waiting", detail, "").withRule("wait");
-    return new Outcome.Failed("waiting", 202, detail, Optional.empty(), Optional.of(error))
+    return new Outcome.Failed(WAITING, 202, detail, Optional.empty(), Optional.of(error))
         .withCode(ErrorCode.APPROVAL_PENDING);
   }
 }

@@ -10,6 +10,8 @@ import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
 import java.io.NotSerializableException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,6 +20,8 @@ final class SessionSimulator {
   private final SessionDecider loop;
   private SessionState state = SessionState.empty(SessionFixtures.SESSION);
   private SessionDecider.Decision last = SessionDecider.Decision.NOTHING;
+  private final NoticeOrder notices = new NoticeOrder();
+  private Instant now = SessionFixtures.NOW;
 
   SessionSimulator() {
     this(2);
@@ -28,39 +32,47 @@ final class SessionSimulator {
   }
 
   SessionSimulator converse(SessionCommand.Converse message) {
-    return store(loop.converse(state, message, SessionFixtures.NOW));
+    return store(loop.converse(state, message, now));
   }
 
   SessionSimulator model(String key, int call, ModelAnswer answer) {
     var reply = new SessionCommand.ModelReplied(key, call, answer);
-    return store(loop.modelReplied(state, reply, SessionFixtures.NOW));
+    return store(loop.modelReplied(state, reply, now));
   }
 
   SessionSimulator tool(String key, String callId, Outcome outcome) {
     var settled = new SessionCommand.ToolSettled(key, callId, outcome);
-    return store(loop.toolSettled(state, settled, SessionFixtures.NOW));
+    return store(loop.toolSettled(state, settled, now));
   }
 
   SessionSimulator editedTool(String key, String callId, Outcome outcome, String arguments) {
     var settled =
         new SessionCommand.ToolSettled(
             key, callId, outcome, Optional.of(SessionFixtures.json(arguments)));
-    return store(loop.toolSettled(state, settled, SessionFixtures.NOW));
+    return store(loop.toolSettled(state, settled, now));
   }
 
   SessionSimulator abandon(String key) {
-    return store(loop.abandon(state, new SessionCommand.Abandon(key), SessionFixtures.NOW));
+    return store(loop.abandon(state, new SessionCommand.Abandon(key), now));
   }
 
   SessionSimulator notice(
       String key, long version, List<SessionWait> waits, List<String> withdrawn) {
     var notice =
         new SessionCommand.Waiting(key, SessionFixtures.RUN.id(), waits, withdrawn, version);
-    return store(new WaitDecider(state).onNotice(notice, SessionFixtures.NOW));
+    return store(
+        notices.accept(state, notice)
+            ? new WaitDecider(state).onNotice(notice, now)
+            : SessionDecider.Decision.NOTHING);
+  }
+
+  SessionSimulator pass(Duration time) {
+    now = now.plus(time);
+    return this;
   }
 
   SessionSimulator interrupt() {
-    return store(new WaitDecider(state).interrupt("user:alice", SessionFixtures.NOW));
+    return store(new WaitDecider(state).interrupt("user:alice", now));
   }
 
   /** Restores the state from its snapshot, and repeats what was in flight. */
@@ -72,7 +84,7 @@ final class SessionSimulator {
     } catch (NotSerializableException e) {
       throw new UncheckedIOException(e);
     }
-    return store(SessionDecider.recovered(state, SessionFixtures.NOW));
+    return store(SessionDecider.recovered(state, now));
   }
 
   ModelRequest prompt() {
@@ -86,9 +98,7 @@ final class SessionSimulator {
       boolean busy = true;
       state =
           state.after(
-              JournalRow.of(
-                  new SessionEventBatch(
-                      SessionFixtures.NOW, state.digest(), decision.events(), busy)));
+              JournalRow.of(new SessionEventBatch(now, state.digest(), decision.events(), busy)));
     }
     return this;
   }

@@ -169,7 +169,7 @@ final class SimulatedJob {
 
   /** Submits a request. The answer is empty if the job refuses it. */
   Optional<RunReply.IsCall> submit(JobRequest request, Optional<String> process, String ticket) {
-    return give(new RunInput.JobRequested(request, OWNER, process, ticket, Optional.empty()))
+    return give(new RunInput.JobRequested(request, OWNER, process, ticket, Optional.empty(), false))
         .jobAnswer()
         .map(it -> it.toReply(RUN, state));
   }

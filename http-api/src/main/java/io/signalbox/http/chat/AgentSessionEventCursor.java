@@ -252,7 +252,9 @@ final class AgentSessionEventCursor {
                 && FeedTurn.isWithheld(ok.result());
         yield Optional.of(
             new FeedEvent.Reply(
-                at, key, isHeld ? HELD_REPLY : isOwn ? it.outcome() : mask(it.outcome())));
+                at,
+                key,
+                isHeld ? HELD_REPLY : isOwn ? it.reportedOutcome() : mask(it.reportedOutcome())));
       }
       case SessionEvent.Undelivered it ->
           Optional.of(new FeedEvent.Undelivered(at, key, CredentialMasker.mask(it.why())));

@@ -70,7 +70,7 @@ public record ChatMessage(
         "data", call.browser().map(BrowserGrant::data).or(() -> data).orElseGet(Json::object));
     attachments.ifPresent(it -> input.set(Attachment.FIELD, it));
     Optional<JsonNode> tools = Optional.of(Json.tree(clientTools)).filter(it -> !it.isEmpty());
-    new ChatContext(messageId, tools, call.browser().isPresent()).addTo(input);
+    ChatContext.of(messageId, tools).addTo(input);
     return input;
   }
 
@@ -87,10 +87,10 @@ public record ChatMessage(
   }
 
   /** Returns whether an earlier run's input has this message's content. */
-  boolean hasContentOf(JsonNode earlier, JsonNode input) {
+  boolean hasContentOf(JsonNode earlier, JsonNode input, boolean isFromBrowser) {
     // The data of a browser token can change when the token is renewed.
     return Stream.of("message", Attachment.FIELD, "data")
-        .filter(it -> !it.equals("data") || !ChatContext.ofInput(input).browser())
+        .filter(it -> !it.equals("data") || !isFromBrowser)
         .allMatch(
             it ->
                 JsonDigest.of(Json.object().set(it, earlier.get(it)))

@@ -9,11 +9,17 @@ import io.signalbox.http.runs.SessionLocator;
 import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.http.runs.WaitAnswerService;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.WaitAnswer;
+import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * A caller's own session with an agent or a crew, as a chat protocol uses it. Its events and errors
@@ -21,6 +27,8 @@ import io.signalbox.protocol.support.concurrent.Blocking;
  * request, and its methods block and throw {@link ProblemException}.
  */
 public final class ChatSession {
+
+  private static final Duration CREW_POLL_INTERVAL = Duration.ofMillis(200);
 
   private final ChatSessions chats;
   private final ApiCall call;
@@ -49,6 +57,38 @@ public final class ChatSession {
   /** Like {@link #send}, but returns the message's run even if the message is refused or held. */
   public RunId start(ChatMessage message) {
     return new RunId(call.tenant(), deliver(message, false).run().id());
+  }
+
+  /** A message's run does not know what its crew holds, so the session's waits are added. */
+  RunView awaitCrew(RunId id) {
+    SessionId session = id();
+    long deadline = System.nanoTime() + chats.maxWait.toNanos();
+    while (true) {
+      RunView run = Blocking.await(chats.sources.modules().runs().get(id));
+      if (run.status().ended()
+          || run.status() == RunStatus.SUSPENDED
+          || System.nanoTime() - deadline > 0
+          || run.waitingFor().stream()
+              .anyMatch(it -> !Set.of("run", "timer").contains(it.kind()))) {
+        return run;
+      }
+      List<RunView.WaitingFor> waits =
+          Blocking.await(chats.sources.sessions().get(session)).waiting().stream()
+              .filter(it -> it.key().startsWith(id.id() + "-"))
+              .map(
+                  it ->
+                      new RunView.WaitingFor(
+                          Json.tree(it.kind()).asText(),
+                          "",
+                          it.approvalId(),
+                          Optional.empty(),
+                          it.tool()))
+              .toList();
+      if (!waits.isEmpty()) {
+        return run.waitingFor(waits);
+      }
+      Blocking.pause(CREW_POLL_INTERVAL);
+    }
   }
 
   private MessageDelivery.Result deliver(ChatMessage message, boolean refusesFrozen) {

@@ -7,7 +7,9 @@ import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ResourceNames;
 import io.signalbox.http.runs.ChatTarget;
 import io.signalbox.http.runs.RunStarter;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.CrewAgent;
+import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.util.List;
@@ -61,6 +63,15 @@ public final class ChatSessions {
     }
     var _ = Blocking.await(target.find(sources.modules(), call));
     return new ChatSession(this, call, target.agent(), session);
+  }
+
+  /** Sends a message to a crew, and returns its run once that has ended or waits. It blocks. */
+  public RunView awaitCrew(ApiCall call, String session, ChatMessage message) {
+    RunId run = inOrder(call, session, it -> it.start(message));
+    return Blocking.join(
+        limiter.withConnection(
+            call.tenant(),
+            () -> CompletableFuture.completedStage(open(call, session).awaitCrew(run))));
   }
 
   /**

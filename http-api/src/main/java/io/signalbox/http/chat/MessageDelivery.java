@@ -114,7 +114,10 @@ record MessageDelivery(
   }
 
   private void requireSameContent(ChatMessage message, RunId id, RunView run) {
-    if (!message.hasContentOf(Blocking.await(modules.runs().loadBlobs(id, run)).input(), input)) {
+    if (!message.hasContentOf(
+        Blocking.await(modules.runs().loadBlobs(id, run)).input(),
+        input,
+        call.browser().isPresent())) {
       throw ProblemException.conflict(
           "A message with this messageId and other content was sent before. Give each message its own ID.");
     }

@@ -54,7 +54,8 @@ public final class SingleTaskRunner {
     return respond(call, starter.awaitSettled(call, run, timeout), onCompleted);
   }
 
-  private CompletionStage<ApiResponse> respond(
+  /** Responds for a run for which the caller waits itself. */
+  public CompletionStage<ApiResponse> respond(
       ApiCall call, CompletionStage<RunView> settled, Function<RunView, ApiResponse> onCompleted) {
     return settled
         .thenCompose(run -> modules.runs().loadBlobs(new RunId(call.tenant(), run.id()), run))

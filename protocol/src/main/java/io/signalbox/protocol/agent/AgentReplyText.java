@@ -16,6 +16,9 @@ public final class AgentReplyText {
   /** The field of a reply that lists the texts which came with tool calls. */
   public static final String EARLIER = "earlierText";
 
+  /** Marks a reply to another agent, or the result of a crew, that may repeat sensitive data. */
+  public static final String SENSITIVE = "sensitive";
+
   private AgentReplyText() {}
 
   /** Joins the texts of one reply. */
@@ -23,9 +26,16 @@ public final class AgentReplyText {
     return texts.filter(it -> !it.isEmpty()).collect(Collectors.joining("\n\n"));
   }
 
-  /** Returns the texts that preceded the reply's message. */
+  /** Returns the texts that preceded the reply's message. The blobs must have been loaded. */
   public static List<String> earlier(JsonNode reply) {
-    return reply.path(EARLIER).valueStream().map(JsonNode::asText).toList();
+    return flatten(reply.path(EARLIER)).toList();
+  }
+
+  /** The list of the agent that was handed the turn is nested if it was stored as a blob. */
+  private static Stream<String> flatten(JsonNode texts) {
+    return texts.isArray()
+        ? texts.valueStream().flatMap(AgentReplyText::flatten)
+        : Stream.ofNullable(texts.textValue());
   }
 
   /**

@@ -13,23 +13,29 @@ import java.util.Optional;
  * @param messageId the client's own id of the message, which the session's events repeat
  * @param clientTools the tools that the client runs, as a JSON list of objects with a name, a
  *     description and parameters
- * @param browser whether the reader is an end user with a browser token, who must not learn the
- *     internal details of a call
+ * @param browser whether the reader is an end user with a browser token; the run takes it from its
+ *     caller
+ * @param turn the message of the chat for which the agent works, if that is in another session
  */
 public record ChatContext(
     Optional<String> messageId,
     Optional<JsonNode> clientTools,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean browser) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean browser,
+    Optional<MessageContext.MessageRef> turn) {
   public static final String FIELD = "chat";
-  public static final ChatContext NONE = new ChatContext(Optional.empty(), Optional.empty(), false);
+  public static final ChatContext NONE = of(Optional.empty(), Optional.empty());
+
+  /** Returns the part that a client sends. */
+  public static ChatContext of(Optional<String> messageId, Optional<JsonNode> clientTools) {
+    return new ChatContext(messageId, clientTools, false, Optional.empty());
+  }
 
   /** Reads the context from a run's input, which need not have one. */
   public static ChatContext ofInput(JsonNode input) {
     JsonNode chat = input.path(FIELD);
-    return new ChatContext(
+    return of(
         Optional.ofNullable(chat.path("messageId").textValue()),
-        Optional.ofNullable(chat.get("clientTools")).filter(it -> !it.isEmpty()),
-        chat.path("browser").asBoolean());
+        Optional.ofNullable(chat.get("clientTools")).filter(it -> !it.isEmpty()));
   }
 
   /** Adds the context to a run's input, unless it is empty. */
@@ -37,10 +43,5 @@ public record ChatContext(
     if (!equals(NONE)) {
       input.set(FIELD, Json.tree(this));
     }
-  }
-
-  /** Returns the context of the messages that the agent sends to other agents. */
-  public ChatContext withoutMessageId() {
-    return new ChatContext(Optional.empty(), clientTools, browser);
   }
 }

@@ -14,6 +14,9 @@ public final class CrewAgent {
   /** The field of the crew's input that lists the parts of the topic that a person wrote. */
   public static final String TRUSTED_TEXTS = "trustedTexts";
 
+  /** The field of the crew's input that lists the earlier replies, if they may be sensitive. */
+  public static final String SENSITIVE_TEXTS = "sensitiveTexts";
+
   /** The field of the crew's input that lists the waits which its members may withdraw. */
   public static final String WAIT_IDS = "waitIds";
 

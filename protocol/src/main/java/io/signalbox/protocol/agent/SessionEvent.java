@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.JournalDeletion;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
@@ -230,14 +231,7 @@ public sealed interface SessionEvent {
       long version,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean withdrawn,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean byAgent)
-      implements SessionEvent {
-    @JsonCreator
-    public WaitEnded {}
-
-    public WaitEnded(String key, String callId, String waitId, long version, boolean withdrawn) {
-      this(key, callId, waitId, version, withdrawn, false);
-    }
-  }
+      implements SessionEvent {}
 
   /**
    * A caller stopped the turn, which ends as soon as none of its calls is executing. Journal format
@@ -255,11 +249,21 @@ public sealed interface SessionEvent {
       Outcome outcome,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean keepsFailure)
       implements SessionEvent {
+    /** Is stored without a code, because earlier versions recognise exactly this value. */
+    public static final Outcome.Failed SUPERSEDED =
+        new Outcome.Failed(
+            "runtime", 409, "a newer message has interrupted this one", Optional.empty());
+
     @JsonCreator
     public Replied {}
 
     public Replied(String key, Outcome outcome) {
       this(key, outcome, !(outcome instanceof Outcome.Succeeded));
+    }
+
+    /** Returns the outcome as runs and clients get it. */
+    public Outcome reportedOutcome() {
+      return outcome.equals(SUPERSEDED) ? SUPERSEDED.withCode(ErrorCode.INTERRUPTED) : outcome;
     }
   }
 

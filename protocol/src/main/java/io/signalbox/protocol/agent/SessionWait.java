@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.JsonDigest;
 import java.util.Optional;
 
 /**
@@ -17,6 +19,7 @@ import java.util.Optional;
  * @param run the id of the run that holds the call and decides about it
  * @param arguments the arguments of the held call, if the end user needs them in order to answer
  * @param sent whether the call may already have taken effect, so that it cannot be withdrawn
+ * @param digest the {@link #digestOf digest} of the held call, unless it only reads
  */
 public record SessionWait(
     String key,
@@ -27,7 +30,8 @@ public record SessionWait(
     Optional<String> approvalId,
     String run,
     Optional<JsonNode> arguments,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean sent) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean sent,
+    Optional<String> digest) {
   private static final int SUBJECT_LENGTH = 17;
 
   @JsonCreator
@@ -43,7 +47,12 @@ public record SessionWait(
       Optional<String> approvalId,
       String run,
       Optional<JsonNode> arguments) {
-    this(key, callId, waitId, tool, kind, approvalId, run, arguments, false);
+    this(key, callId, waitId, tool, kind, approvalId, run, arguments, false, Optional.empty());
+  }
+
+  /** Returns the value that two calls share if their tools and arguments are the same. */
+  public static String digestOf(String tool, JsonNode arguments) {
+    return JsonDigest.of(Json.object().set(tool, arguments));
   }
 
   /** Returns the beginning of a wait's id, which all waits of one held call share. */
@@ -79,6 +88,7 @@ public record SessionWait(
 
   /** Returns this wait as a wait of the call that led to it. */
   public SessionWait under(String messageKey, String call) {
-    return new SessionWait(messageKey, call, waitId, tool, kind, approvalId, run, arguments, sent);
+    return new SessionWait(
+        messageKey, call, waitId, tool, kind, approvalId, run, arguments, sent, digest);
   }
 }

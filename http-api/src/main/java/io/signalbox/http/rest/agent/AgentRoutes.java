@@ -22,6 +22,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.agent.AgentReplyText;
+import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.SessionView;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -110,19 +111,24 @@ public record AgentRoutes(
     }
     Function<RunView, ApiResponse> onReply = run -> replyResponse(run, session);
     CompletionStage<ApiResponse> response =
-        message.messageId().isPresent()
-            ? Blocking.runOnVirtualThread(
-                    () -> chats.inOrder(call, session, it -> it.start(message)))
-                .thenCompose(run -> taskRunner.await(call, run, onReply))
-            : target
-                .find(modules, call)
-                .thenCompose(
-                    _ ->
-                        taskRunner.run(
-                            call,
-                            "ask-agent",
-                            message.toInput(call, target.agent(), session, modules),
-                            onReply));
+        CrewAgent.isCrew(target.agent())
+            ? taskRunner.respond(
+                call,
+                Blocking.runOnVirtualThread(() -> chats.awaitCrew(call, session, message)),
+                onReply)
+            : message.messageId().isPresent()
+                ? Blocking.runOnVirtualThread(
+                        () -> chats.inOrder(call, session, it -> it.start(message)))
+                    .thenCompose(run -> taskRunner.await(call, run, onReply))
+                : target
+                    .find(modules, call)
+                    .thenCompose(
+                        _ ->
+                            taskRunner.run(
+                                call,
+                                "ask-agent",
+                                message.toInput(call, target.agent(), session, modules),
+                                onReply));
     return call.browser().isPresent()
         ? response
             .thenApply(it -> forEndUser(it, session))

@@ -1,7 +1,9 @@
 package io.signalbox.runtime.run.effect;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
@@ -122,7 +124,17 @@ final class ChildRunEffects {
                                 outcome instanceof Outcome.Failed failed
                                         && holdsAgentWork(failed, before, after)
                                     ? failed.asContinuable()
-                                    : outcome)));
+                                    : withSensitiveMark(outcome, after))));
+  }
+
+  /** The later turns of a crew's chat are other runs, which get this result as history. */
+  private static Outcome withSensitiveMark(Outcome outcome, RunState state) {
+    return state.startInfo().isCrewChat()
+            && state.tools().values().stream().anyMatch(it -> it.trust().sensitive())
+            && outcome instanceof Outcome.Succeeded ok
+            && ok.result() instanceof ObjectNode result
+        ? new Outcome.Succeeded(result.deepCopy().put(AgentReplyText.SENSITIVE, true), ok.usage())
+        : outcome;
   }
 
   /**

@@ -34,7 +34,7 @@ public final class ChildWaitNotices {
   private static Optional<ParentRun.SessionCall> findOwnCaller(
       RunId run, RunState state, TaskExecution call) {
     return call.asked()
-        .filter(_ -> !RunWaits.isDetached(call) && JobEventApplier.delivery(call).isEmpty())
+        .filter(_ -> !RunWaits.isOneWay(call) && JobEventApplier.delivery(call).isEmpty())
         .map(
             asked ->
                 findOwnCaller(run, state, state.get(call.parent()))

@@ -42,7 +42,7 @@ final class ReplayEffects {
               new RunEffect.StartChild(
                   it.child(), it.key(), it.order().inReplay(mode), it.retry(), it.parentDigest()));
       // The session belongs to the replay, and its tool calls come back to the run.
-      case RunEffect.SendToSession _ -> Stream.of(effect);
+      case RunEffect.SendToSession _, RunEffect.LoadInput _ -> Stream.of(effect);
       case RunEffect.FindChild it ->
           Stream.of(
               new RunEffect.FindChild(

@@ -26,6 +26,7 @@ import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.ArrayList;
@@ -191,7 +192,7 @@ public final class RunEffectDeriver {
     TaskExecution execution = state.live().get(id);
     if (execution == null
         || execution.asked().isEmpty()
-        || AgentMessageTree.isOneWay(execution)
+        || RunWaits.isOneWay(execution)
         || JobEventApplier.delivery(execution).isPresent()
         || !(execution.work() instanceof TaskState.Returned returned)
         || FreezeRules.withholdsResult(rules, state, execution)) {

@@ -66,7 +66,7 @@ public final class WaitNotices {
     return Optional.ofNullable(state.live().get(id)).stream()
         .flatMap(it -> it.children().stream())
         .map(state::get)
-        .filter(it -> it.asked().isPresent() && !RunWaits.isDetached(it))
+        .filter(it -> it.asked().isPresent() && !RunWaits.isOneWay(it))
         .flatMap(
             call ->
                 RunWaits.within(run, state, call)

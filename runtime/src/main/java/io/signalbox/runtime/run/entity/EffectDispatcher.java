@@ -141,6 +141,7 @@ final class EffectDispatcher {
           when !LiveExchanges.of(context.getSystem()).allNodesHoldChats() -> {}
       case RunEffect.SendToSession send ->
           sharding.entityRefFor(SessionCommand.KEY, send.session().text()).tell(send.command());
+      case RunEffect.LoadInput _ -> throw new IllegalStateException("The input was not loaded.");
       case RunEffect.Publish publish -> publish(publish, effect);
       case RunEffect.Subscribe subscribe -> subscribe(subscribe);
       case RunEffect.Unsubscribe unsubscribe -> {

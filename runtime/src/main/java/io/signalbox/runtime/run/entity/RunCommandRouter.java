@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.entity;
 
 import static io.signalbox.runtime.run.entity.RunInputMapper.toInput;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.calllog.AdoptCall;
@@ -9,10 +10,12 @@ import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunReply;
+import io.signalbox.runtime.run.effect.LoadedInputMessages;
 import io.signalbox.runtime.run.entity.RunEntity.PersistedRun;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.ConversationProgress;
 import io.signalbox.runtime.run.state.ListenEventApplier;
+import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunState;
 import java.time.Duration;
 import java.util.Optional;
@@ -197,7 +200,7 @@ final class RunCommandRouter {
       case InternalRunCommand.LoadFailed failed -> pipeline.onLoadFailed(failed.cause());
       case InternalRunCommand.DecisionFailed failed -> pipeline.onDecisionFailed(failed.cause());
 
-      case InternalRunCommand.ExecuteEffect act -> execute(act);
+      case InternalRunCommand.ExecuteEffect act -> execute(act, state);
       case InternalRunCommand.EffectBlobsUnavailable act -> dispatcher.executeLater(act.effect());
       case InternalRunCommand.RetryEffect retry ->
           effectRepeater.retry(
@@ -246,9 +249,12 @@ final class RunCommandRouter {
     return pekkoEffects.noReply();
   }
 
-  private void execute(InternalRunCommand.ExecuteEffect act) {
+  private void execute(InternalRunCommand.ExecuteEffect act, RunState state) {
     if (act.resolved().equals(act.effect())) {
       dispatcher.execute(act.effect());
+    } else if (act.resolved() instanceof RunEffect.LoadInput(JsonNode input)) {
+      LoadedInputMessages.of(run, dependencies.tenantRules().current(run.tenant()), state, input)
+          .forEach(dispatcher::execute);
     } else {
       dispatcher.execute(act.resolved(), act.effect());
     }

@@ -17,7 +17,6 @@ import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.match.EventFilterResolver;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
-import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
 import io.signalbox.runtime.run.interpreter.call.CallRecorder;
 import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.call.UnknownOutcomeHandler;
@@ -30,6 +29,7 @@ import io.signalbox.runtime.run.interpreter.task.TaskCanceller;
 import io.signalbox.runtime.run.state.ChildRunCall;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.runtime.run.state.TaskState.Stage;
@@ -167,8 +167,7 @@ record RunForkHandler(
     for (TaskExecution snapshot : waiting) {
       TaskExecution execution = context.state().live().get(snapshot.id());
       // One-way messages between agents are delivered here too, unless their sender restarts.
-      if (execution != null
-          && (execution.asked().isEmpty() || AgentMessageTree.isOneWay(execution))) {
+      if (execution != null && (execution.asked().isEmpty() || RunWaits.isOneWay(execution))) {
         renew(execution, hasOtherData);
       }
     }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.state;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionCommand;
@@ -29,6 +30,9 @@ public sealed interface RunEffect {
   record SkipPublication(String key) implements RunEffect {}
 
   record SendToSession(SessionId session, SessionCommand command) implements RunEffect {}
+
+  /** Loads the blobs of the run's input, and then sends the messages that are built from it. */
+  record LoadInput(JsonNode input) implements RunEffect {}
 
   /** Publishes an event under {@code key}. The run receives {@code Performed} once it is stored. */
   record Publish(String key, CloudEvent event) implements RunEffect {}

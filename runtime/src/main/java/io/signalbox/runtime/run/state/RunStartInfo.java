@@ -6,8 +6,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Owner;
-import io.signalbox.protocol.agent.ChatContext;
-import io.signalbox.protocol.agent.CrewAgent;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.encryption.ContentRestorer;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.ReplayMode;
@@ -173,7 +172,7 @@ public record RunStartInfo(
 
   /** Returns whether an end user with a browser token reads what the run's agents say. */
   public boolean repliesToBrowser() {
-    return starter().browser() || ChatContext.ofInput(input).browser();
+    return starter().browser();
   }
 
   /** Returns whether this is the run of a crew that answers a message of its chat. */
@@ -181,14 +180,21 @@ public record RunStartInfo(
     return labels.containsKey(ReservedLabels.CREW_CHAT);
   }
 
-  /** Returns the parts of the topic that the user wrote, if this is the run of a crew's chat. */
-  public JsonNode chatTexts() {
-    return isCrewChat() ? input.path(CrewAgent.TRUSTED_TEXTS) : Json.object();
+  /** Returns the parts of the topic that a field lists, if this is the run of a crew's chat. */
+  public JsonNode chatTexts(String field) {
+    return isCrewChat() ? input.path(field) : Json.object();
   }
 
   /** Returns the call of the outermost session that waits for this run. */
   public Optional<ParentRun.SessionCall> sessionCall() {
     return parent.flatMap(ParentRun::sessionCall);
+  }
+
+  /** Input from events, other runs and other agents is untrusted. */
+  public boolean startedByPerson() {
+    return parent().isEmpty()
+        && !labels().containsKey(MessageOrigin.UNTRUSTED_INPUT_LABEL)
+        && !startedBy().startsWith("event");
   }
 
   /** Returns the run's owner. */

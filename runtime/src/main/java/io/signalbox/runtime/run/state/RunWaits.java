@@ -9,6 +9,7 @@ import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.ToolRisk;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -60,19 +61,8 @@ public final class RunWaits {
         || !approval.status().equals("open")) {
       return Optional.empty();
     }
-    String subject = subject(run, execution);
-    String waitId =
-        subject + Sha256.hexOfLines(subject, approval.requestedAt().toString()).substring(0, 8);
     return Optional.of(
-        new SessionWait(
-            "",
-            "",
-            waitId,
-            "",
-            Kind.APPROVAL,
-            Optional.of(approval.id()),
-            run.id(),
-            Optional.empty()));
+        describe(run, execution, Kind.APPROVAL, approval.requestedAt().toString(), false));
   }
 
   /** Returns the waits of a call, and of all calls for which it waits. */
@@ -91,7 +81,7 @@ public final class RunWaits {
   }
 
   /** Returns whether the sender of this call does not wait for it, as for a one-way message. */
-  public static boolean isDetached(TaskExecution call) {
+  public static boolean isOneWay(TaskExecution call) {
     return call.asked().filter(it -> it.callId().contains(RECEIVER_SEPARATOR)).isPresent();
   }
 
@@ -100,7 +90,7 @@ public final class RunWaits {
         Stream.of(call),
         call.children().stream()
             .map(state::get)
-            .filter(it -> !isDetached(it))
+            .filter(it -> !isOneWay(it))
             .flatMap(it -> awaited(state, it)));
   }
 
@@ -125,13 +115,13 @@ public final class RunWaits {
 
   private static SessionWait describe(
       RunId run, TaskExecution execution, Kind kind, String stage, boolean sent) {
-    TaskExecution.ToolCallOrigin asked = execution.asked().orElseThrow();
+    Optional<TaskExecution.ToolCallOrigin> asked = execution.asked();
     String subject = subject(run, execution);
     return new SessionWait(
         run.id() + "-" + execution.parent(),
-        asked.callId(),
+        asked.map(it -> it.callId()).orElse(""),
         subject + Sha256.hexOfLines(subject, kind.name(), stage).substring(0, 8),
-        asked.tool(),
+        asked.map(it -> it.tool()).orElse(""),
         kind,
         execution.work() instanceof TaskState.Approving it
             ? Optional.of(it.approval().id())
@@ -140,7 +130,17 @@ public final class RunWaits {
         execution.work() instanceof TaskState.Held it && kind != Kind.OTHER
             ? Optional.of(it.arguments())
             : Optional.empty(),
-        sent);
+        sent,
+        asked
+            .filter(_ -> !onlyReads(execution.work()))
+            .map(it -> SessionWait.digestOf(it.tool(), it.arguments())));
+  }
+
+  private static boolean onlyReads(TaskState held) {
+    return held instanceof TaskState.Approving it
+        ? it.approval().risk().filter(ToolRisk.READ.name()::equalsIgnoreCase).isPresent()
+        : held instanceof TaskState.Held call
+            && call.tool().filter(tool -> tool.risk() == ToolRisk.READ).isPresent();
   }
 
   private static String subject(RunId run, TaskExecution execution) {

@@ -38,7 +38,8 @@ class JobHandlerTest {
         by,
         Optional.empty(),
         UUID.randomUUID().toString(),
-        Optional.empty());
+        Optional.empty(),
+        false);
   }
 
   @Test

@@ -122,7 +122,8 @@ final class LocalCallScenario {
               "user:ada",
               Optional.empty(),
               UUID.randomUUID().toString(),
-              Optional.empty()));
+              Optional.empty(),
+              false));
       call = run.facts(RunEvent.JobAsked.class).getLast().id();
     }
     return this;

@@ -93,7 +93,8 @@ class RunCallersTest {
         "user:ada",
         Optional.empty(),
         UUID.randomUUID().toString(),
-        Optional.of(key(scopes)));
+        Optional.of(key(scopes)),
+        false);
   }
 
   private static RunSimulator job(Optional<Permissions> scopes) {

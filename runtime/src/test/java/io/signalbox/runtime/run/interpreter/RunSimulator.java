@@ -258,7 +258,7 @@ public final class RunSimulator {
             TAG));
   }
 
-  private TenantRules rules() {
+  TenantRules rules() {
     return new TenantRules(
         rulesVersion,
         tools,

@@ -8,6 +8,7 @@ import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.HashSet;
@@ -72,7 +73,7 @@ public final class AgentLoopDetector {
     }
     List<PastCall> before =
         AgentMessageTree.callsInTask(context.state(), agent).stream()
-            .filter(it -> !AgentMessageTree.isOneWay(it))
+            .filter(it -> !RunWaits.isOneWay(it))
             .flatMap(
                 it ->
                     it.asked().stream()

@@ -10,7 +10,6 @@ import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.agent.AgentCapabilities;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.agent.Attachment;
-import io.signalbox.protocol.agent.ChatContext;
 import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.MessageOrigin;
@@ -63,6 +62,9 @@ public final class AgentMessageBuilder {
     JsonNode message = with.path("message");
     Optional<JsonNode> blobRef = BlobReference.of(message).map(BlobReference::node);
     RunStartInfo startInfo = state.startInfo();
+    if (SenderTools.areInBlob(startInfo)) {
+      return Stream.of(new RunEffect.LoadInput(startInfo.input()));
+    }
     return rules.agent(call.target()).stream()
         .map(new PeerDescriptions(rules, with)::addRoster)
         .map(
@@ -223,16 +225,7 @@ public final class AgentMessageBuilder {
         Optional.of(AgentRetryHandler.earlierCalls(run, state, execution, call.target()))
             .filter(it -> !it.isEmpty()),
         Optional.ofNullable(with.get(Attachment.FIELD)).filter(it -> !it.isNull()),
-        Optional.of(chatContext(state.startInfo()))
-            .map(it -> execution.asked().isPresent() ? it.withoutMessageId() : it)
-            .filter(it -> !it.equals(ChatContext.NONE)));
-  }
-
-  /** Returns what a chat client sent with the direct message that this run delivers. */
-  public static ChatContext chatContext(RunStartInfo startInfo) {
-    return startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
-        ? ChatContext.ofInput(startInfo.input())
-        : ChatContext.NONE;
+        SenderTools.chatContext(run, state, execution));
   }
 
   private static List<ToolDefinition> tools(

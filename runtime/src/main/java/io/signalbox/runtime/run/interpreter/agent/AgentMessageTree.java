@@ -26,9 +26,6 @@ import java.util.stream.Stream;
  */
 public final class AgentMessageTree {
 
-  /** Marks the call id of a one-way message to one receiver. The sender does not wait for it. */
-  public static final String RECEIVER_SEPARATOR = RunWaits.RECEIVER_SEPARATOR;
-
   private AgentMessageTree() {}
 
   /** Returns the workflow's own task at the root of the tree. */
@@ -50,10 +47,6 @@ public final class AgentMessageTree {
 
   public static boolean isOpen(TaskExecution execution) {
     return !(execution.work() instanceof TaskState.Returned);
-  }
-
-  public static boolean isOneWay(TaskExecution execution) {
-    return RunWaits.isDetached(execution);
   }
 
   /** Returns the receiver of a message that is not answered yet. */
@@ -138,7 +131,7 @@ public final class AgentMessageTree {
   public static boolean wouldDeadlock(RunState state, String from, String to) {
     Map<String, List<String>> waitsFor = new HashMap<>();
     for (TaskExecution execution : state.live().values()) {
-      if (!isOneWay(execution)) {
+      if (!RunWaits.isOneWay(execution)) {
         receiver(execution)
             .ifPresent(
                 it ->

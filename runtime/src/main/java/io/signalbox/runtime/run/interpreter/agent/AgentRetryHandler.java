@@ -10,6 +10,7 @@ import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.state.AgentCallHistory;
 import io.signalbox.runtime.run.state.RetainedAgentCall;
 import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.runtime.run.state.UnsettledCall;
@@ -59,7 +60,7 @@ public record AgentRetryHandler(DecisionContext context) {
 
   /** The sender of a one-way message never sees the answer, but must know if there was none. */
   private static boolean isDeliveredMessage(RetainedAgentCall call) {
-    return call.asked().callId().contains(AgentMessageTree.RECEIVER_SEPARATOR)
+    return call.asked().callId().contains(RunWaits.RECEIVER_SEPARATOR)
         && call.outcome() instanceof Outcome.Succeeded;
   }
 

@@ -1,12 +1,16 @@
 package io.signalbox.runtime.run.interpreter.agent;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.ChatContext;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.CrewAgent;
+import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.ReservedLabels;
@@ -14,6 +18,9 @@ import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,12 +45,48 @@ public final class SenderTools {
         || startInfo.sessionCall().filter(ParentRun.SessionCall::answerable).isPresent();
   }
 
+  /** Returns whether the input must be loaded before the tools of its message can be read. */
+  static boolean areInBlob(RunStartInfo startInfo) {
+    JsonNode input = startInfo.input();
+    return (isDirectMessage(startInfo) || startInfo.isCrewChat())
+        && (input.isPojo()
+            || !BlobExternalizer.findReferences(input.path(ChatContext.FIELD)).isEmpty());
+  }
+
+  /** Returns what the chat's client sent, or for any further agent the turn for which it works. */
+  static Optional<ChatContext> chatContext(RunId run, RunState state, TaskExecution execution) {
+    RunStartInfo startInfo = state.startInfo();
+    boolean isDirect = startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE);
+    boolean isAddressed = isDirect && execution.asked().isEmpty();
+    ChatContext sent = isAddressed ? ChatContext.ofInput(startInfo.input()) : ChatContext.NONE;
+    TaskExecution root = AgentMessageTree.rootTask(state, execution);
+    Optional<MessageContext.MessageRef> turn =
+        startInfo
+            .sessionCall()
+            .map(it -> new MessageContext.MessageRef(it.session(), it.key()))
+            .or(
+                () ->
+                    !isAddressed && root.work() instanceof TaskState.Calling call
+                        ? Optional.of(
+                            new MessageContext.MessageRef(
+                                AgentMessageBuilder.session(run, root.id(), call), call.key()))
+                        : Optional.empty())
+            .filter(_ -> canAskSender(startInfo));
+    return Optional.of(
+            new ChatContext(
+                sent.messageId(),
+                sent.clientTools(),
+                isDirect && startInfo.repliesToBrowser(),
+                turn))
+        .filter(it -> !it.equals(ChatContext.NONE));
+  }
+
   /** Neither MCP nor A2A has a way to answer a wait. */
   private static boolean isDirectMessage(RunStartInfo startInfo) {
     return startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
         && startInfo.workflow().name().equals(DIRECT_MESSAGE)
         && startInfo.parent().isEmpty()
-        && !startInfo.input().path("session").asText().isEmpty()
+        && (startInfo.input().isPojo() || !startInfo.input().path("session").asText().isEmpty())
         && !startInfo.labels().containsKey(ReservedLabels.MCP_OWNER)
         && !startInfo.labels().containsKey(ReservedLabels.A2A_OWNER);
   }

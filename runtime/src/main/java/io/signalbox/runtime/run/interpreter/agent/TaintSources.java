@@ -10,6 +10,7 @@ import io.signalbox.analysis.taint.TaintContext;
 import io.signalbox.analysis.taint.TrustedTextSplit;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.memory.MemoryNote;
@@ -27,6 +28,7 @@ import io.signalbox.runtime.run.state.PlanningCalls;
 import io.signalbox.runtime.run.state.RetainedAgentCall;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.ArrayList;
@@ -114,6 +116,8 @@ public final class TaintSources {
               Json.tree(message.untrusted()),
               false));
     }
+    JsonNode replies = state.startInfo().chatTexts(CrewAgent.SENSITIVE_TEXTS);
+    replies.forEach(it -> read.add(content("an earlier reply of the crew", it, true)));
     JsonNode data = call.arguments().path("data");
     if (!data.isMissingNode() && !data.isNull() && !data.isEmpty()) {
       read.add(content("data given with the message", data, false));
@@ -133,7 +137,7 @@ public final class TaintSources {
       if (child.asked().isPresent()
           && child.work() instanceof TaskState.Returned done
           && !isGatewayRefusal(done.outcome())) {
-        boolean own = child.parent() == caller.id() && !AgentMessageTree.isOneWay(child);
+        boolean own = child.parent() == caller.id() && !RunWaits.isOneWay(child);
         // Data that another agent of the task has read may appear in any message.
         results(rules, child.asked().get(), done.outcome(), number)
             .filter(it -> (own && !isProxy) || it.sensitive())
@@ -188,7 +192,7 @@ public final class TaintSources {
     for (TaskExecution child : agentCalls(state, caller)) {
       number++;
       if (child.work() instanceof TaskState.Returned(Outcome.Succeeded ok)
-          && !AgentMessageTree.isOneWay(child)) {
+          && !RunWaits.isOneWay(child)) {
         results(rules, child.asked().orElseThrow(), ok, number).forEach(read::add);
       }
     }
@@ -259,7 +263,7 @@ public final class TaintSources {
     context
         .state()
         .begun()
-        .filter(TaintSources::startedByPerson)
+        .filter(RunStartInfo::startedByPerson)
         .ifPresent(
             startInfo -> {
               collectTexts(startInfo.input(), trustedTexts);
@@ -269,15 +273,11 @@ public final class TaintSources {
                 collectTexts(caller.input().path("reason"), trustedTexts);
               }
             });
-    context.state().begun().ifPresent(it -> collectTexts(it.chatTexts(), trustedTexts));
+    context
+        .state()
+        .begun()
+        .ifPresent(it -> collectTexts(it.chatTexts(CrewAgent.TRUSTED_TEXTS), trustedTexts));
     return TrustedTextSplit.split(message, trustedTexts);
-  }
-
-  /** Input from events, other runs and other agents is untrusted. */
-  private static boolean startedByPerson(RunStartInfo startInfo) {
-    return startInfo.parent().isEmpty()
-        && !startInfo.labels().containsKey(MessageOrigin.UNTRUSTED_INPUT_LABEL)
-        && !startInfo.startedBy().startsWith("event");
   }
 
   private static void collectTexts(JsonNode node, List<String> into) {

@@ -13,6 +13,7 @@ import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.task.TaskCanceller;
 import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.CallUsage;
+import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.List;
@@ -84,7 +85,7 @@ public record CallSettler(
     for (TaskExecution child : descendants) {
       if (child.parent() == execution.id()
           && AgentMessageTree.isOpen(child)
-          && !AgentMessageTree.isOneWay(child)) {
+          && !RunWaits.isOneWay(child)) {
         if (child.work() instanceof TaskState.Calling call && call.kind() == CallKind.AGENT) {
           onTimeout(child, call);
         } else {

@@ -191,17 +191,7 @@ public sealed interface RunInput {
       String ticket,
       Optional<Caller> caller,
       boolean needsReplay)
-      implements RunInput {
-    /** Creates a request that a real job accepts too. */
-    public JobRequested(
-        JobRequest request,
-        String by,
-        Optional<String> process,
-        String ticket,
-        Optional<Caller> caller) {
-      this(request, by, process, ticket, caller, false);
-    }
-  }
+      implements RunInput {}
 
   /** Time has passed, so due work is executed. */
   record Tick() implements RunInput {}

@@ -23,6 +23,7 @@ import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.call.CallSender;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.state.MessageHop;
+import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.time.Instant;
@@ -171,7 +172,7 @@ public record AgentMessageHandler(
     result.putArray("told");
     for (String to : receivers) {
       ObjectNode message = arguments.<ObjectNode>deepCopy().put("to", to);
-      String callId = asked.callId() + AgentMessageTree.RECEIVER_SEPARATOR + to;
+      String callId = asked.callId() + RunWaits.RECEIVER_SEPARATOR + to;
       long id = context.nextSeq();
       Optional<PolicyDecision> refusal =
           alreadyChecked

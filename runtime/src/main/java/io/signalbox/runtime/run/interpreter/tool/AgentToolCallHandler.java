@@ -6,7 +6,6 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.agent.AgentLoopDetector;
-import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
 import io.signalbox.runtime.run.interpreter.agent.AgentRetryHandler;
 import io.signalbox.runtime.run.interpreter.agent.GuardrailSelector;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
@@ -14,6 +13,7 @@ import io.signalbox.runtime.run.interpreter.call.CallFinder;
 import io.signalbox.runtime.run.interpreter.call.PlanningCallHandler;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.List;
@@ -112,7 +112,7 @@ public record AgentToolCallHandler(
       TaskExecution agent, TaskState.Calling call, RunInput.ToolRequested request) {
     return agent.children().stream()
                 .map(context.state()::get)
-                .filter(it -> !AgentMessageTree.isOneWay(it))
+                .filter(it -> !RunWaits.isOneWay(it))
                 .count()
             >= context.bounds().toolCallsPerMessage()
         ? new PolicyDecision.Refused(

@@ -1,0 +1,114 @@
+package io.signalbox.runtime.run.interpreter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.ChatContext;
+import io.signalbox.protocol.agent.MessageContext;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.agent.SessionWait;
+import io.signalbox.protocol.blob.BlobReference;
+import io.signalbox.protocol.blob.JsonValueWalker;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.run.effect.LoadedInputMessages;
+import io.signalbox.runtime.run.effect.RunEffectDeriver;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.state.RunEffect;
+import io.signalbox.runtime.run.state.RunState;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Tests what the run of a chat's message tells the sessions of its agents. */
+class ChatMessageRunTest {
+  private static final SessionId CHAT = new SessionId("default", "clerk", "s");
+  private static final String INPUT =
+      "{\"agent\":\"clerk\",\"session\":\"s\",\"chat\":{\"messageId\":\"m1\",\"clientTools\":[{\"name\":\"read_page\"}]}}";
+
+  private final RunSimulator run =
+      RunSimulator.whole(
+              """
+            document: {dsl: '1.0.3', namespace: signalbox, name: ask-agent, version: '1.0.0'}
+            do:
+              - ask: {call: agent, with: {agent: clerk, message: Refund it., session: s, members: [billing]}}
+            """)
+          .tool("refund", OnUnknownOutcome.ASK, "user:olga")
+          .tool("lookup", ToolRisk.READ, OnUnknownOutcome.IDEMPOTENT, "user:olga")
+          .agent("clerk", "refund", "lookup")
+          .agent("billing")
+          .start(INPUT);
+
+  private static <T> List<T> commands(List<RunEffect> effects, Class<T> type) {
+    return effects.stream()
+        .flatMap(
+            it ->
+                it instanceof RunEffect.SendToSession send
+                    ? Stream.of(send.command())
+                    : Stream.empty())
+        .filter(type::isInstance)
+        .map(type::cast)
+        .toList();
+  }
+
+  private void request(String tool, String arguments) {
+    run.give(
+        new RunInput.ToolRequested(
+            CHAT,
+            "r1-2",
+            tool,
+            tool,
+            RunSimulator.json(arguments),
+            Optional.empty(),
+            Optional.empty()));
+  }
+
+  @Test
+  void clientToolsThatAreInABlobAreLoadedBeforeTheMessageIsSent() {
+    JsonNode input = RunSimulator.json(INPUT);
+    JsonNode blob = new BlobReference("d", 16_000).node();
+    for (JsonNode stored : List.of(blob, input.<ObjectNode>deepCopy().set("chat", blob))) {
+      RunState state = JsonValueWalker.map(run.state, it -> it.equals(input) ? stored : it);
+
+      assertThat(RunEffectDeriver.pending(RunSimulator.RUN, run.rules(), state))
+          .containsExactly(new RunEffect.LoadInput(stored));
+      var message =
+          commands(
+                  LoadedInputMessages.of(RunSimulator.RUN, run.rules(), state, input),
+                  SessionCommand.Converse.class)
+              .getFirst();
+      assertThat(message.tools()).extracting(ToolDefinition::name).contains("read_page");
+      assertThat(message.brief().flatMap(MessageContext::chat).flatMap(ChatContext::messageId))
+          .contains("m1");
+    }
+  }
+
+  @Test
+  void onlyAHeldWriteHasADigest() {
+    request("refund", "{}");
+    request("lookup", "{}");
+
+    assertThat(commands(run.effects, SessionCommand.Waiting.class).getLast().waits())
+        .extracting(SessionWait::digest)
+        .containsExactlyInAnyOrder(
+            Optional.of(SessionWait.digestOf("refund", Json.object())), Optional.empty());
+  }
+
+  @Test
+  void anAgentThatIsAskedKnowsTheTurnOfTheChatAndIsStoppedWithIt() {
+    request(InternalTools.ASK, "{\"to\":\"billing\",\"message\":\"Refund it.\"}");
+    var asked = commands(run.effects, SessionCommand.Converse.class).getLast();
+    assertThat(asked.brief().flatMap(MessageContext::chat).flatMap(ChatContext::turn))
+        .contains(new MessageContext.MessageRef(CHAT, "r1-2"));
+
+    run.fail("r1-2", 1, "runtime", 409);
+    assertThat(commands(run.effects, SessionCommand.Abandon.class))
+        .contains(new SessionCommand.Abandon(asked.key()));
+  }
+}
