@@ -103,6 +103,14 @@ describe('The support chat', { skip: !browserPath && 'Chromium is not installed.
     assert.deepEqual(await refunds(), ['1001'])
   })
 
+  test('gives a message back that could not be sent', async () => {
+    await page.route('**/chat', (route) => route.abort(), { times: 1 })
+    await say('What does shipping cost today?')
+    await page.getByRole('alert').getByText('has not accepted your message').waitFor()
+    assert.equal(await page.getByLabel('Message').inputValue(), 'What does shipping cost today?')
+    assert.equal(await page.getByRole('log').getByText('cost today').count(), 0)
+  })
+
   test('continues an answer after a reload', async () => {
     await say('What is the warranty?')
     await see('Every appliance')

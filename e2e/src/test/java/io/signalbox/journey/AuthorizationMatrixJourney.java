@@ -369,6 +369,10 @@ class AuthorizationMatrixJourney {
           .expect(201);
       // Signing hundreds of tokens with RSA would take longer than the requests.
       Client holder = anybody.as(ACME.token(JWSAlgorithm.EdDSA, ACME.claims(who).build()));
+      // Only an API key can be exchanged for a browser token.
+      if (route.pattern().endsWith("{name}/tokens")) {
+        holder = owner.keyFor("user:" + who, who);
+      }
       Client.Reply reply = ask(holder, route, seeds);
       soft.assertThat(reply.status())
           .as("with the right: %s %s", route, reply.response().body())
