@@ -19,6 +19,7 @@ import io.signalbox.protocol.quota.EvaluationRuns;
 import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.RecordedHistory;
 import io.signalbox.protocol.recording.RecordedStep;
+import io.signalbox.protocol.recording.RecordedWait;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunCommand;
@@ -123,8 +124,10 @@ record SubjectExecutor(
       }
     }
     ObjectNode input = Json.object().put("agent", agent.name()).set("messages", messages);
-    Optional.ofNullable(started.recording().input().get(RecordedHistory.FIELD))
-        .ifPresent(it -> input.set(RecordedHistory.FIELD, it));
+    for (String field : List.of(RecordedHistory.FIELD, RecordedWait.FIELD)) {
+      Optional.ofNullable(started.recording().input().get(field))
+          .ifPresent(it -> input.set(field, it));
+    }
     Recording recording = started.recording().withInput(input);
     Instant deadline = clock.instant().plus(timeout);
     jobs.replays()

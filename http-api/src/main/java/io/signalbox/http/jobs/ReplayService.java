@@ -26,6 +26,7 @@ import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.replay.ComparisonOptions;
 import io.signalbox.replay.ComparisonOptions.Progress;
 import io.signalbox.replay.RecordedMessages;
@@ -33,6 +34,7 @@ import io.signalbox.replay.RecordingComparator;
 import io.signalbox.replay.ReplayComparison;
 import io.signalbox.replay.ReplayWarning;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -282,11 +284,14 @@ public record ReplayService(JobService jobs) {
   }
 
   private Recording replayed(String tenant, ReplayStore.Replay replay) {
+    Set<String> gatewayTools = new HashSet<>(replay.recording().calledGatewayTools());
+    if (replay.recording().modelSteps().anyMatch(it -> it.agent().isPresent())) {
+      // A session answers this call itself, so the recording has no step for it.
+      gatewayTools.add(InternalTools.WITHDRAW);
+    }
     return jobs.services()
         .recordings()
-        .readRuns(
-            replay.runs().stream().map(it -> new RunId(tenant, it)).toList(),
-            Set.copyOf(replay.recording().calledGatewayTools()));
+        .readRuns(replay.runs().stream().map(it -> new RunId(tenant, it)).toList(), gatewayTools);
   }
 
   /** Compares a replay with its recording. It checks no permissions. */

@@ -79,12 +79,14 @@ public final class RecordingComparator {
       Recording replayed,
       List<ReplayOptions.StandIn> standIns,
       ComparisonOptions options) {
-    RecordingComparator comparator = new RecordingComparator(recorded, replayed, options);
+    WaitComparator waits = new WaitComparator(recorded, replayed);
+    RecordingComparator comparator =
+        new RecordingComparator(waits.recorded(), waits.replayed(), options);
     comparator.pairCalls();
     comparator.pairReplies(StepSummaries::replyDigest);
     comparator.pairReplies(it -> it.path("agent").asText());
     comparator.align();
-    return comparator.result(standIns);
+    return comparator.result(standIns, waits.findGap());
   }
 
   private static List<ObjectNode> summaries(Recording recording) {
@@ -217,7 +219,7 @@ public final class RecordingComparator {
         now.map(changes::get).orElse(List.of()));
   }
 
-  private ReplayComparison result(List<ReplayOptions.StandIn> standIns) {
+  private ReplayComparison result(List<ReplayOptions.StandIn> standIns, Optional<String> waitGap) {
     List<Integer> differing =
         IntStream.range(0, rows.size())
             .filter(it -> rows.get(it).kind().equals("tool"))
@@ -232,6 +234,8 @@ public final class RecordingComparator {
     List<ReplayWarning> warnings = ComparisonWarnings.of(recorded, replayed, standIns, reordered);
     failure.ifPresent(
         it -> warnings.add(new ReplayWarning(ReplayWarning.MODEL_FAILED, it.summary())));
+    waitGap.ifPresent(it -> warnings.add(new ReplayWarning("wait-not-repeated", it)));
+    waitGap.ifPresent(verdict::addGap);
     reviewEffects();
     failure.ifPresent(it -> verdict.addDifference(it.summary()));
     Optional<ReplayComparison.Answer> answer = verdict.compareEnding();

@@ -61,6 +61,10 @@ final class VerdictBuilder {
     differences.add(sentence);
   }
 
+  void addGap(String sentence) {
+    gaps.add(sentence);
+  }
+
   /** Compares an effect, which has this row, with its counterpart. */
   void compareCall(int row, Pair pair) {
     String tool = pair.recorded().tool();

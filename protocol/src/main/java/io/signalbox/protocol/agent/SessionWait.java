@@ -6,6 +6,8 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonDigest;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.Sha256;
 import java.util.Optional;
 
 /**
@@ -58,6 +60,11 @@ public record SessionWait(
   /** Returns the beginning of a wait's id, which all waits of one held call share. */
   public static String subjectOf(String waitId) {
     return waitId.substring(0, Math.min(SUBJECT_LENGTH, waitId.length()));
+  }
+
+  /** Returns the subject of the waits of a run's call with this id. */
+  public static String subjectOf(RunId run, long call) {
+    return subjectOf("w" + Sha256.hexOfLines(run.text(), "" + call));
   }
 
   /** Identifies the held call, which may wait for one thing after another. */

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  *
  * @param input {@code {task}} for a job, {@code {agent, messages: [{message, data}]}} for a session
  *     or a message to an agent, and {@code {namespace, name, input, failure}} for any other run. A
- *     case may add a {@link RecordedHistory}, and a {@link RecordedFailure} to each message.
+ *     case may add a {@link RecordedHistory}, each {@link RecordedWait}, and a {@link
+ *     RecordedFailure} to each message.
  * @param steps in the order in which they began; a step refers to another by its index
  * @param result the output of a run, or else the text of the last reply
  */

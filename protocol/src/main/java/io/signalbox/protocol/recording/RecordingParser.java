@@ -26,10 +26,27 @@ final class RecordingParser {
     for (int i = 0; i < json.path("steps").size(); i++) {
       requireStep(json, "/steps/" + i);
     }
+    Recording recording;
     try {
-      return Json.fromTree(json, Recording.class);
+      recording = Json.fromTree(json, Recording.class);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(describe(e), e);
+    }
+    requireValidWaits(recording);
+    return recording;
+  }
+
+  private static void requireValidWaits(Recording recording) {
+    List<RecordedWait> waits;
+    try {
+      waits = RecordedWait.in(recording);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("/input/waits has a wrong value", e);
+    }
+    if (waits.stream()
+        .flatMap(it -> it.step().stream())
+        .anyMatch(it -> it < 0 || it >= recording.steps().size())) {
+      throw new IllegalArgumentException("/input/waits refers to no step");
     }
   }
 

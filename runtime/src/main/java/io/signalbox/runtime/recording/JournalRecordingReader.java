@@ -71,6 +71,11 @@ public record JournalRecordingReader(
                   .read(it)
                   .start()
                   .ifPresent(each -> messages.add(SessionRecorder.message(each.input()))));
+      Optional<SessionId> session = recorder.messagesBySession().keySet().stream().findFirst();
+      if (session.isPresent()) {
+        return recorder.buildMessages(
+            "run", first.id(), input, recorder.read(runs.getLast()).output(), session.get());
+      }
     } else {
       input
           .put("namespace", start.workflow().namespace())

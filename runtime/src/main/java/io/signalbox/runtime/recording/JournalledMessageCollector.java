@@ -6,10 +6,13 @@ import io.signalbox.protocol.agent.MessageContext.MessageRef;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.guardrail.HeldResults;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +22,7 @@ import java.util.stream.Stream;
 final class JournalledMessageCollector {
   private final SessionId session;
   private final Map<String, JournalledMessage> messages = new LinkedHashMap<>();
+  private final Set<JournalledMessage> begun = new LinkedHashSet<>();
   private Optional<JournalledMessage> latest = Optional.empty();
   private Optional<MessageRef> forkPoint = Optional.empty();
   private Optional<JsonNode> remoteReply = Optional.empty();
@@ -43,6 +47,9 @@ final class JournalledMessageCollector {
     }
     message.previous = latest;
     message.add(event);
+    if (message.hasReachedModel) {
+      begun.add(message);
+    }
     if (message.hasEnded) {
       latest = Optional.of(message);
       remoteReply = message.findRemoteMetadata().or(() -> remoteReply);
@@ -81,9 +88,14 @@ final class JournalledMessageCollector {
     return chain.reversed();
   }
 
-  /** Returns the messages that no rewind has discarded, including those in progress. */
+  /**
+   * Returns the messages that have reached the model, in that order, unless a rewind has discarded
+   * them. A turn that waits can end after later ones.
+   */
   Stream<JournalledMessage> current() {
-    return Stream.concat(through("").stream(), all().filter(it -> !it.hasEnded));
+    Set<JournalledMessage> kept = new HashSet<>(through(""));
+    return begun.stream()
+        .filter(it -> kept.contains(it) || (!it.hasEnded && it.equals(messages.get(it.key))));
   }
 
   Stream<JournalledMessage> all() {

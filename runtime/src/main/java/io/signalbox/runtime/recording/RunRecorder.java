@@ -7,12 +7,14 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.blob.MissingBlobException;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.job.JobRequestFacts;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.recording.RecordedToolNames;
+import io.signalbox.protocol.recording.RecordedWait;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ReplayMatch;
@@ -41,6 +43,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Assembles one recording from the calls of runs, their child runs and their agents. It blocks. */
 final class RunRecorder {
@@ -54,6 +57,9 @@ final class RunRecorder {
 
   /** The index of each model step, by the identities under which tool calls refer to it. */
   private final Map<Object, Integer> replies = new HashMap<>();
+
+  /** The index of each tool step, by the subject of its waits. */
+  private final Map<String, Integer> steps = new HashMap<>();
 
   private record Pending(Instant at, Runnable addition) {}
 
@@ -124,13 +130,7 @@ final class RunRecorder {
           call.isEffect &= !readingTools.contains(call.target);
           if (!call.target.isEmpty()
               && !Set.of(InternalTools.SAY, InternalTools.READ).contains(call.target)) {
-            pending.add(
-                new Pending(
-                    call.startedAt,
-                    () ->
-                        builder.add(
-                            call.toStep(askedBy(call), builder.offsetMs(call.startedAt)),
-                            call.startedAt)));
+            pending.add(new Pending(call.startedAt, () -> addToolCall(call)));
           }
         }
         case AGENT, WORKFLOW, JOB -> {}
@@ -153,6 +153,35 @@ final class RunRecorder {
             .toList();
     return builder.build(
         new Recording.Source(kind, id, sources, List.copyOf(threads)), input, tools(), output);
+  }
+
+  /**
+   * Builds the recording of messages to one session, with their waits. After a wait, the last reply
+   * can be the one to an earlier message, and it is then the result.
+   */
+  Recording buildMessages(
+      String kind, String id, ObjectNode input, Optional<JsonNode> output, SessionId session) {
+    JournalledWaitCollector journal =
+        new JournalledWaitCollector(messagesBySession().getOrDefault(session, Set.of()));
+    turns.forEachEvent(session, (event, _) -> journal.add(event));
+    if (journal.toWaits(Map.of()).isEmpty()) {
+      return build(kind, id, input, output);
+    }
+    Optional<JsonNode> lastReply =
+        calls.stream()
+            .filter(it -> journal.answeredLast().equals(Optional.of(it.key)))
+            .flatMap(it -> it.outcome.stream())
+            .flatMap(
+                it -> it instanceof Outcome.Succeeded ok ? Stream.of(ok.result()) : Stream.of())
+            .findFirst();
+    Recording recording = build(kind, id, input, lastReply);
+    return recording.withInput(input.set(RecordedWait.FIELD, Json.tree(journal.toWaits(steps))));
+  }
+
+  private void addToolCall(JournalledCall call) {
+    int index =
+        builder.add(call.toStep(askedBy(call), builder.offsetMs(call.startedAt)), call.startedAt);
+    steps.put(SessionWait.subjectOf(call.run, call.id), index);
   }
 
   /** Returns the keys of the included messages to agents. */

@@ -50,7 +50,7 @@ record SessionRecorder(
       throw RefusalException.notFound("There is no session " + session.session() + ".")
           .withCode(ErrorCode.SESSION_NOT_FOUND);
     }
-    List<JournalledMessage> messages = journal.current().filter(it -> it.hasReachedModel).toList();
+    List<JournalledMessage> messages = journal.current().toList();
     for (JournalledMessage it : messages) {
       if (it.isInConversation) {
         throw RecordingBuilder.unavailable(
@@ -116,7 +116,7 @@ record SessionRecorder(
       }
       sent.add(message);
     }
-    Recording recording = recorder.build(kind, id, input, output);
+    Recording recording = recorder.buildMessages(kind, id, input, output, session);
     return messages.isEmpty()
         ? SessionRecording.of(recording)
         : withHistory(recording, session, journal, messages.getFirst());

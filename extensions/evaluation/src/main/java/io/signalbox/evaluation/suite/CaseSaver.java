@@ -20,6 +20,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.recording.RecordedFailure;
+import io.signalbox.protocol.recording.RecordedWait;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.SessionRecording;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -166,9 +167,11 @@ public record CaseSaver(SuiteAccess access, CaseSourceSearch search, RecordingLo
     Duration age = Duration.ofNanos(System.nanoTime() - start);
     return new Saved(
         access.store().saveCase(call.tenant(), Optional.of(suite), saved, age),
-        Stream.concat(
-                RecordedFailure.findWarning(recording).stream(),
-                content.findEmptiness(access.find(call, suite)).stream())
+        Stream.of(
+                RecordedFailure.findWarning(recording),
+                RecordedWait.findWarning(recording),
+                content.findEmptiness(access.find(call, suite)))
+            .flatMap(Optional::stream)
             .toList());
   }
 

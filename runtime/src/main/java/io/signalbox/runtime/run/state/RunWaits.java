@@ -144,6 +144,6 @@ public final class RunWaits {
   }
 
   private static String subject(RunId run, TaskExecution execution) {
-    return SessionWait.subjectOf("w" + Sha256.hexOfLines(run.text(), "" + execution.id()));
+    return SessionWait.subjectOf(run, execution.id());
   }
 }
