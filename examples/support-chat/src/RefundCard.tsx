@@ -26,7 +26,8 @@ export function RefundCard({ part, wait, onConfirm, onWithdraw }: Props) {
   );
 
   if (part.state === "output-available") return card("done", "The refund has been made.");
-  if (part.state === "output-error" || part.state === "output-denied") return card("", "The refund was not made.");
+  // The text tells a declined or withdrawn refund from one whose outcome is not known.
+  if (part.state === "output-error") return card("", part.errorText);
   if (wait?.sent) return card("waiting", "Our staff are checking this refund.");
   if (wait) {
     return card("waiting", "Waiting for our staff. You can keep chatting.", <button onClick={() => onWithdraw(wait.waitId)}>Withdraw request</button>);

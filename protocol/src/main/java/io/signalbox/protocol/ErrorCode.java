@@ -241,6 +241,10 @@ public enum ErrorCode {
       Category.RUNS,
       "The agent's turn was stopped by the caller or by a newer message.",
       "Send another message if an answer is still needed."),
+  CALL_DECLINED(
+      Category.RUNS,
+      "The end user declined to confirm the tool call, and it was not made.",
+      "Ask for it again only if the user wants it."),
   CALL_WITHDRAWN(
       Category.RUNS,
       "The tool call was withdrawn while it waited, and was not made.",

@@ -56,6 +56,7 @@ final class SessionEffectPlanner {
           SessionEvent.Concluded _,
           SessionEvent.Undelivered _,
           SessionEvent.WaitStarted _,
+          SessionEvent.WaitSettled _,
           SessionEvent.WaitEnded _,
           SessionEvent.Interrupted _,
           SessionEvent.Steered _,

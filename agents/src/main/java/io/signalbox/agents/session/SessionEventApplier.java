@@ -49,6 +49,7 @@ final class SessionEventApplier {
       case SessionEvent.Concluded _,
           SessionEvent.Undelivered _,
           SessionEvent.WaitStarted _,
+          SessionEvent.WaitSettled _,
           SessionEvent.Interrupted _ ->
           withStep(state, event);
       case SessionEvent.WaitEnded it ->

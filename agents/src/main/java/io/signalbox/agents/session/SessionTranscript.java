@@ -82,7 +82,10 @@ final class SessionTranscript {
           updated.add(entry(at, "agent", it.why(), Optional.empty(), context.put("failed", true)));
       case SessionEvent.Concluded _, SessionEvent.Continued _ -> {}
       case SessionEvent.ModelAsked _, SessionEvent.Replied _, SessionEvent.SessionErased _ -> {}
-      case SessionEvent.WaitStarted _, SessionEvent.WaitEnded _, SessionEvent.Interrupted _ -> {}
+      case SessionEvent.WaitStarted _,
+          SessionEvent.WaitSettled _,
+          SessionEvent.WaitEnded _,
+          SessionEvent.Interrupted _ -> {}
       case SessionEvent.Abandoned _ ->
           updated.add(
               entry(

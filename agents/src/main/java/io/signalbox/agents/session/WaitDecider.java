@@ -31,7 +31,7 @@ record WaitDecider(SessionState state) {
     List<SessionWait> repeated =
         notice.waits().stream().filter(new RepeatedWrites(state, turn)::includes).toList();
     SessionEvent[] changes =
-        changes(turn, notice)
+        Stream.concat(changes(turn, notice), outcomes(turn, notice))
             .filter(
                 it ->
                     !(it instanceof SessionEvent.WaitStarted start
@@ -61,6 +61,19 @@ record WaitDecider(SessionState state) {
         without(notice.waits(), known)
             .filter(it -> pending.contains(it.callId()))
             .map(it -> new SessionEvent.WaitStarted(it, notice.version())));
+  }
+
+  /** The sender has seen the calls that it answered, so it must learn how they ended. */
+  private static Stream<SessionEvent> outcomes(AgentExchange turn, SessionCommand.Waiting notice) {
+    List<String> known =
+        turn.steps(SessionEvent.WaitSettled.class).map(SessionEvent.WaitSettled::waitId).toList();
+    return turn.waits()
+        .all()
+        .filter(it -> it.kind().isForSender() && !known.contains(it.waitId()))
+        .flatMap(
+            it ->
+                Stream.ofNullable(notice.outcomes().get(it.subject()))
+                    .map(outcome -> new SessionEvent.WaitSettled(it.key(), it.waitId(), outcome)));
   }
 
   private static Stream<SessionWait> without(List<SessionWait> waits, List<SessionWait> others) {

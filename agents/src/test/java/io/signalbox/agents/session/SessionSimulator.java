@@ -13,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Runs a session without an actor and stores each decision immediately as journal rows. */
@@ -59,7 +60,12 @@ final class SessionSimulator {
   SessionSimulator notice(
       String key, long version, List<SessionWait> waits, List<String> withdrawn) {
     var notice =
-        new SessionCommand.Waiting(key, SessionFixtures.RUN.id(), waits, withdrawn, version);
+        new SessionCommand.Waiting(
+            key, SessionFixtures.RUN.id(), waits, withdrawn, Map.of(), version);
+    return notice(notice);
+  }
+
+  SessionSimulator notice(SessionCommand.Waiting notice) {
     return store(
         notices.accept(state, notice)
             ? new WaitDecider(state).onNotice(notice, now)

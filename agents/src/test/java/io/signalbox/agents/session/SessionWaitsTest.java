@@ -12,6 +12,7 @@ import io.signalbox.agents.model.provider.PromptMessage;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.run.Outcome;
@@ -19,6 +20,7 @@ import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +66,29 @@ class SessionWaitsTest {
     assertThat(List.of(second, resumed, third))
         .extracting(it -> it.scriptInputs().path("turn").asInt())
         .containsExactly(2, 1, 3);
+  }
+
+  @Test
+  void theOutcomeOfAnotherAgentsConfirmedCallIsJournalledOnce() {
+    SessionWait asked =
+        new SessionWait(
+            "a",
+            CALL,
+            "w2",
+            "pay",
+            SessionWait.Kind.CONFIRMATION,
+            Optional.empty(),
+            "crew",
+            Optional.empty());
+    session.notice(new SessionCommand.Waiting("a", "crew", List.of(asked), List.of(), Map.of(), 1));
+    session.notice(new SessionCommand.Waiting("a", "crew", List.of(), List.of(), Map.of(), 2));
+    assertThat(session.factNames()).containsExactly("WaitEnded");
+
+    var outcomes = Map.<String, Outcome>of("w2", done("null"), "unseen", done("null"));
+    var ended = new SessionCommand.Waiting("a", "crew", List.of(), List.of(), outcomes, 3);
+    assertThat(session.notice(ended).facts())
+        .containsExactly(new SessionEvent.WaitSettled("a", "w2", done("null")));
+    assertThat(session.notice(ended).facts()).isEmpty();
   }
 
   @Test

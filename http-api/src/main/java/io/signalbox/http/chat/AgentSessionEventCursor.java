@@ -232,6 +232,20 @@ final class AgentSessionEventCursor {
       case SessionEvent.WaitStarted it -> Optional.of(waiting(at, it.held()));
       case SessionEvent.WaitEnded it ->
           Optional.of(new FeedEvent.WaitEnded(at, key, it.callId(), it.waitId(), it.withdrawn()));
+      case SessionEvent.WaitSettled it ->
+          earlier
+              .turn(key)
+              .findWait(it.waitId())
+              .map(
+                  held ->
+                      new FeedEvent.ToolResult(
+                          at,
+                          key,
+                          it.waitId(),
+                          held.tool(),
+                          false,
+                          held.kind() == SessionWait.Kind.CLIENT,
+                          mask(it.outcome())));
       case SessionEvent.ToolSettled it -> {
         FeedTurn turn = earlier.turn(key);
         String tool = turn.toolOf(it.callId());

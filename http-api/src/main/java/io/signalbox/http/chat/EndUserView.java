@@ -136,6 +136,7 @@ public record EndUserView(BrowserAccess access) {
     static Notice of(ErrorCode code) {
       return switch (code) {
         case INTERRUPTED -> new Notice(409, code, "The answer was stopped.");
+        case CALL_DECLINED -> new Notice(403, code, "You declined the request.");
         case CALL_WITHDRAWN -> new Notice(409, code, "The request was withdrawn.");
         case RUN_CANCELLED -> new Notice(409, code, "The request was cancelled.");
         case SESSION_BUSY -> new Notice(409, code, "The agent is still answering another message.");

@@ -101,7 +101,7 @@ public sealed interface FeedEvent {
     }
   }
 
-  /** A call has ended. */
+  /** A call has ended. For the call of another agent, {@code callId} is the ID of its wait. */
   record ToolResult(
       String cursor,
       String key,

@@ -5,6 +5,7 @@ import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.InternalTools;
@@ -87,6 +88,13 @@ record FeedTurn(List<SessionEvent> events) {
             .anyMatch(
                 it -> it instanceof SessionEvent.Replied || it instanceof SessionEvent.Abandoned);
     return ofType(SessionEvent.MessageReceived.class).findFirst().filter(_ -> !hasEnded);
+  }
+
+  Optional<SessionWait> findWait(String waitId) {
+    return ofType(SessionEvent.WaitStarted.class)
+        .map(SessionEvent.WaitStarted::held)
+        .filter(it -> it.waitId().equals(waitId))
+        .findFirst();
   }
 
   boolean hasWaits() {

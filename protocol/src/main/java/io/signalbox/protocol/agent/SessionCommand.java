@@ -12,6 +12,7 @@ import io.signalbox.protocol.guardrail.AppliedGuardrails;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
@@ -110,14 +111,21 @@ public interface SessionCommand extends Sent {
    * earlier notices of that run, and is sent again when the session repeats a request.
    *
    * @param withdrawn the {@link SessionWait#subject subjects} of the calls that were withdrawn
+   * @param outcomes the outcomes of the ended calls of other agents, by their subjects
    * @param version grows with the run's journal, so that the session can ignore an older notice
    */
   record Waiting(
-      String key, String run, List<SessionWait> waits, List<String> withdrawn, long version)
+      String key,
+      String run,
+      List<SessionWait> waits,
+      List<String> withdrawn,
+      Map<String, Outcome> outcomes,
+      long version)
       implements SessionCommand {
     public Waiting {
       waits = List.copyOf(waits);
       withdrawn = List.copyOf(withdrawn);
+      outcomes = Map.copyOf(outcomes);
     }
   }
 

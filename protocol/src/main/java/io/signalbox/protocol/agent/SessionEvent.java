@@ -29,6 +29,7 @@ import java.util.Optional;
   @JsonSubTypes.Type(name = "toolSettled", value = SessionEvent.ToolSettled.class),
   @JsonSubTypes.Type(name = "waitStarted", value = SessionEvent.WaitStarted.class),
   @JsonSubTypes.Type(name = "waitEnded", value = SessionEvent.WaitEnded.class),
+  @JsonSubTypes.Type(name = "waitSettled", value = SessionEvent.WaitSettled.class),
   @JsonSubTypes.Type(name = "interrupted", value = SessionEvent.Interrupted.class),
   @JsonSubTypes.Type(name = "replied", value = SessionEvent.Replied.class),
   @JsonSubTypes.Type(name = "concluded", value = SessionEvent.Concluded.class),
@@ -232,6 +233,12 @@ public sealed interface SessionEvent {
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean withdrawn,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean byAgent)
       implements SessionEvent {}
+
+  /**
+   * Another agent's call, which had waited for the sender, has ended. That can be long after its
+   * wait. Only the outcome of a client tool has a result. Journal format 7.
+   */
+  record WaitSettled(String key, String waitId, Outcome outcome) implements SessionEvent {}
 
   /**
    * A caller stopped the turn, which ends as soon as none of its calls is executing. Journal format

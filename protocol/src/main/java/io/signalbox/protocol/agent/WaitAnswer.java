@@ -1,6 +1,7 @@
 package io.signalbox.protocol.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.run.Outcome;
@@ -67,10 +68,11 @@ public sealed interface WaitAnswer {
       case Confirmation _ ->
           Optional.of(
               new Outcome.Failed(
-                  "authorization",
-                  403,
-                  "The user declined this call, so it was not made.",
-                  Optional.empty()));
+                      "authorization",
+                      403,
+                      "The user declined this call, so it was not made.",
+                      Optional.empty())
+                  .withCode(ErrorCode.CALL_DECLINED));
       case Result it -> Optional.of(new Outcome.Succeeded(it.value(), Usage.NONE));
       case Failure it ->
           Optional.of(new Outcome.Failed("runtime", 500, it.message(), Optional.empty()));

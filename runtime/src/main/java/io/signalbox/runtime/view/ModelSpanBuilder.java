@@ -48,7 +48,10 @@ final class ModelSpanBuilder {
       case SessionEvent.MessageReceived it -> agent.attributes().put("model", it.agent().model());
       case SessionEvent.ToolSettled _, SessionEvent.Replied _ -> {}
       case SessionEvent.Abandoned _, SessionEvent.SessionErased _ -> {}
-      case SessionEvent.WaitStarted _, SessionEvent.WaitEnded _, SessionEvent.Interrupted _ -> {}
+      case SessionEvent.WaitStarted _,
+          SessionEvent.WaitSettled _,
+          SessionEvent.WaitEnded _,
+          SessionEvent.Interrupted _ -> {}
     }
   }
 

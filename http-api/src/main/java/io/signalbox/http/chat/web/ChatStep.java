@@ -1,16 +1,15 @@
 package io.signalbox.http.chat.web;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.chat.FeedEvent;
 import io.signalbox.http.chat.web.ChatTranscript.Failure;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.agent.SessionWait.Kind;
 import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.run.Usage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,6 +74,11 @@ final class ChatStep {
           || ownWaits().stream().anyMatch(it -> isForUser(it.kind()));
     }
 
+    /** The call of another agent has the ID of its first wait. */
+    private boolean isOwn() {
+      return waits.stream().noneMatch(it -> it.id().equals(request.id()));
+    }
+
     private List<Wait> ownWaits() {
       return waits.stream().filter(it -> it.call.equals(Optional.of(this))).toList();
     }
@@ -117,12 +121,6 @@ final class ChatStep {
 
     void end() {
       isOpen = false;
-      // The result of another agent's call never reaches this session.
-      call.filter(it -> it.request.id().equals(id()))
-          .ifPresent(
-              it ->
-                  it.outcome =
-                      Optional.of(new Outcome.Succeeded(NullNode.getInstance(), Usage.NONE)));
     }
 
     ObjectNode toJson() {
@@ -158,13 +156,23 @@ final class ChatStep {
   Wait hold(FeedEvent.Waiting event) {
     complete();
     Optional<Call> call =
-        findCall(event.callId()).filter(it -> it.request.tool().equals(event.tool()));
+        findCall(event.callId())
+            .filter(it -> it.request.tool().equals(event.tool()))
+            .or(
+                () ->
+                    waits.stream()
+                        .filter(
+                            it ->
+                                SessionWait.subjectOf(it.id())
+                                    .equals(SessionWait.subjectOf(event.waitId())))
+                        .flatMap(it -> it.call.stream())
+                        .findFirst());
     if (isForUser(event.kind())) {
       // The user gets the arguments with which the call will run, which a guardrail may have
       // changed.
       FeedEvent.Call held =
           new FeedEvent.Call(
-              call.isPresent() ? event.callId() : event.waitId(),
+              call.map(it -> it.request.id()).orElse(event.waitId()),
               event.tool(),
               event
                   .arguments()
@@ -226,7 +234,7 @@ final class ChatStep {
     List<Wait> open = waits.stream().filter(Wait::isOpen).toList();
     return !open.isEmpty()
         && calls.stream()
-            .filter(it -> it.outcome.isEmpty() && !it.waitsForUser())
+            .filter(it -> it.outcome.isEmpty() && it.isOwn() && !it.waitsForUser())
             .allMatch(
                 call -> open.stream().anyMatch(it -> it.event.callId().equals(call.request.id())));
   }

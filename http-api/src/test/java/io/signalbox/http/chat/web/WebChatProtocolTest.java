@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.signalbox.http.chat.EndUserView;
 import io.signalbox.http.chat.FeedEvent;
 import io.signalbox.http.chat.web.WebChatRequest.UserMessage;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.BrowserAccess;
 import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.SessionWait.Kind;
 import io.signalbox.protocol.agent.WaitAnswer;
@@ -100,6 +102,37 @@ final class WebChatProtocolTest {
         UiMessageEncoder.continuing(transcript, List.of(first.get(5).path("toolCallId").asText()));
     apply(waiting("a", "w2", Kind.APPROVAL));
     assertThat(types(rest.next())).isEqualTo("start tool-input-available data-wait finish [DONE]");
+  }
+
+  @Test
+  void theCallOfAnotherAgentIsCompleteOnlyOnceItHasSucceeded() {
+    String subject = "w0123456789abcdef";
+    begin("a", "");
+    apply(waiting("a", subject + "1", Kind.CONFIRMATION), ended("a", subject + "1"));
+    apply(waiting("a", subject + "2", Kind.APPROVAL));
+    assertThat(transcript.isAnswering("a")).isFalse();
+    assertThat(AI_SDK.history(transcript).findValuesAsText("toolCallId")).hasSize(2);
+    apply(ended("a", subject + "2"));
+    assertThat(states()).containsExactly("input-available");
+    assertThat(AG_UI.history(transcript).findValuesAsText("role")).doesNotContain("tool");
+    apply(new FeedEvent.ToolResult("", "a", subject + "1", "refund", false, false, DONE));
+    apply(waiting("a", "lost", Kind.CONFIRMATION), new FeedEvent.Reply("", "a", DONE));
+    assertThat(states()).containsExactly("output-available", "output-error");
+  }
+
+  @Test
+  void aDeclinedCallDoesNotLookLikeAFailureOfTheTool() {
+    Outcome declined = new WaitAnswer.Confirmation(false).outcome().orElseThrow();
+    assertThat(
+            new EndUserView(BrowserAccess.NONE)
+                .apply(new FeedEvent.ToolResult("", "a", "c", "refund", false, false, declined)))
+        .singleElement()
+        .asString()
+        .contains("call_declined", "You declined the request.");
+  }
+
+  private List<String> states() {
+    return AI_SDK.history(transcript).findValuesAsText("state");
   }
 
   @Test

@@ -56,25 +56,33 @@ public final class ChildWaitNotices {
       return Optional.empty();
     }
     List<SessionWait> earlier = waits(run, before);
-    if (earlier.equals(waits(run, after))) {
+    if (earlier.equals(waits(run, after))
+        && after.live().values().stream().noneMatch(it -> RunWaits.hasJustEnded(before, it))) {
       return Optional.empty();
     }
     return RunViews.status(after) == RunStatus.CANCELLED
-        ? notice(run, after, earlier.stream().filter(it -> !it.sent()).map(SessionWait::subject))
-        : current(run, after);
+        ? notice(
+            run, before, after, earlier.stream().filter(it -> !it.sent()).map(SessionWait::subject))
+        : current(run, before, after);
   }
 
   /** Returns the run's current notice, if a session waits for the run. */
   public static Optional<RunEffect> current(RunId run, RunState state) {
+    return current(run, state, state);
+  }
+
+  private static Optional<RunEffect> current(RunId run, RunState before, RunState state) {
     return notice(
         run,
+        before,
         state,
         state.live().values().stream()
             .filter(it -> it.asked().isPresent())
             .flatMap(it -> RunWaits.withdrawn(run, state, it)));
   }
 
-  private static Optional<RunEffect> notice(RunId run, RunState state, Stream<String> withdrawn) {
+  private static Optional<RunEffect> notice(
+      RunId run, RunState before, RunState state, Stream<String> withdrawn) {
     return caller(state)
         .map(
             to ->
@@ -85,6 +93,7 @@ public final class ChildWaitNotices {
                         run.id(),
                         waits(run, state),
                         withdrawn.distinct().toList(),
+                        RunWaits.outcomes(run, before, state.live().values().stream()),
                         state.nextSeq())));
   }
 

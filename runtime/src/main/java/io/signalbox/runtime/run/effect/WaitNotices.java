@@ -35,8 +35,11 @@ public final class WaitNotices {
         .filter(Objects::nonNull)
         .flatMap(it -> senders(after, it))
         .distinct()
-        .filter(id -> !waits(run, before, id).equals(waits(run, after, id)))
-        .flatMap(id -> of(run, after, id).stream());
+        .filter(
+            id ->
+                !waits(run, before, id).equals(waits(run, after, id))
+                    || delegated(after, id).anyMatch(it -> RunWaits.hasJustEnded(before, it)))
+        .flatMap(id -> of(run, before, after, id).stream());
   }
 
   /** Returns the notices for all messages that wait for this call, directly or indirectly. */
@@ -46,6 +49,10 @@ public final class WaitNotices {
 
   /** Returns the current notice for a message, if the execution is one that is not answered. */
   public static Optional<RunEffect> of(RunId run, RunState state, long id) {
+    return of(run, state, state, id);
+  }
+
+  private static Optional<RunEffect> of(RunId run, RunState before, RunState state, long id) {
     TaskExecution message = state.live().get(id);
     return message != null
             && message.work() instanceof TaskState.Calling call
@@ -58,15 +65,24 @@ public final class WaitNotices {
                     run.id(),
                     waits(run, state, id),
                     RunWaits.withdrawn(run, state, message).toList(),
+                    RunWaits.outcomes(run, before, delegated(state, id)),
                     state.nextSeq())))
         : Optional.empty();
   }
 
-  private static List<SessionWait> waits(RunId run, RunState state, long id) {
+  private static Stream<TaskExecution> delegated(RunState state, long id) {
+    return calls(state, id).flatMap(it -> RunWaits.below(state, it));
+  }
+
+  private static Stream<TaskExecution> calls(RunState state, long id) {
     return Optional.ofNullable(state.live().get(id)).stream()
         .flatMap(it -> it.children().stream())
         .map(state::get)
-        .filter(it -> it.asked().isPresent() && !RunWaits.isOneWay(it))
+        .filter(it -> it.asked().isPresent() && !RunWaits.isOneWay(it));
+  }
+
+  private static List<SessionWait> waits(RunId run, RunState state, long id) {
+    return calls(state, id)
         .flatMap(
             call ->
                 RunWaits.within(run, state, call)

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.state;
 
+import com.fasterxml.jackson.databind.node.NullNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Sha256;
@@ -9,7 +10,10 @@ import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolRisk;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -78,6 +82,52 @@ public final class RunWaits {
                 it.work() instanceof TaskState.Returned(Outcome.Failed failed)
                     && failed.errorCode() == ErrorCode.CALL_WITHDRAWN)
         .map(it -> subject(run, it));
+  }
+
+  /** Returns the calls of other agents for which this call waits, at any depth. */
+  public static Stream<TaskExecution> below(RunState state, TaskExecution call) {
+    return awaited(state, call).skip(1);
+  }
+
+  /** Returns whether this is an agent's call that has ended since the earlier state. */
+  public static boolean hasJustEnded(RunState before, TaskExecution call) {
+    TaskExecution earlier = before.live().get(call.id());
+    return call.asked().isPresent()
+        && call.work() instanceof TaskState.Returned
+        && earlier != null
+        && !(earlier.work() instanceof TaskState.Returned);
+  }
+
+  /**
+   * Returns the outcomes of the ended ones among these calls, by their subjects. Notices repeat
+   * them, so they have no content, except for a result that the client has just given.
+   */
+  public static Map<String, Outcome> outcomes(
+      RunId run, RunState before, Stream<TaskExecution> calls) {
+    Map<String, Outcome> outcomes = new HashMap<>();
+    for (TaskExecution call : calls.filter(it -> it.asked().isPresent()).toList()) {
+      if (call.work() instanceof TaskState.Returned(Outcome outcome)) {
+        boolean isFromClient =
+            Optional.ofNullable(before.live().get(call.id()))
+                .flatMap(it -> of(run, it))
+                .filter(it -> it.kind() == Kind.CLIENT)
+                .isPresent();
+        outcomes.put(
+            subject(run, call),
+            switch (outcome) {
+              case Outcome.Succeeded it ->
+                  new Outcome.Succeeded(
+                      isFromClient ? it.result() : NullNode.getInstance(), Usage.NONE);
+              case Outcome.Failed it ->
+                  new Outcome.Failed(
+                          it.kind(), it.status(), "The call did not succeed.", Optional.empty())
+                      .withCode(it.errorCode());
+              case Outcome.Unknown _, Outcome.Absent _ ->
+                  new Outcome.Unknown("It is not known whether the call took effect.");
+            });
+      }
+    }
+    return outcomes;
   }
 
   /** Returns whether the sender of this call does not wait for it, as for a one-way message. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.ChatContext;
@@ -12,6 +13,7 @@ import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.blob.JsonValueWalker;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -42,7 +44,7 @@ class ChatMessageRunTest {
           .tool("refund", OnUnknownOutcome.ASK, "user:olga")
           .tool("lookup", ToolRisk.READ, OnUnknownOutcome.IDEMPOTENT, "user:olga")
           .agent("clerk", "refund", "lookup")
-          .agent("billing")
+          .agent("billing", "refund")
           .start(INPUT);
 
   private static <T> List<T> commands(List<RunEffect> effects, Class<T> type) {
@@ -98,6 +100,31 @@ class ChatMessageRunTest {
         .extracting(SessionWait::digest)
         .containsExactlyInAnyOrder(
             Optional.of(SessionWait.digestOf("refund", Json.object())), Optional.empty());
+  }
+
+  @Test
+  void theChatLearnsHowTheHeldCallOfAnAskedAgentHasEnded() {
+    request(InternalTools.ASK, "{\"to\":\"billing\",\"message\":\"Refund it.\"}");
+    String key = commands(run.effects, SessionCommand.Converse.class).getLast().key();
+    SessionId billing = ((RunEffect.SendToSession) run.effects.getLast()).session();
+    run.give(
+        new RunInput.ToolRequested(
+            billing, key, "c", "refund", Json.object(), Optional.empty(), Optional.empty()));
+    SessionWait held = lastNotice().waits().getFirst();
+    assertThat(lastNotice().outcomes()).isEmpty();
+
+    run.give(new RunInput.Withdrawn(held.waitId(), "ann"));
+    assertThat(lastNotice().outcomes().get(held.subject()))
+        .isInstanceOfSatisfying(
+            Outcome.Failed.class,
+            it -> assertThat(it.errorCode()).isEqualTo(ErrorCode.CALL_WITHDRAWN));
+  }
+
+  private SessionCommand.Waiting lastNotice() {
+    return commands(run.effects, SessionCommand.Waiting.class).stream()
+        .filter(it -> it.key().equals("r1-2"))
+        .toList()
+        .getLast();
   }
 
   @Test
