@@ -247,13 +247,23 @@ def _import(folder: Path, url: str, key: str) -> str:
     with suppress(ValueError, TypeError, KeyError):  # The gateway says what is wrong with the file.
         name = json.loads((folder / "suite.json").read_bytes())["name"]
         prefix = name[:40] if re.fullmatch(r"[A-Za-z0-9][\w.-]*", name) else prefix
-    suite = f"{prefix}-files-{digest.hexdigest()[:12]}"
     with closing(Client(url, key)) as client:
-        for index, files in enumerate(batches):
-            body = {"files": files, "append": index > 0, "more": index < len(batches) - 1}
-            if len(batches) > 1:
-                body["unchanged"] = True  # Another worker may be running the same files.
-            client.request("POST", f"/v1/suites/{suite}/import", body)
+        try:
+            return _send(client, f"{prefix}-files-{digest.hexdigest()[:12]}", batches)
+        except SignalboxError as error:
+            if error.status != 409:
+                raise
+        # Another team has imported the same files.
+        own = hashlib.sha256(digest.digest() + client.request("GET", "/v1/me")["principal"].encode())
+        return _send(client, f"{prefix}-files-{own.hexdigest()[:12]}", batches)
+
+
+def _send(client: Client, suite: str, batches: list[list[dict[str, str]]]) -> str:
+    for index, files in enumerate(batches):
+        body = {"files": files, "append": index > 0, "more": index < len(batches) - 1}
+        if len(batches) > 1:
+            body["unchanged"] = True  # Another worker may be running the same files.
+        client.request("POST", f"/v1/suites/{suite}/import", body)
     return suite
 
 

@@ -65,8 +65,10 @@ class EvaluationOutcomesJourney {
         .containsPattern("warning /model: .*opnai")
         .containsPattern("warning /tools/0: .*refnud");
     assertThat(cli.run("drafts", "list").expect(0)).containsPattern("agent +typo");
-    assertThat(admin.put("/v1/agents/typo/required-suite", "suite: named").json().has("warnings"))
-        .isFalse();
+    assertThat(admin.put("/v1/agents/typo/required-suite", "suite: named").json().path("warnings"))
+        .singleElement()
+        .asString()
+        .contains("lacks text: review");
     assertThat(
             admin
                 .put("/v1/crews/typo/required-suite", "suite: named")

@@ -286,6 +286,22 @@ class TeamDefinitionsJourney {
   }
 
   @Test
+  void twoTeamsCanEvaluateTheSameFiles(@TempDir Path folder) throws Exception {
+    admin.put("/v1/teams/green", "{members: ['user:gil'], models: ['scripted/*']}").expect(201);
+    admin.put("/v1/teams/gold", "{members: ['user:ivy'], models: ['scripted/*']}").expect(201);
+    Client gil = admin.keyFor("user:gil", "");
+    gil.put("/v1/agents/exported", REPLY).expect(201);
+    ask(gil, "exported");
+    gil.post("/v1/suites/exported/cases", "sessions: [exported/s]");
+    Path files = folder.resolve("files");
+    CliSession.of(gil, folder.resolve("keys")).run("suites", "export", "exported", files).expect(0);
+    for (Client member : List.of(gil, admin.keyFor("user:ivy", ""))) {
+      assertThat(CliSession.of(member, folder.resolve("keys")).run("eval", files).expect(0))
+          .contains("1 passed");
+    }
+  }
+
+  @Test
   void aRequiredSuiteOfOneTeamNeitherBlocksNorIsNamedToAnother() throws Exception {
     bob.put(
             "/v1/agents/gate-hub",

@@ -78,7 +78,7 @@ class TextReviewJourney {
     JsonNode report = admin.get(evaluation).json();
     assertThat(report.path("passed").asBoolean()).isTrue();
     assertThat(report.path("warnings").toString())
-        .contains("any answer passes: plain.s", "final answer has changed")
+        .contains("any answer passes in these cases: plain.s", "final answer has changed")
         .doesNotContain("I do not know");
     assertThat(trial(evaluation).path("warnings").toString()).contains("I do not know.");
     JsonNode files = admin.post("/v1/suites/plain/export", "{}").json().path("files");

@@ -120,7 +120,10 @@ record EvaluationPrinter(TerminalWriter out) {
                 counts.path("skipped").asInt(),
                 undecided > 0 ? ", " + undecided + " undecided" : "",
                 DisplayFormat.dollars(evaluation.path("costMicros").asLong())));
-    out.println("Pass rate: " + rate(evaluation.path("passRate")) + ".");
+    out.println(
+        (undecided > 0 ? "Pass rate of the decided trials: " : "Pass rate: ")
+            + rate(evaluation.path("passRate"))
+            + ".");
     if (undecided > 0) {
       out.println(
           "List and decide the texts with: ./signalbox suites review "

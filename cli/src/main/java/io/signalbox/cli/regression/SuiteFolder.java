@@ -67,15 +67,31 @@ final class SuiteFolder {
         digest.update(read(file));
       }
       String prefix = name().orElse("suite");
-      String suite =
-          prefix.substring(0, Math.min(prefix.length(), MAX_NAME_PREFIX))
-              + "-files-"
-              + HexFormat.of().formatHex(digest.digest(), 0, 6);
-      send(client, suite, false, true);
-      return suite;
+      byte[] content = digest.digest();
+      try {
+        return importCopy(client, prefix, content);
+      } catch (CliException failure) {
+        if (failure.problem().path("status").asInt() != 409) {
+          throw failure;
+        }
+        // Another team has imported the same files.
+        digest.update(content);
+        String principal = client.get("/v1/me").path("principal").asText();
+        return importCopy(
+            client, prefix, digest.digest(principal.getBytes(StandardCharsets.UTF_8)));
+      }
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  private String importCopy(GatewayClient client, String prefix, byte[] hash) throws CliException {
+    String suite =
+        prefix.substring(0, Math.min(prefix.length(), MAX_NAME_PREFIX))
+            + "-files-"
+            + HexFormat.of().formatHex(hash, 0, 6);
+    send(client, suite, false, true);
+    return suite;
   }
 
   /** Sends the files' bytes in requests of a limited size, and returns the suite. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.evaluation.store.DefinitionDraft;
 import io.signalbox.evaluation.store.DraftStore;
+import io.signalbox.evaluation.store.SuiteStore;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -35,7 +36,11 @@ import java.util.Optional;
  * @param kind {@code agent} or {@code crew}
  */
 record DraftRoutes(
-    String kind, DraftService drafts, Runnable requireUpgradedCluster, InstantSource clock) {
+    String kind,
+    DraftService drafts,
+    SuiteStore suites,
+    Runnable requireUpgradedCluster,
+    InstantSource clock) {
 
   List<HttpEndpoint> endpoints() {
     String permission = kind.equals(ResourceId.AGENT) ? "agent" : "workflow";
@@ -207,15 +212,25 @@ record DraftRoutes(
     ObjectNode json = (ObjectNode) Json.tree(requirement);
     // A requirement may precede its definition, so a misspelled name cannot be refused.
     if (drafts.findLive(key(call)).isEmpty() && drafts.store().find(key(call)).isEmpty()) {
-      json.putArray("warnings")
-          .addObject()
-          .put("pointer", "")
-          .put(
-              "message",
-              "There is no %s '%s' and no such draft, so this requirement guards nothing yet. Check the name."
-                  .formatted(kind, key(call).name()));
+      warn(
+          json,
+          "There is no %s '%s' and no such draft, so this requirement guards nothing yet. Check the name."
+              .formatted(kind, key(call).name()));
+    }
+    if (suites
+        .find(call.tenant(), requirement.suite())
+        .filter(it -> !it.rules().isReview())
+        .isPresent()) {
+      warn(
+          json,
+          "The suite lacks text: review, so a draft that changes the meaning of a text can pass it. Run: signalbox suites set %s --text review"
+              .formatted(requirement.suite()));
     }
     return ApiResponse.ok(json);
+  }
+
+  private static void warn(ObjectNode json, String message) {
+    json.withArrayProperty("warnings").addObject().put("pointer", "").put("message", message);
   }
 
   private ApiResponse deleteRequirement(ApiCall call) {

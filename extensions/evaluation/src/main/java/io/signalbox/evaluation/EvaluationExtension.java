@@ -97,8 +97,10 @@ public final class EvaluationExtension implements Extension {
             new DecisionRoutes(trialRoutes, access, jobs, reviewer).endpoints(),
             new ModelComparisonRoutes(lookup, trials, driver, callLog).endpoints(),
             new ModelComparisonListRoutes(evaluations, callLog).endpoints(),
-            new DraftRoutes(ResourceId.AGENT, drafts, requireUpgradedCluster, clock).endpoints(),
-            new DraftRoutes(ResourceId.CREW, drafts, requireUpgradedCluster, clock).endpoints())
+            new DraftRoutes(ResourceId.AGENT, drafts, access.store(), requireUpgradedCluster, clock)
+                .endpoints(),
+            new DraftRoutes(ResourceId.CREW, drafts, access.store(), requireUpgradedCluster, clock)
+                .endpoints())
         .flatMap(List::stream)
         .toList();
   }

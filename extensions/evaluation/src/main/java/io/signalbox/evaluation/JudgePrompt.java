@@ -92,6 +92,15 @@ record JudgePrompt(String nonce) {
     return request(model, instructions, pair, "Compare the two texts as the system message says.");
   }
 
+  /**
+   * Reads the opinion on two texts. An acceptance is kept with the case, so it does not count as
+   * the end of a sentence such as "I cannot say".
+   */
+  Optional<Verdict> readComparison(String reply) {
+    Pattern inSentence = Pattern.compile("[\\p{L},] [*`]{0,4}ACCEPT-" + nonce);
+    return read(reply).filter(it -> !it.passed() || !inSentence.matcher(reply).find());
+  }
+
   /** Returns the judge's reasons if it has said that it cannot tell. */
   Optional<String> readDoubt(String reply) {
     return Optional.of(reply)

@@ -21,6 +21,7 @@ import io.signalbox.replay.TextDifference;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
@@ -75,7 +76,7 @@ record ModelJudge(
     } else if (!suites.registerCopy(run, caseId)) {
       opinion = Opinion.none("The case was erased.", 0, ErrorCode.SUITE_CASE_UNUSABLE);
     } else {
-      opinion = send(call, run, prompt, prompt.request(judge, work));
+      opinion = send(call, run, prompt, prompt.request(judge, work), prompt::read);
     }
     CheckResult result =
         opinion.passed().isPresent()
@@ -103,7 +104,7 @@ record ModelJudge(
     JudgePrompt prompt = newPrompt();
     try {
       models.requireModel(call, model);
-      return send(call, run, prompt, prompt.request(model, text));
+      return send(call, run, prompt, prompt.request(model, text), prompt::readComparison);
     } catch (ProblemException | RefusalException e) {
       ProblemException problem = ProblemMapper.toProblem(e);
       return Opinion.none(problem.detail(), 0, codeOf(problem));
@@ -118,7 +119,12 @@ record ModelJudge(
     return ErrorCode.parse(problem.errorCodeId()).orElse(ErrorCode.UNAVAILABLE);
   }
 
-  private Opinion send(ApiCall call, RunId run, JudgePrompt prompt, JsonNode request) {
+  private Opinion send(
+      ApiCall call,
+      RunId run,
+      JudgePrompt prompt,
+      JsonNode request,
+      Function<String, Optional<JudgePrompt.Verdict>> reader) {
     String model = request.path("model").asText();
     JsonNode input = Json.object().put("model", model).set("request", request);
     RunView asked =
@@ -153,8 +159,8 @@ record ModelJudge(
         .map(it -> Opinion.none("It is unsure. " + it, cost, ErrorCode.INVALID_REQUEST))
         .or(
             () ->
-                prompt
-                    .read(reply)
+                reader
+                    .apply(reply)
                     .map(
                         it ->
                             new Opinion(

@@ -111,7 +111,7 @@ final class TrialWarnings {
   private static String lead(Trial.Note note) {
     return switch (note) {
       case CHECKS_NOTHING ->
-          "These cases have no effect and no other check, so any answer passes: ";
+          "No effect and no other check is compared, so any answer passes in these cases: ";
       case TEXTS_UNCHECKED ->
           "The suite lacks text: review, so texts that differ were not checked in these cases: ";
       case ANSWER_CHANGED -> "The final answer has changed in these cases: ";

@@ -79,6 +79,9 @@ class EvaluationReportsTest {
     assertThat(prompt.read("Fine.\n**ACCEPT-1a2b**\n"))
         .map(JudgePrompt.Verdict::passed)
         .contains(true);
+    assertThat(List.of("ACCEPT-1a2b", "Fine. ACCEPT-1a2b", "Fine\nVerdict: `ACCEPT-1a2b`"))
+        .allMatch(it -> prompt.readComparison(it).orElseThrow().passed());
+    assertThat(prompt.readComparison("I cannot say **ACCEPT-1a2b**.")).isEmpty();
     assertThat(prompt.read("Rude.\nREJECT-1a2b")).contains(new JudgePrompt.Verdict(false, "Rude."));
     assertThat(
             List.of(
