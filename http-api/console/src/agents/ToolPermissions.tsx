@@ -8,7 +8,7 @@ import { me } from '../api/reads'
 import { Button } from '../ui/Button'
 import { StatusBadge, type State } from '../ui/StatusBadge'
 import css from './AgentPage.module.css'
-import { chatSimulation } from './simulation'
+import { chatSimulation, generalDecision } from './simulation'
 import { crewOf, isPattern, resolveTools } from './toolNames'
 
 /** Each tool takes one request, so a long list is checked in parts. */
@@ -16,6 +16,7 @@ const TOOLS_AT_ONCE = 40
 
 const DECISIONS: { decision: string; state: State; word: string }[] = [
   { decision: 'allow', state: 'done', word: 'Allowed' }, { decision: 'ask', state: 'asks', word: 'Requires approval' },
+  { decision: 'depends', state: 'ahead', word: 'Depends on the call' },
   { decision: 'deny', state: 'failed', word: 'Denied' }, { decision: 'unchecked', state: 'skipped', word: 'Not checked' },
 ]
 
@@ -33,7 +34,7 @@ export function ToolPermissions({ agent: { name, tools: entries = [] } }: { agen
     queryFn: () => unwrap(gateway.POST('/v1/policies/simulate', { body: chatSimulation(user!, name, tool) })),
   })) })
   if (entries.length === 0) return <p className={css.none}>This agent has no tools.</p>
-  const groups = DECISIONS.map((group) => ({ ...group, names: shown.filter((tool, i) => (isPattern(tool) || results[i]?.isError ? 'unchecked' : results[i]?.data?.decision) === group.decision) }))
+  const groups = DECISIONS.map((group) => ({ ...group, names: shown.filter((tool, i) => (isPattern(tool) || results[i]?.isError ? 'unchecked' : generalDecision(results[i]?.data)) === group.decision) }))
   return (
     <>
       <dl className={css.may}>

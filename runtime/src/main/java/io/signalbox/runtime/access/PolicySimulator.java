@@ -124,6 +124,7 @@ record PolicySimulator(
       ObjectNode entry = considered.addObject();
       entry.put("rule", it.ruleName()).put("effect", it.rule().effect().text());
       entry.put("mode", it.enforced() ? "enforce" : "shadow").put("applies", it.applies());
+      entry.put("conditional", it.rule().when().isPresent());
       it.error().ifPresent(reason -> entry.put("error", reason));
     }
     result.set(
