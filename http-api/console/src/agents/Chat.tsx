@@ -42,7 +42,7 @@ export function Chat({ agent, session, open }: { agent: string; session: string;
   const exported = useMutation({ mutationFn: () => exportSession(agent, name, query) })
   const turns = restoreContent(data?.transcript ?? [], exported.data ?? [])
   const attached = useSessionFiles(agent, name, turns)
-  const entries = fromSession(heading(agent), turns, useJournals(turns), attached.files)
+  const entries = fromSession(heading(agent), turns, useJournals(turns), attached.files, data?.waiting)
   const lastMessage = turns.findLast(({ role }) => role === 'user')?.at
   const unsent: Entry[] = say.isPending && say.variables.after === lastMessage ? [{ id: 'unsent', role: 'user', speaker: 'You', parts: [toPart(say.variables.content)] }] : []
   const shownApprovals = entries.flatMap(({ parts }) => toolCalls(parts).map(({ approval }) => approval))

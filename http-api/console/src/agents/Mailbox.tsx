@@ -18,6 +18,7 @@ export function Mailbox({ agent, session }: { agent: string; session: string }) 
   const send = (body: Act) => unwrap(gateway.POST('/v1/agents/{name}/sessions/{session}/mailbox', { params, body }))
   const act = useMutation({ mutationFn: send, onSettled: () => cache.invalidateQueries() })
   const approvals = usePendingApprovals(agent, session)
+  const waits = useQuery(read('/v1/agents/{name}/sessions/{session}', params)).data?.waiting
   if (!box) return null
   return (
     <section className={css.mailbox} aria-label="Mailbox">
@@ -25,7 +26,7 @@ export function Mailbox({ agent, session }: { agent: string; session: string }) 
       {box.messages.length === 0 && <p className="quiet">No queued messages.</p>}
       {box.messages.map(({ key, run, from, state, message, cut, why }) => (
         <article key={key}>
-          <p>{state === 'working' && approvals.some((each) => each.run === run) ? <StatusBadge state="asks" word="Waiting for approval" small /> : <StatusBadge state={STATES[state][0]} word={STATES[state][1]} small />} {from && <span className="quiet">from {from}</span>}</p>
+          <p>{state === 'working' && approvals.some((each) => each.run === run) ? <StatusBadge state="asks" word="Waiting for approval" small /> : waits?.some((it) => it.key === key && it.for === 'confirmation') ? <StatusBadge state="asks" word="Waiting for confirmation" small /> : <StatusBadge state={STATES[state][0]} word={STATES[state][1]} small />} {from && <span className="quiet">from {from}</span>}</p>
           <p className={css.words}>{message}</p>
           {why && <p className={css.fault}>{why}</p>}
           {state !== 'working' && <div className={css.acts}>

@@ -22,6 +22,8 @@ it.each([
   [{ outcome: 'failed' }, 'failed'],
   [{ outcome: 'failed', code: 'approval_denied' }, 'rejected'],
   [{ outcome: 'failed', code: 'policy_denied' }, 'denied'],
+  [{ outcome: 'failed', code: 'call_withdrawn' }, 'withdrawn'],
+  [{ outcome: 'failed', code: 'call_declined' }, 'declined'],
   [{ outcome: 'unknown' }, 'unknown'],
   [{ outcome: 'of a later version' }, 'unknown'],
 ])('shows a call whose result has %o as %s', (result, outcome) => {
@@ -58,6 +60,18 @@ it('shows a queued message after the answer to the previous one', () => {
   const text = (role: string, key: string, content: string) => ({ ...turn(role, key), tool: undefined, content })
   const entries = fromSession('Support', [text('user', 'r-2', 'One'), text('user', 'r-9', 'Two'), text('agent', 'r-2', 'First answer')])
   expect(entries).toMatchObject(['One', 'First answer', 'Two'].map((said) => ({ parts: [{ text: said }] })))
+})
+
+it('shows the late answer of a turn that waited after the messages that overtook it', () => {
+  const said = [['user', 'r-2'], ['agent', 'r-2'], ['user', 'r-9'], ['agent', 'r-9'], ['agent', 'r-2']]
+  const entries = fromSession('Support', said.map(([role, key], i) => ({ ...turn(role!, key!), tool: undefined, content: `Text ${i}` })))
+  expect(entries).toMatchObject(said.map((_, i) => ({ parts: [{ text: `Text ${i}` }] })))
+})
+
+it('shows what each open call waits for', () => {
+  const wait = { callId: 'm0001t001', waitId: 'w', tool: 'refund' }
+  const entries = fromSession('Support', [turn('agent', 'r-2'), turn('agent', 'r-9')], {}, {}, [{ ...wait, key: 'r-2', for: 'approval', approvalId: 'a' }, { ...wait, key: 'r-9', for: 'confirmation' }])
+  expect(entries).toMatchObject([{ parts: [{ outcome: 'approval', approval: 'a' }] }, { parts: [{ outcome: 'confirmation' }] }])
 })
 
 it('shows the answer after a handoff under the name of the agent that gave it, with its files', () => {

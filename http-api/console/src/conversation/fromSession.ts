@@ -5,6 +5,7 @@ import { outcomeOfFailure, parseJson, toPart, type Entry, type ToolCall, type Us
 import { fileParts, type SessionFiles } from './sessionFiles'
 
 export type Turn = Schemas['Session']['transcript'][number]
+type Waits = NonNullable<Schemas['Session']['waiting']>
 
 interface Metadata {
   key?: string; run?: string; from?: string; answeredBy?: string; editedBy?: string; failed?: boolean; truncated?: boolean
@@ -22,8 +23,8 @@ const metadata = (turn?: Turn): Metadata => (turn?.metadata ?? {}) as Metadata
 export type Journals = Record<string, JournalCall[]>
 
 /** Converts the transcript of an agent's session. The journals tell what an open call waits for, and whether an approval expired. */
-export function fromSession(agent: string, transcript: Turn[], journal: Journals = {}, files: SessionFiles = {}): Entry[] {
-  const turns = groupByMessage(transcript)
+export function fromSession(agent: string, transcript: Turn[], journal: Journals = {}, files: SessionFiles = {}, waits: Waits = []): Entry[] {
+  const turns = inAnswerOrder(transcript)
   const entries: Entry[] = []
   turns.forEach((turn, i) => {
     const { key, from, answeredBy, editedBy, failed, thoughts, model, run, purpose } = metadata(turn)
@@ -37,7 +38,7 @@ export function fromSession(agent: string, transcript: Turn[], journal: Journals
       entries.push({ id, role: 'system', speaker: SUMMARISED, at: turn.at, usage: usage(metadata(turn)), parts: [{ type: 'text', text: turn.content }] })
       return
     }
-    const part = turn.tool ? toolCall(turns, i, journal) : failed ? { type: 'error' as const, text: turn.content } : toPart(turn.content)
+    const part = turn.tool ? toolCall(turns, i, journal, waits) : failed ? { type: 'error' as const, text: turn.content } : toPart(turn.content)
     if (turn.tool && isSameResponse(turns[i - 1], turn)) {
       entries.at(-1)!.parts.push(part, ...fileParts(turn, files))
       return
@@ -51,10 +52,15 @@ export function fromSession(agent: string, transcript: Turn[], journal: Journals
   return entries
 }
 
-/** A message that was queued is recorded in the middle of the previous one's turns, although it was answered after them. */
-function groupByMessage(turns: Turn[]): Turn[] {
-  const keys = turns.map((turn) => metadata(turn).key)
-  return [...new Set(keys)].flatMap((key) => turns.filter((_, i) => keys[i] === key))
+/** Keeps the order of time, but moves a queued message from the middle of the previous answer to the start of its own. */
+function inAnswerOrder(turns: Turn[]): Turn[] {
+  const queued: Turn[] = []
+  const ordered: Turn[] = []
+  for (const turn of turns) {
+    if (turn.role === 'user') queued.push(turn)
+    else ordered.push(...queued.splice(0, queued.findLastIndex((it) => metadata(it).key === metadata(turn).key) + 1), turn)
+  }
+  return [...ordered, ...queued]
 }
 
 /** Returns the run whose history explains the calls that have no result yet. */
@@ -115,18 +121,20 @@ function resultOf(turns: Turn[], index: number): Turn | undefined {
   return later.find((turn) => (turn.role === 'tool' ? metadata(turn).callId === callId : metadata(turn).failed))
 }
 
-function toolCall(turns: Turn[], index: number, journal: Journals): ToolCall {
+function toolCall(turns: Turn[], index: number, journal: Journals, waits: Waits): ToolCall {
   const turn = turns[index]!
   const call = { type: 'tool', name: turn.tool!, arguments: parseJson(turn.content) } as const
   const result = resultOf(turns, index)
   // A message's key ends with the number of its execution in the run.
   const { key, run = '', callId } = metadata(turn)
   const recorded = journal[run]?.findLast((each) => each.callId === callId && `${run}-${each.parent}` === key)?.call
+  const wait = waits.find((it) => it.key === key && it.callId === callId && !it.sent)
+  if (!result && wait) return { ...call, ...recorded, approval: wait.approvalId, outcome: wait.approvalId ? 'approval' : wait.for === 'confirmation' ? 'confirmation' : 'held' }
   if (!result) return { ...call, outcome: 'running', ...recorded }
   const { outcome, code, editedArguments } = metadata(result)
   const edited = { ...call, editedArguments: parseJson(editedArguments) }
   if (result.role !== 'tool') return { ...call, outcome: 'unknown' }
   if (outcome === undefined) return { ...edited, outcome: 'succeeded', result: [toPart(result.content)] }
   const failure = recorded?.outcome === 'expired' ? 'expired' : outcomeOfFailure(code)
-  return { ...edited, outcome: outcome === 'failed' ? failure : 'unknown', result: [{ type: 'error', text: result.content }] }
+  return { ...edited, outcome: outcome === 'failed' ? failure : 'unknown', result: [{ type: failure === 'withdrawn' || failure === 'declined' ? 'note' : 'error', text: result.content }] }
 }

@@ -6,8 +6,8 @@ import type { Schemas } from '../api/gateway'
  * `reported` and `reportedError` are claims of a client, and `requested` means that nothing else is known.
  */
 export type Outcome =
-  | 'succeeded' | 'failed' | 'rejected' | 'expired' | 'denied' | 'cancelled' | 'unknown'
-  | 'approval' | 'running' | 'reported' | 'reportedError' | 'requested'
+  | 'succeeded' | 'failed' | 'rejected' | 'expired' | 'denied' | 'cancelled' | 'withdrawn' | 'declined' | 'unknown'
+  | 'approval' | 'confirmation' | 'held' | 'running' | 'reported' | 'reportedError' | 'requested'
 
 export interface ToolCall {
   type: 'tool'
@@ -87,7 +87,7 @@ export function toPart(value: unknown): Part {
 export const toolCalls = (parts: Part[]): ToolCall[] => parts.filter((part) => part.type === 'tool')
 
 const REFUSALS: Record<string, Outcome> = {
-  approval_denied: 'rejected', policy_denied: 'denied', egress_denied: 'denied', budget_exceeded: 'denied',
+  approval_denied: 'rejected', policy_denied: 'denied', egress_denied: 'denied', budget_exceeded: 'denied', call_withdrawn: 'withdrawn', call_declined: 'declined',
 }
 
 /** Returns the outcome of a call that failed with this error code. */
