@@ -19,7 +19,7 @@ import { Fields, Value } from '../ui/Value'
 import { heading, formatApprovers, joinWords } from '../workflow/names'
 import dialog from '../ui/Dialog.module.css'
 import css from './ApprovalsPage.module.css'
-import { afterRejection, agentOf, callEffects, changes, heldModelContent, holdingRules, isGrantable, summarizeArguments, otherDetails, untrustedReason, name, next, reasons, describeOutcome, describeRequest, parseArgument, requestDetails, steeredFindings, votes, formatArgument, type Approval, type Arguments } from './decision'
+import { afterRejection, callEffects, changes, heldModelContent, holdingRules, isGrantable, summarizeArguments, otherDetails, untrustedReason, name, next, reasons, describeOutcome, describeReasonReader, describeRequest, parseArgument, requestDetails, steeredFindings, votes, formatArgument, type Approval, type Arguments } from './decision'
 import { PlanDifferences } from './PlanDifferences'
 import { Delegate, StandingGrant } from './ApprovalDialogs'
 import { LocalCallArguments } from './LocalCallArguments'
@@ -45,7 +45,7 @@ export default function ApprovalsPage() {
                 <Link to="/approvals/$id" params={{ id: each.id }} activeOptions={{ includeSearch: false }} data-status={each.id === id ? 'active' : undefined}>
                   <b>{each.title}</b>
                   <span className={css.summary}>{summarizeArguments(each)}</span>
-                  <span>{name(each.requestedBy)}, {each.expires ? `${span(Date.parse(each.expires) - now)} left` : 'no expiry'}</span>
+                  <span>{name(each.requestedBy)}{requestDetails(each).endUser && ` for ${withVisibleCodes(requestDetails(each).endUser!)}`}, {each.expires ? `${span(Date.parse(each.expires) - now)} left` : 'no expiry'}</span>
                 </Link>
               </li>
             ))}
@@ -110,7 +110,7 @@ function ApprovalDetails({ id }: { id: string }) {
   // The gateway refuses edits to a held model call.
   const model = heldModelContent(approval) !== undefined
   const details = otherDetails(approval)
-  const { userRequest, userRequestUntrusted, argumentErrors } = requestDetails(approval)
+  const { userRequest, userRequestUntrusted, argumentErrors, fixedArguments } = requestDetails(approval)
   // The gateway accepts a vote only for valid arguments, so an earlier vote has repaired them.
   const unrepaired = repairs && votes(approval).length === 0
   const rules = holdingRules(approval)
@@ -159,7 +159,7 @@ function ApprovalDetails({ id }: { id: string }) {
           </dl>
         )}
         {(draft || !approval.local) && <InvisibleCharacterWarning value={values} repeat />}
-        {open && !voted && !model && <Button look="quiet" onPress={() => write(draft ? null : {})}><Note size={16} />{draft ? 'Discard edits' : 'Edit arguments'}</Button>}
+        {open && !voted && !model && !fixedArguments && <Button look="quiet" onPress={() => write(draft ? null : {})}><Note size={16} />{draft ? 'Discard edits' : 'Edit arguments'}</Button>}
         {faulty.length > 0 && <p role="alert" className={css.changed}>{joinWords(faulty.map(heading))}: the value has the wrong type.</p>}
         {edited.length > 0 && faulty.length === 0 && <p className={css.changed}>You have edited the arguments. {votes(approval).length > 0 && `${joinWords(votes(approval).map(({ by }) => name(by)))} must approve again, because the earlier approval covered the old arguments.`}</p>}
       </section>}
@@ -187,7 +187,7 @@ function ApprovalDetails({ id }: { id: string }) {
             {suspended && <p className={css.changed}>The run is paused. Your decision is recorded now, and the run acts on it when it is resumed.</p>}
             {!words && <DecisionRoutes routes={[
               { name: 'approve', stops: [...(edited.length > 0 && votes(approval).length > 0 ? ['The other approvers are asked again'] : []), ...(approval.tool ? [callEffects(approval).approve] : ['The request is approved']), ...after].slice(0, 4), control: <Button look="main" isDisabled={decide.isPending || faulty.length > 0 || moved.length > 0 || (unrepaired && edited.length === 0)} onPress={() => send('approve')}>Approve</Button> },
-              { name: 'reject', end: !!approval.tool, stops: approval.tool ? [callEffects(approval).reject, approval.local ? 'The reply has your reason in its place' : `${agentOf(approval) ? 'The agent' : 'The run'} receives your reason`] : ['The request is rejected', ...afterRejection(after)].slice(0, 4), control: <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>Reject</Button> },
+              { name: 'reject', end: !!approval.tool, stops: approval.tool ? [callEffects(approval).reject, describeReasonReader(approval)] : ['The request is rejected', ...afterRejection(after)].slice(0, 4), control: <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>Reject</Button> },
             ]} />}
             {repeatable && <label className={dialog.check}>
               <input type="checkbox" checked={repeats} onChange={() => setRepeats(!repeats)} />

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { afterRejection, callEffects, changes, describeOutcome, describeRequest, isGrantable, next, otherDetails, parseArgument, reasons, summarizeArguments, type Approval } from './decision'
+import { afterRejection, callEffects, changes, describeOutcome, describeReasonReader, describeRequest, isGrantable, next, otherDetails, parseArgument, reasons, summarizeArguments, type Approval } from './decision'
 
 describe('an edited argument', () => {
   it('keeps its type', () => {
@@ -33,6 +33,14 @@ describe('the steps after a decision', () => {
 
 describe('the description of a request', () => {
   const withApprovers = (...approvers: string[]) => describeRequest({ requestedBy: 'user:ada', approvers, quorum: 1, decisions: [] } as never)
+  it('names the end user who confirmed a call, and does not promise that the agent gets the reason', () => {
+    const refund = { requestedBy: 'service:shop/chat', tool: 'refund', approvers: [], quorum: 1, decisions: [], details: { endUser: 'ann', confirmed: true, fixedArguments: true, reasonWithheld: true } } as unknown as Approval
+    expect(describeRequest(refund)).toContain('The end user is “ann”, who has confirmed this call.')
+    expect(describeRequest({ ...refund, tool: undefined })).not.toContain('ann')
+    expect(describeReasonReader(refund)).toContain('not your reason')
+    expect(otherDetails(refund)).toBeNull()
+  })
+
   it('names roles without an article', () => {
     expect(withApprovers('role:finance')).toContain('Anyone with the role finance can decide.')
     expect(withApprovers('role:finance', 'user:carol', 'role:admin')).toContain('Carol or anyone with the role finance or admin can decide.')

@@ -36,12 +36,12 @@ export function callEffects(approval: Approval): { approve: string; reject: stri
   return { approve: `${approval.tool} is called`, reject: `The ${held ? 'model' : 'tool'} is not called` }
 }
 
-interface RequestDetails { userRequest?: string; userRequestUntrusted?: boolean; argumentErrors?: string }
+interface RequestDetails { userRequest?: string; userRequestUntrusted?: boolean; argumentErrors?: string; endUser?: string; confirmed?: boolean; fixedArguments?: boolean; reasonWithheld?: boolean }
 
 /** Returns what the details of a call say about the request that led to it. A workflow writes the details of its own step. */
 export const requestDetails = ({ tool, details }: Approval): RequestDetails => (tool && (details as RequestDetails | null)) || {}
 
-const REQUEST_DETAILS = ['userRequest', 'userRequestIn', 'userRequestUntrusted', 'argumentErrors']
+const REQUEST_DETAILS = ['userRequest', 'userRequestIn', 'userRequestUntrusted', 'argumentErrors', 'endUser', 'confirmed', 'fixedArguments', 'reasonWithheld']
 const LOCAL_DETAILS = ['repeatKey', 'repeatSubjects', 'local', 'callId', 'workingDirectory', 'toolNamespace']
 
 /** Returns the details of a request. For a call, it omits internal fields and those that the page shows elsewhere. */
@@ -107,6 +107,20 @@ function describeAccount({ tool, details }: Approval): string[] {
     : `The call uses the account at ${server} that ${name(principal)} has yet to connect.`]
 }
 
+/** Names the end user of a call, and says whether the call was confirmed. */
+function describeSender(approval: Approval): string[] {
+  const { endUser, confirmed } = requestDetails(approval)
+  if (!endUser) return confirmed ? ['The sender of the message has confirmed this call.'] : []
+  return [`The end user is “${withVisibleCodes(endUser)}”${confirmed ? ', who has confirmed this call' : ''}.`]
+}
+
+/** Describes who learns the reason for rejecting a call. */
+export function describeReasonReader(approval: Approval): string {
+  if (approval.local) return 'The reply has your reason in its place'
+  if (requestDetails(approval).reasonWithheld) return 'The agent is told, but not your reason'
+  return `${agentOf(approval) ? 'The agent' : 'The run'} receives your reason`
+}
+
 /** Describes the request, its approvers and the votes so far. */
 export function describeRequest(approval: Approval): string {
   const { requestedBy, tool, approvers, quorum } = approval
@@ -115,7 +129,7 @@ export function describeRequest(approval: Approval): string {
   const who = `${formatApprovers(approvers)} can decide`
   const many = quorum > 1 ? `${quorum} approvals are required, and ${who}` : who
   const said = votes(approval).map(({ by, decision, reason }) => `${name(by)} has ${decision === 'approve' ? 'approved' : 'rejected'}${reason ? `: “${reason}”` : ''}`)
-  return [asks, ...describeAccount(approval), `${many.charAt(0).toUpperCase()}${many.slice(1)}.`, ...said.map((words) => (/[.!?”]$/.test(words) ? words : `${words}.`))].join(' ')
+  return [asks, ...describeSender(approval), ...describeAccount(approval), `${many.charAt(0).toUpperCase()}${many.slice(1)}.`, ...said.map((words) => (/[.!?”]$/.test(words) ? words : `${words}.`))].join(' ')
 }
 
 /** Describes the result of a decision. The status of the run is undefined if the user may not read the run. */

@@ -1,6 +1,7 @@
 package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
@@ -90,7 +91,7 @@ final class ApprovalsCommand extends ServerCommand {
                   ? DisplayFormat.dateTime(it.path("expires").asText())
                   : "never"),
           StyledText.plain(String.join(", ", DisplayFormat.texts(it.path("approvers")))),
-          StyledText.plain(it.path("requestedBy").asText()),
+          StyledText.plain(requester(it)),
           StyledText.plain(DisplayFormat.truncate(it.path("title").asText(), 60)),
           StyledText.plain(DisplayFormat.truncate(LocalCallLines.summary(it), 60)));
     }
@@ -114,7 +115,9 @@ final class ApprovalsCommand extends ServerCommand {
     printField("asks", String.join(", ", DisplayFormat.texts(approval.path("approvers"))));
     for (String field : List.of("tool", "risk", "run", "requestedBy", "rule")) {
       if (approval.path(field).isValueNode() && approval.hasNonNull(field)) {
-        printField(field, approval.path(field).asText());
+        printField(
+            field,
+            field.equals("requestedBy") ? requester(approval) : approval.path(field).asText());
       }
     }
     if (approval.hasNonNull("argumentsHash")) {
@@ -140,6 +143,15 @@ final class ApprovalsCommand extends ServerCommand {
     for (JsonNode decision : approval.path("decisions")) {
       printField(decision.path("decision").asText(), decision.path("by").asText());
     }
+  }
+
+  /** A workflow writes the details of its own step, so only those of a call are read. */
+  static String requester(JsonNode approval) {
+    JsonNode details =
+        approval.hasNonNull("tool") ? approval.path("details") : MissingNode.getInstance();
+    return approval.path("requestedBy").asText()
+        + (details.has("endUser") ? " for " + details.get("endUser") : "")
+        + (details.path("confirmed").asBoolean() ? " (confirmed)" : "");
   }
 
   /** Warns if a database failover has reopened the request, which then looks like a new one. */

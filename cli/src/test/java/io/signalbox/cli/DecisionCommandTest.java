@@ -2,6 +2,7 @@ package io.signalbox.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -30,5 +31,14 @@ class DecisionCommandTest {
               """
               {"decision":"approve","argumentsHash":"sha256:1","arguments":{"command":"ls"}}""");
     }
+  }
+
+  @Test
+  void theRequesterOfACallIsNamedWithTheEndUserWhoConfirmed() {
+    var approval = JsonNodeFactory.instance.objectNode().put("requestedBy", "service:shop");
+    approval.putObject("details").put("endUser", "ann").put("confirmed", true);
+    assertThat(ApprovalsCommand.requester(approval)).isEqualTo("service:shop");
+    assertThat(ApprovalsCommand.requester(approval.put("tool", "refund")))
+        .isEqualTo("service:shop for \"ann\" (confirmed)");
   }
 }

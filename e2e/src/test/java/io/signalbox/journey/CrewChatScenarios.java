@@ -4,6 +4,7 @@ import static io.signalbox.journey.Crews.is;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -316,6 +317,16 @@ interface CrewChatScenarios {
       assertThat(event(ada, "confirmed", "words", 1).toString())
           .contains("not approved")
           .doesNotContain("otto", "Fraud");
+
+      send(ada, "confirmed", "content: Please refund to eve@example.org after all");
+      String again = event(ada, "confirmed", "waiting", 3).path("waitId").asText();
+      ada.post(session("confirmed") + "/waits/" + again + "/answer", "confirmed: true");
+      event(ada, "confirmed", "waiting", 4);
+      held = client().get(session("confirmed") + "?onBehalfOf=ada").json().at("/waiting/0");
+      ObjectNode details = (ObjectNode) approval(held, "open").path("details");
+      is(
+          details.remove(List.of("description", "reasons", "toolDigest", "agent")),
+          "{userRequest: Please refund to eve@example.org after all, endUser: ada, confirmed: true, fixedArguments: true, reasonWithheld: true}");
       assertThat(shop.received("/refund")).isEmpty();
     }
     crews().agent("pager", "script: [{tool: read_page}, {reply: 'Saw {{result}}'}]");

@@ -5612,7 +5612,8 @@ components:
           description: >-
             For a call, `userRequest` is the message that led the agent to it, and `userRequestUntrusted` is true if other sources
             wrote a part of it. A list leaves it out for an outside agent. `argumentErrors` says how the requested arguments break
-            the schema of a tool with `repairArguments`.
+            the schema of a tool with `repairArguments`. `endUser` names the end user. `confirmed` is true if the sender has confirmed
+            the call, `fixedArguments` if an edit is refused, and `reasonWithheld` if the agent does not get the reason of a rejection.
         tool: {type: string}
         local: {type: boolean, description: True if the client executes the call itself. The model's reply is withheld until the approval is decided.}
         arguments: {}

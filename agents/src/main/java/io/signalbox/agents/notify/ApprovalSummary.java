@@ -2,6 +2,7 @@ package io.signalbox.agents.notify;
 
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.notify.NotificationRequest;
+import io.signalbox.protocol.run.ApprovalText;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Vote;
 import java.util.LinkedHashMap;
@@ -26,7 +27,7 @@ final class ApprovalSummary {
     Map<String, String> fields = new LinkedHashMap<>();
     approval.tool().ifPresent(it -> fields.put("Tool", it));
     approval.risk().ifPresent(it -> fields.put("Risk", it));
-    fields.put("Requested by", approval.requestedBy());
+    fields.put("Requested by", ApprovalText.requester(approval));
     String agent = approval.details().path("agent").asText("");
     if (!agent.isEmpty()) {
       fields.put("Agent", agent);

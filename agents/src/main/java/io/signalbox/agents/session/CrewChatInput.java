@@ -83,6 +83,10 @@ final class CrewChatInput {
     }
     earlier.addFirst(message.isBlank() ? "[a message without text]" : message);
     ObjectNode input = Json.object().put("topic", String.join("\n\n", earlier));
+    // Approvers see only the start of the topic, which a longer message fills by itself.
+    if (earlier.size() > 1 && message.length() <= MAX_TEXT_LENGTH) {
+      input.put(CrewAgent.MESSAGE, message);
+    }
     input.set(CrewAgent.TRUSTED_TEXTS, Json.tree(trusted));
     if (state.shownHistory().sensitive()) {
       input.set(CrewAgent.SENSITIVE_TEXTS, Json.tree(replies));

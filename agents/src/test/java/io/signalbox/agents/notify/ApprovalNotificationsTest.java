@@ -43,6 +43,13 @@ class ApprovalNotificationsTest {
   }
 
   @Test
+  void theRequesterIsNamedWithTheEndUserWhoConfirmed() {
+    assertThat(ApprovalSummary.fields(notification(Json.object()).approval()))
+        .containsEntry(
+            "Requested by", "user:rita for the end user \"ann\", who confirmed the call");
+  }
+
+  @Test
   void theUsersRequestStaysTextInSlackAndTeams() {
     NotificationRequest notification = notification(Json.object());
     assertThat(typesThatQuote(SlackApprovalMessage.of(notification))).containsExactly("text");
@@ -115,7 +122,7 @@ class ApprovalNotificationsTest {
   }
 
   private static NotificationRequest notification(JsonNode config) {
-    ObjectNode details = Json.object();
+    ObjectNode details = Json.object().put("endUser", "ann").put("confirmed", true);
     new UserRequest(REQUEST, false).addTo(details);
     ApprovalView approval =
         new ApprovalView(

@@ -263,5 +263,7 @@ class DelegatedTurnsTest {
 
     JsonNode input = CrewChatInput.of(chat.state(), chat.state().active().orElseThrow());
     assertThat(input.path(CrewAgent.SENSITIVE_TEXTS)).isEqualTo(json("['Ada earns 90.']"));
+    assertThat(input.path(CrewAgent.MESSAGE).asText())
+        .isEqualTo(chat.state().active().orElseThrow().received().message());
   }
 }

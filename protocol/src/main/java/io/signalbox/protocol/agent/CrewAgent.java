@@ -11,6 +11,9 @@ import java.util.Optional;
  * a stored agent cannot contain a colon, so the two kinds are never confused.
  */
 public final class CrewAgent {
+  /** The field of the crew's input that has the user's message, if the topic says more. */
+  public static final String MESSAGE = "chatMessage";
+
   /** The field of the crew's input that lists the parts of the topic that a person wrote. */
   public static final String TRUSTED_TEXTS = "trustedTexts";
 

@@ -29,6 +29,17 @@ public final class ApprovalText {
     return of(approval.arguments(), approval.details());
   }
 
+  /** Names the requester and a call's end user, and says whether the call was confirmed. */
+  public static String requester(ApprovalView approval) {
+    JsonNode details = approval.tool().isPresent() ? approval.details() : Json.object();
+    JsonNode endUser = details.path(ApprovalView.END_USER_FIELD);
+    return approval.requestedBy()
+        + (endUser.isTextual() ? " for the end user " + json(endUser) : "")
+        + (details.path(ApprovalView.CONFIRMED_FIELD).asBoolean()
+            ? ", who confirmed the call"
+            : "");
+  }
+
   /** Returns the request that led to the held call, if the approval has one. */
   public static Optional<UserRequest> userRequest(ApprovalView approval) {
     return approval

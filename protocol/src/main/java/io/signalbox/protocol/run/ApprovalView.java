@@ -50,6 +50,12 @@ public record ApprovalView(
   /** The field of the details that says how the requested arguments break the tool's schema. */
   public static final String ARGUMENT_ERRORS_FIELD = "argumentErrors";
 
+  /** The field of a call's details that names the end user for whom the run acts. */
+  public static final String END_USER_FIELD = "endUser";
+
+  /** The field of a call's details that says that the sender of the message has confirmed it. */
+  public static final String CONFIRMED_FIELD = "confirmed";
+
   @JsonCreator
   public ApprovalView {
     approvers = List.copyOf(approvers);

@@ -45,7 +45,7 @@ public final class ApprovalLinkPage {
     body.append("<dl>");
     view.tool().ifPresent(it -> appendEntry(body, "Tool", it));
     view.risk().ifPresent(it -> appendEntry(body, "Risk", it));
-    appendEntry(body, "Requested by", view.requestedBy());
+    appendEntry(body, "Requested by", ApprovalText.requester(view));
     ActingAccount.of(view).ifPresent(it -> appendEntry(body, "Account", it.describe()));
     String agent = view.details().path("agent").asText("");
     if (!agent.isEmpty()) {

@@ -10,8 +10,8 @@ import io.signalbox.protocol.run.ApprovalView;
 
 /**
  * Limits what the reader of an approval sees. A result that a guardrail holds is shown only to its
- * approvers until it is approved. The user's request is shown to them, and to those who may read
- * the run.
+ * approvers until it is approved. The user's request and the end user are shown to them, and to
+ * those who may read the run.
  */
 final class ApprovalVisibility {
   private ApprovalVisibility() {}
@@ -50,7 +50,7 @@ final class ApprovalVisibility {
     ObjectNode visible =
         details instanceof ObjectNode fields ? Json.object().setAll(fields) : Json.object();
     UserRequest.removeFrom(visible);
-    return visible;
+    return visible.without(ApprovalView.END_USER_FIELD);
   }
 
   private static boolean isApprover(ApprovalView approval, Principal reader) {

@@ -115,7 +115,7 @@ public record ApprovalRequester(DecisionContext context) {
       ObjectNode furtherDetails) {
     ApprovalPolicy policy = tool.approval().orElse(ApprovalPolicy.PLAIN);
     ObjectNode details = details(tool, agent, approvals).setAll(furtherDetails);
-    new UserRequestRecorder(context).recordIn(details, execution);
+    new UserRequestRecorder(context).recordIn(details, execution, tool);
     if (policy.repairArguments()) {
       HeldArgumentCheck.describeErrors(tool.parameters(), arguments)
           .ifPresent(it -> details.put(ApprovalView.ARGUMENT_ERRORS_FIELD, it));

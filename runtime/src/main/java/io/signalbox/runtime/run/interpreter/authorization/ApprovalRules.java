@@ -95,12 +95,15 @@ public final class ApprovalRules {
                 .withCode(ErrorCode.APPROVAL_CONFLICT));
   }
 
+  static boolean hasFixedArguments(ToolDefinition tool) {
+    return tool.confirm() || ClientTool.runsInClient(tool);
+  }
+
   /** Refuses an edit of a call that the end user confirms or runs. */
   public static Optional<Refusal> checkEditable(
       ApprovalView approval, ToolDefinition tool, RunInput.Decided vote) {
     boolean isSeenBySender =
-        tool.confirm()
-            || ClientTool.runsInClient(tool)
+        hasFixedArguments(tool)
             || approval.termsOrDefault().granted().contains(RunEvent.CallHeld.CONFIRMATION_RULE);
     return isSeenBySender && !vote.arguments().equals(approval.arguments())
         ? Optional.of(

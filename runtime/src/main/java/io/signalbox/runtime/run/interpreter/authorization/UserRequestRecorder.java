@@ -3,10 +3,13 @@ package io.signalbox.runtime.run.interpreter.authorization;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.approval.UserRequest;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer.JobFacts;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
 import io.signalbox.runtime.run.interpreter.agent.TaintSources;
@@ -14,17 +17,22 @@ import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.state.JobCallRequests;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.LocalCallHolds;
+import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.text.credential.CredentialMasker;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Records in the details of an approval which message led an agent to the held call. */
+/** Records in the details of an approval whose message led an agent to the held call. */
 public record UserRequestRecorder(DecisionContext context) {
 
-  /** Adds the {@link UserRequest}. A call that a workflow or a client makes directly has none. */
-  public void recordIn(ObjectNode details, TaskExecution call) {
+  /**
+   * Adds the sender's part in the call, and the {@link UserRequest}. A call that a workflow or a
+   * client makes directly has no request.
+   */
+  public void recordIn(ObjectNode details, TaskExecution call, ToolDefinition tool) {
+    addSender(details, tool);
     JsonNode input = context.state().startInfo().input();
     TaskExecution task = AgentMessageTree.rootTask(context.state(), call);
     if (JobEventApplier.openJob(context.state()).isPresent()
@@ -38,10 +46,24 @@ public record UserRequestRecorder(DecisionContext context) {
       // A crew composes its members' messages from the topic that it was given.
       boolean isCrew =
           context.state().startInfo().workflow().namespace().equals(InternalTools.CREWS);
-      addText(
-          details,
-          task,
-          (isCrew ? input.path("topic") : agent.arguments().path("message")).asText(""));
+      JsonNode text = isCrew ? input.path("topic") : agent.arguments().path("message");
+      JsonNode chatMessage = context.state().startInfo().chatTexts(CrewAgent.MESSAGE);
+      addText(details, task, (chatMessage.isTextual() ? chatMessage : text).asText(""));
+    }
+  }
+
+  /** A call that needs a confirmation reaches its approvals only after it has got one. */
+  private void addSender(ObjectNode details, ToolDefinition tool) {
+    RunStartInfo run = context.state().startInfo();
+    run.owner().endUser().ifPresent(it -> details.put(ApprovalView.END_USER_FIELD, it));
+    if (tool.confirm()) {
+      details.put(ApprovalView.CONFIRMED_FIELD, true);
+    }
+    if (ApprovalRules.hasFixedArguments(tool)) {
+      details.put("fixedArguments", true);
+    }
+    if (run.repliesToBrowser()) {
+      details.put("reasonWithheld", true);
     }
   }
 

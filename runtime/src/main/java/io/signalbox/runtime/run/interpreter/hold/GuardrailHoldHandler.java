@@ -85,7 +85,7 @@ public record GuardrailHoldHandler(
     details.set("findings", Json.tree(guarded.findings()));
     GuardrailHold.of(call, outcome).addTo(details);
     call.tool().ifPresent(it -> ApprovedTools.recordIn(details, it));
-    call.tool().ifPresent(_ -> new UserRequestRecorder(context).recordIn(details, execution));
+    call.tool().ifPresent(it -> new UserRequestRecorder(context).recordIn(details, execution, it));
     List<String> rules =
         guarded.findings().stream().map(GuardrailFinding::guardrail).distinct().sorted().toList();
     String prefix = outcome instanceof Outcome.Succeeded ? "the result of " : "";
