@@ -56,6 +56,15 @@ public record Attachment(
       Pattern.compile("(?i);\\s{0,8}charset=\"?([a-z0-9][\\w.:+-]{0,39})");
   private static final Pattern URL = Pattern.compile("(?i)[a-z][a-z0-9+.-]*:\\S+");
 
+  /** A file is checked several times, and comparisons with ranges are slow on random characters. */
+  private static final boolean[] IS_BASE64 = new boolean[128];
+
+  static {
+    for (char it = 0; it < IS_BASE64.length; it++) {
+      IS_BASE64[it] = Character.isLetterOrDigit(it) || it == '+' || it == '/';
+    }
+  }
+
   /** Replaces a malformed media type and shortens a long name, because peers send both. */
   public Attachment {
     String type = essence(mediaType);
@@ -183,7 +192,7 @@ public record Attachment(
     int end = text.length() - (text.endsWith("==") ? 2 : text.endsWith("=") ? 1 : 0);
     for (int i = 0; i < end; i++) {
       char it = text.charAt(i);
-      if (it > 'z' || !(Character.isLetterOrDigit(it) || it == '+' || it == '/')) {
+      if (it >= IS_BASE64.length || !IS_BASE64[it]) {
         return false;
       }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.Charset;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +28,15 @@ class AttachmentTest {
   @Test
   void aRedactedFileIsReadAsUtf8AlthoughItKeepsItsCharset() {
     assertThat(file("text/csv; charset=windows-1252", TEXT, "UTF-8").text()).hasValue(TEXT);
+  }
+
+  @Test
+  void onlyStandardBase64IsData() {
+    assertThat(List.of("Az9+/w==", "AA-_", "AA\nA", "AAAé", "A=AA", "AAA"))
+        .filteredOn(
+            it ->
+                Attachment.of(Attachment.inline(Optional.empty(), "a/b", it).toJson()).isPresent())
+        .containsExactly("Az9+/w==");
   }
 
   @Test

@@ -92,6 +92,24 @@ class ChatMessageRunTest {
   }
 
   @Test
+  void aPhotoIsNotReadAsWordsOfTheSender() {
+    RunSimulator photo =
+        RunSimulator.whole(
+                """
+            document: {dsl: '1.0.3', namespace: signalbox, name: ask-agent, version: '1.0.0'}
+            do:
+              - ask: {call: agent, with: {agent: clerk, message: '${ .message }'}}
+            """)
+            .agent("clerk")
+            .start(
+                "{\"attachments\":[{\"mediaType\":\"image/png\",\"data\":\"%s\"}],\"message\":\"Refund this kettle.\"}"
+                    .formatted("abc/".repeat(30_000)));
+
+    assertThat(commands(photo.effects, SessionCommand.Converse.class).getFirst().vouched())
+        .isEmpty();
+  }
+
+  @Test
   void onlyAHeldWriteHasADigest() {
     request("refund", "{}");
     request("lookup", "{}");

@@ -10,6 +10,7 @@ import io.signalbox.analysis.taint.TaintContext;
 import io.signalbox.analysis.taint.TrustedTextSplit;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentDefinition;
+import io.signalbox.protocol.agent.Attachment;
 import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.WorkflowTask;
@@ -283,6 +284,9 @@ public final class TaintSources {
   private static void collectTexts(JsonNode node, List<String> into) {
     if (node.isTextual()) {
       into.add(node.textValue());
+    } else if (node.has("data") && Attachment.of(node).isPresent()) {
+      // Base64 has no phrases. Splitting a photo into words takes seconds and uses up their limit.
+      collectTexts(node.path("name"), into);
     } else {
       node.forEach(it -> collectTexts(it, into));
     }
