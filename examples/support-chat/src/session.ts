@@ -26,7 +26,7 @@ export function openChat(gateway: string, customer: string) {
   }
   const id = localStorage.getItem(`chat-${customer}`) ?? startChat(customer);
   const url = `${gateway}/v1/agents/support`;
-  // The SDK's addToolApprovalResponse reaches only the newest message, and the customer may have written since.
+  // Unlike addToolApprovalResponse, this route also answers at once while another reply is streaming.
   const confirm = async (waitId: string, confirmed: boolean) =>
     fetch(`${url}/sessions/${id}/waits/${waitId}/answer`, {
       method: "POST",

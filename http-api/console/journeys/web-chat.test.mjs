@@ -206,6 +206,19 @@ describe('Web chats', { skip: !browserPath && 'Chromium is not installed.' }, ()
     assert.deepEqual(chat.refunded(), ['pot'])
   }))
 
+  test('a confirmation can be given after another message', () => withEachClient({}, async (chat) => {
+    ;(await chat.send('Cancel the pot')).end('Sure?', 'cancel', { customer: chat.customer, order: 'pot' })
+    await chat.settles('assistant: Sure?', 'call: cancel pending')
+    ;(await chat.send('When do you open?')).end('At nine.')
+    await chat.settles('assistant: At nine.', ...chat.expected.splice(1, 2))
+    await chat.press('Confirm')
+    await chat.settles('wait: approval open')
+    await chat.approve()
+    ;(await chat.asked()).end('Cancelled.')
+    chat.change('call: cancel done', 'wait: approval ended')
+    await chat.settles('assistant: Cancelled.')
+  }))
+
   test('a tool runs in the page once', () => withEachClient({ query: { tools: '' } }, async (chat) => {
     ;(await chat.send('Where am I?')).end('Looking.', 'locate')
     const answer = await chat.asked()

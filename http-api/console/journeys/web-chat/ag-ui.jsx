@@ -25,7 +25,7 @@ function rowsOf(message) {
 
 function send(content) {
   agent.addMessage({ id: crypto.randomUUID(), role: 'user', content })
-  void run()
+  void run({ resume: agent.pendingInterrupts.map(({ id: interruptId }) => ({ interruptId, status: 'resolved', payload: { later: true } })) })
 }
 
 const render = () => root.render(<View rows={agent.messages.flatMap(rowsOf)} busy={agent.isRunning} send={send} stop={() => post('/interrupt')} />)

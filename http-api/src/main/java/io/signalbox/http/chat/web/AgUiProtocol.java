@@ -52,9 +52,9 @@ final class AgUiProtocol implements WebChatProtocol {
         cancellations.add(wait);
       } else if (entry.path("status").asText().equals("resolved") && approved.isBoolean()) {
         confirmations.put(wait, approved.booleanValue());
-      } else {
+      } else if (!entry.at("/payload/later").booleanValue()) {
         throw ProblemException.invalid(
-            "Each entry of resume must have the status cancelled, or the status resolved and a payload whose field approved is true or false.");
+            "Each entry of resume must have the status cancelled, or the status resolved and a payload whose field approved is true or false, or whose field later is true.");
       }
     }
     return new WebChatRequest(
@@ -192,7 +192,8 @@ final class AgUiProtocol implements WebChatProtocol {
       wait.call().ifPresent(it -> interrupt.put("toolCallId", it));
       ObjectNode schema = interrupt.putObject("responseSchema").put("type", "object");
       schema.putObject("properties").putObject("approved").put("type", "boolean");
-      schema.putArray("required").add("approved");
+      // A client must address every interrupt in order to run, also if the user only writes again.
+      schema.withObject("/properties/later").put("type", "boolean");
       interrupts.add(interrupt);
     }
     return interrupts;

@@ -52,7 +52,13 @@ final class ChatTranscript {
   }
 
   /** A message of the agent. A turn has several if the conversation went on while it waited. */
-  record Answer(String id, String turn, List<ChatStep> steps) implements Entry {}
+  record Answer(String id, String turn, List<ChatStep> steps) implements Entry {
+    private boolean asksForConfirmation() {
+      return steps.stream()
+          .flatMap(it -> it.visibleCalls().stream())
+          .anyMatch(it -> it.findOpenWait(Kind.CONFIRMATION).isPresent());
+    }
+  }
 
   /** The reason why a turn has ended without its reply. */
   record Failure(String code, String message) {
@@ -107,6 +113,12 @@ final class ChatTranscript {
           FeedEvent.Progress _,
           FeedEvent.Continued _,
           FeedEvent.Erased _ -> {}
+    }
+    if (event.endsTurn() || event instanceof FeedEvent.Waiting) {
+      // The AI SDK's own conditions send a confirmation only from the last message.
+      List<Answer> asking = ofType(Answer.class).filter(Answer::asksForConfirmation).toList();
+      entries.removeAll(asking);
+      entries.addAll(asking);
     }
   }
 

@@ -136,6 +136,32 @@ final class WebChatProtocolTest {
   }
 
   @Test
+  void anOpenConfirmationStaysTheLastMessageAndItsReplyFollowsIt() {
+    begin("a", "Sure?");
+    apply(calls("a", false), waiting("a", "w1", Kind.CONFIRMATION));
+    begin("b", "Hi.");
+    apply(new FeedEvent.Reply("", "b", DONE));
+    assertThat(AI_SDK.history(transcript).at("/messages/3/parts/2/state").asText())
+        .isEqualTo("approval-requested");
+    apply(ended("a", "w1"), result("a"), asking("a"), words("a", "Paid."));
+    assertThat(AI_SDK.history(transcript).findValuesAsText("text"))
+        .endsWith("Hi.", "Sure?", "Paid.");
+  }
+
+  @Test
+  void aMessageCanLeaveAnInterruptOpen() throws IOException {
+    WebChatRequest request =
+        AG_UI.parse(
+            yaml(
+                """
+                {threadId: t, runId: r, messages: [{id: m, role: user, content: hi}],
+                  resume: [{interruptId: w, status: resolved, payload: {later: true}}]}"""));
+    assertThat(request.message()).isPresent();
+    assertThat(request.confirmations()).isEmpty();
+    assertThat(request.cancellations()).isEmpty();
+  }
+
+  @Test
   void aRestartedAnswerContinuesIfItRepeatsTheWordsThatWereSent() {
     begin("a", "About three ");
     var _ = ui.next();
