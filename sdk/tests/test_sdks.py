@@ -1,6 +1,8 @@
 """The two SDKs, as packages that were built and installed."""
 
 import json
+from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 import typescript_package
@@ -49,6 +51,16 @@ def test_a_session_is_followed_while_its_call_waits_and_is_withdrawn(admin):
     chat.interrupt()
     page = Session("cashier", "python", client=Client(admin.url, chat.browser_token()["token"]))
     assert "approvalId" not in next(it for it in page.events() if it["type"] == "waiting")
+
+
+def test_the_readmes_loop_leaves_out_discarded_words_and_other_turns(capsys):
+    steps = ["asking", "words:Looking.", "asking", "words:Three days.", "discard", "asking", "words:Two days.", "reply"]
+    events = [{"key": "a", "type": kind, "text": text} for kind, _, text in (it.partition(":") for it in steps)]
+    events.insert(2, {"key": "b", "type": "words", "text": "Another turn."})
+    readme = (Path(__file__).parents[1] / "README.md").read_text()
+    loop = readme.split('turn = chat.send("Where is my order?")')[1].split("```")[0]
+    exec(loop, {"chat": SimpleNamespace(events=lambda _: events), "turn": {"key": "a", "cursor": "0"}})
+    assert capsys.readouterr().out == "Looking.\nTwo days.\n"
 
 
 REPEATED = "This call was not made again. The result is that of an equal, earlier call in this job."
