@@ -78,6 +78,7 @@ class AgentCapabilitiesJourney {
   @Test
   void aModelApiStreamsTheTextOfTheWholeReply() throws Exception {
     new SessionFeedScenarios(client, MODEL).aModelApiStreamsTheTextOfTheWholeReply();
+    new SessionFeedScenarios(client, MODEL).aModelApisStreamNamesTheApprovalForWhichItWaits();
   }
 
   @Test

@@ -233,6 +233,33 @@ record SessionFeedScenarios(Client client, Crews crews, StubOpenAiModel model) {
     page.post(path("front", "messages"), "{content: Hi, data: {role: admin}}").problem(403);
   }
 
+  void aModelApisStreamNamesTheApprovalForWhichItWaits() throws Exception {
+    crews.put(
+        "tools/payout",
+        "{kind: http, description: Pays, risk: write, approvers: ['role:admin'], config: {url: '%s/payout'}}"
+            .formatted(model.outside().url()));
+    crews.agent(
+        "disburser", "tools: [payout]\nscript: [{tool: payout, arguments: {}}, {reply: Unpaid.}]");
+    String comment = ": waiting for approval ";
+    for (String job : List.of("", "/jobs/payout")) {
+      String body =
+          "{model: 'agent:disburser', stream: true, messages: [{role: user, content: Hi}]}";
+      Iterator<String> lines = client.lines("POST", job + "/v1/chat/completions", body).iterator();
+      String line = lines.next();
+      for (int i = 0; i < 6 && !line.startsWith(comment); i++) {
+        line = lines.next();
+      }
+      assertThat(line).startsWith(comment);
+      String approval = "/v1/approvals/" + line.substring(comment.length());
+      Eventually.get(
+          "the approval", () -> client.get(approval).response().statusCode(), it -> it == 200);
+      client.post(approval + "/decisions", "{decision: reject}");
+      List<String> rest = new ArrayList<>();
+      lines.forEachRemaining(rest::add);
+      assertThat(rest.toString()).contains("Unpaid.", "[DONE]");
+    }
+  }
+
   void aModelApiStreamsTheTextOfTheWholeReply() throws Exception {
     crews.put("agents/teller", "{model: openai/m, stream: true, tools: [echo]}");
     String messages = "messages: [{role: user, content: Hi}]";

@@ -14,6 +14,7 @@ import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.thread.HeldReplyStore;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -77,6 +78,7 @@ final class ModelCallFollower {
       known.waitsFor().ifPresent(it -> noteHold(known.call(), it));
       requireClient();
       exchange.keepAlive(holdsStream(state));
+      announceApproval(known.call());
       state =
           runs.askCall(
                   run,
@@ -87,6 +89,20 @@ final class ModelCallFollower {
               .orElse(known);
     }
     return state.outcome().get();
+  }
+
+  /** In a job, the agent has a run of its own, which may not exist yet. */
+  private void announceApproval(long call) {
+    if (admitted.isForAgent() && admitted.request().stream()) {
+      Blocking.await(
+              runs.get(ReplyDelivery.agentRun(run, call))
+                  .thenApply(RunView::waitingFor)
+                  .exceptionally(_ -> List.of()))
+          .stream()
+          .filter(it -> it.kind().equals("approval"))
+          .flatMap(it -> it.id().stream())
+          .forEach(exchange::announceApproval);
+    }
   }
 
   /** Records the wait if a person is to decide on one of the reply's local tool calls. */

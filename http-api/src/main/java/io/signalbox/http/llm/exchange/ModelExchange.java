@@ -12,6 +12,7 @@ import io.signalbox.http.llm.error.ModelErrors;
 import io.signalbox.http.llm.error.ModelProblems;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.exchange.ExchangeChannel;
 import io.signalbox.protocol.llm.exchange.ExchangeResult;
 import io.signalbox.protocol.llm.wire.ClientRequest;
@@ -245,6 +246,15 @@ final class ModelExchange implements ExchangeChannel {
     buffer.writeIfEmpty(ByteString.fromString(bytes));
     begin(Map.of());
     lastWriteNanos = now;
+  }
+
+  /** Begins a stream, so that its client gets the run's ID, and names the approval in a comment. */
+  void announceApproval(String id) {
+    keepAlive(true);
+    // Google's clients fail on a comment.
+    if (admitted.request().api() != ModelApi.GEMINI && !ended.isDone()) {
+      buffer.write(ByteString.fromString(": waiting for approval " + id + "\n\n"));
+    }
   }
 
   /** Adapts events to a stream that the gateway had to begin before the provider did. */
