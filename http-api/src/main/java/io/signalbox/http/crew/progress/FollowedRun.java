@@ -1,9 +1,8 @@
 package io.signalbox.http.crew.progress;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.ModuleClients;
-import io.signalbox.protocol.Refusal;
-import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.conversation.ConversationId;
@@ -119,9 +118,9 @@ final class FollowedRun {
   void readHistory() {
     try {
       readPages();
-    } catch (RefusalException e) {
+    } catch (ProblemException e) {
       // A parent journals the start of a child before the child exists.
-      if (path.isEmpty() || !(e.refusal() instanceof Refusal.NotFound)) {
+      if (path.isEmpty() || e.status() != 404) {
         throw e;
       }
     }

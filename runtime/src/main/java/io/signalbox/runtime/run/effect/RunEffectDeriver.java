@@ -222,8 +222,7 @@ public final class RunEffectDeriver {
       case TaskState.Calling work when work.kind() == CallKind.AGENT ->
           Optional.of(
               new RunEffect.SendToSession(
-                  AgentMessageBuilder.session(run, id, work),
-                  new SessionCommand.Abandon(work.key())));
+                  AgentMessageTree.session(run, id, work), new SessionCommand.Abandon(work.key())));
       case TaskState.Calling work when work.kind() == CallKind.WORKFLOW ->
           ChildRunEffects.cancelAwaited(run, work);
       case TaskState.Fresh _,
@@ -307,7 +306,7 @@ public final class RunEffectDeriver {
           .map(
               it ->
                   new RunEffect.SendToSession(
-                      AgentMessageBuilder.session(run, it.id(), (TaskState.Calling) it.work()),
+                      AgentMessageTree.session(run, it.id(), (TaskState.Calling) it.work()),
                       new SessionCommand.Wake(Long.MAX_VALUE)));
     }
     List<RunEffect> effects = new ArrayList<>();

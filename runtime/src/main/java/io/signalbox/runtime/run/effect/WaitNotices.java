@@ -5,7 +5,7 @@ import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
+import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunWaits;
@@ -59,7 +59,7 @@ public final class WaitNotices {
             && call.kind() == CallKind.AGENT
         ? Optional.of(
             new RunEffect.SendToSession(
-                AgentMessageBuilder.session(run, id, call),
+                AgentMessageTree.session(run, id, call),
                 new SessionCommand.Waiting(
                     call.key(),
                     run.id(),

@@ -70,7 +70,7 @@ public final class AgentMessageBuilder {
         .map(
             agent ->
                 new RunEffect.SendToSession(
-                    session(run, id, call),
+                    AgentMessageTree.session(run, id, call),
                     new SessionCommand.Converse(
                         run,
                         call.key(),
@@ -106,12 +106,6 @@ public final class AgentMessageBuilder {
         .replay()
         .flatMap(ReplayMode::date)
         .orElseGet(() -> LocalDate.ofInstant(execution.startedAt(), ZoneOffset.UTC));
-  }
-
-  /** Returns the call's session. A call that names none gets a new one. */
-  public static SessionId session(RunId run, long id, TaskState.Calling call) {
-    return new SessionId(
-        run.tenant(), call.target(), text(call.arguments(), "session").orElse(run.id() + "-" + id));
   }
 
   /**
@@ -196,7 +190,7 @@ public final class AgentMessageBuilder {
       AgentDefinition agent,
       TaskState.Calling call) {
     JsonNode with = call.arguments();
-    SessionId session = session(run, execution.id(), call);
+    SessionId session = AgentMessageTree.session(run, execution.id(), call);
     return new MessageContext(
         text(with, "conversation")
             .map(

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.interpreter.agent;
 
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.tool.InternalTools;
@@ -150,5 +151,12 @@ public final class AgentMessageTree {
       }
     }
     return reached.contains(from);
+  }
+
+  /** Returns the call's session. A call that names none gets a new one. */
+  public static SessionId session(RunId run, long id, TaskState.Calling call) {
+    String name = call.arguments().path("session").textValue();
+    return new SessionId(
+        run.tenant(), call.target(), name == null || name.isEmpty() ? run.id() + "-" + id : name);
   }
 }

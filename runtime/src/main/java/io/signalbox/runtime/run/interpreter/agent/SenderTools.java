@@ -69,7 +69,7 @@ public final class SenderTools {
                     !isAddressed && root.work() instanceof TaskState.Calling call
                         ? Optional.of(
                             new MessageContext.MessageRef(
-                                AgentMessageBuilder.session(run, root.id(), call), call.key()))
+                                AgentMessageTree.session(run, root.id(), call), call.key()))
                         : Optional.empty())
             .filter(_ -> canAskSender(startInfo));
     return Optional.of(

@@ -6,6 +6,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
+import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
 import io.signalbox.runtime.run.interpreter.agent.MemoryScopeResolver;
 import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
@@ -87,7 +88,7 @@ public record CallSender(
       MemoryScopeResolver.recordingRefusal(
               context,
               context.state().get(execution.id()),
-              AgentMessageBuilder.session(context.run(), execution.id(), call),
+              AgentMessageTree.session(context.run(), execution.id(), call),
               AgentMessageBuilder.capabilities(context.rules(), call))
           .ifPresent(context::record);
     }
