@@ -101,7 +101,11 @@ final class ModelCallFollower {
           .stream()
           .filter(it -> it.kind().equals("approval"))
           .flatMap(it -> it.id().stream())
-          .forEach(exchange::announceApproval);
+          .forEach(
+              id -> {
+                exchange.keepAlive(true);
+                exchange.announceApproval(id);
+              });
     }
   }
 

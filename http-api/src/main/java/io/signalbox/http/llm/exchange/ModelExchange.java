@@ -248,9 +248,8 @@ final class ModelExchange implements ExchangeChannel {
     lastWriteNanos = now;
   }
 
-  /** Begins a stream, so that its client gets the run's ID, and names the approval in a comment. */
+  /** Names the approval in a comment of a stream that has begun. */
   void announceApproval(String id) {
-    keepAlive(true);
     // Google's clients fail on a comment.
     if (admitted.request().api() != ModelApi.GEMINI && !ended.isDone()) {
       buffer.write(ByteString.fromString(": waiting for approval " + id + "\n\n"));
