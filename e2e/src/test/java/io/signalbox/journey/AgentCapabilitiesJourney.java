@@ -195,6 +195,13 @@ class AgentCapabilitiesJourney {
   }
 
   @Test
+  void aTrialRepeatsTheWaitsOfItsSession() throws Exception {
+    try (var scenarios = new ReplayedWaitScenarios(client, MODEL)) {
+      scenarios.aTrialRepeatsEachWait();
+    }
+  }
+
+  @Test
   void anAnswerCanBeStopped() throws Exception {
     try (var scenarios = new WaitingCallScenarios(client, MODEL)) {
       scenarios.aStoppedAnswerKeepsItsTextAndItsUsage();

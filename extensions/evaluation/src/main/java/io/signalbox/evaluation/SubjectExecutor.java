@@ -34,6 +34,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Executes the recording, an agent or a crew in the replay of a trial. Methods block. */
 record SubjectExecutor(
@@ -141,16 +142,25 @@ record SubjectExecutor(
             definitions.crews(),
             timeout);
     List<RunView> turns = new TrialRuns(jobs.modules().runs()).find(call, name);
-    RunView last = turns.getLast();
-    if (turns.size() == messages.size()
-        && ReplayService.endedAsRecorded(messages.get(turns.size() - 1), last.status())) {
+    List<RunView> failed =
+        IntStream.range(0, turns.size())
+            .filter(i -> !ReplayService.endedAsRecorded(messages.path(i), turns.get(i).status()))
+            .mapToObj(turns::get)
+            .toList();
+    // A turn that waited is cancelled when another one fails.
+    RunView cause =
+        failed.stream()
+            .filter(it -> it.status() == RunStatus.FAULTED)
+            .findFirst()
+            .orElse(turns.getLast());
+    if (turns.size() == messages.size() && failed.isEmpty()) {
       return new Ending(Optional.empty(), Optional.empty());
     }
     return new Ending(
         Optional.empty(),
         Optional.of(
             clock.instant().isBefore(deadline)
-                ? TrialRuns.describeFailure(last)
+                ? TrialRuns.describeFailure(cause)
                 : tooLong(timeout)));
   }
 
@@ -208,7 +218,7 @@ record SubjectExecutor(
   private void sendRecordedCalls(
       ApiCall call, String job, TrialRunner.Started started, Instant deadline) {
     Recording recording = started.recording();
-    jobs.replays().openJob(call, job, recording, started.options());
+    jobs.replays().openJobForRecordedCalls(call, job, recording, started.options());
     for (int i = 0; i < recording.steps().size(); i++) {
       Duration timeout = Duration.between(clock.instant(), deadline);
       switch (recording.steps().get(i)) {

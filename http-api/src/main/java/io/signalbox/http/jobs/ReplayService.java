@@ -6,7 +6,6 @@ import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.runs.JobIds;
 import io.signalbox.http.runs.ReplayAddress;
-import io.signalbox.http.runs.RunEntityClient;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
@@ -18,10 +17,12 @@ import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.RecordedHistory;
+import io.signalbox.protocol.recording.RecordedWait;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.ReplayOptions;
 import io.signalbox.protocol.recording.ReplayStore;
 import io.signalbox.protocol.run.ReplayMode;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -69,20 +70,33 @@ public record ReplayService(JobService jobs) {
 
   /** Opens a replay job. Opening the same replay again returns the same job until it has ended. */
   public RunView openJob(ApiCall call, String name, Recording recording, ReplayOptions options) {
-    RunId run = JobIds.of(call, name);
-    RunView job =
-        startRun(
-            call,
-            run.id(),
-            JobService.startRequest(
-                call, name, Optional.ofNullable(recording.input().path("task").textValue())),
-            recording,
-            options,
-            List.of());
+    return openJob(call, name, recording, options, false);
+  }
+
+  private RunView openJob(
+      ApiCall call, String name, Recording recording, ReplayOptions options, boolean confirmed) {
+    String id = JobIds.of(call, name).id();
+    RunStarter.StartRequest request =
+        JobService.startRequest(
+            call, name, Optional.ofNullable(recording.input().path("task").textValue()));
+    ReplayMode mode = prepare(call, List.of(id), recording, options, List.of());
+    RunView job = start(call, id, request, confirmed ? mode.asConfirmed() : mode);
     if (job.status().ended()) {
       throw JobService.ended();
     }
     return job;
+  }
+
+  /** Opens the job to which the gateway itself sends the recorded calls. */
+  public void openJobForRecordedCalls(
+      ApiCall call, String name, Recording recording, ReplayOptions options) {
+    boolean couldConfirm =
+        recording.input().has("messages")
+            && recording
+                .toolSteps()
+                .noneMatch(
+                    it -> it.refusedBy().equals(Optional.of(RunEvent.CallHeld.CONFIRMATION_RULE)));
+    var _ = openJob(call, name, recording, options, couldConfirm);
   }
 
   /**
@@ -103,8 +117,9 @@ public record ReplayService(JobService jobs) {
 
   /**
    * Sends each recorded message to a new session of an agent, and waits for the replies. The
-   * session begins with the recorded history. It stops at the first message that fails and had not
-   * failed in the recording, or cancels it when the time is up. Returns the replay's id.
+   * session begins with the recorded history, and a call waits across the same messages as it did.
+   * It stops at the first message that fails and had not failed in the recording, or cancels it
+   * when the time is up. Returns the replay's id.
    */
   public String runAgent(
       ApiCall call,
@@ -119,6 +134,11 @@ public record ReplayService(JobService jobs) {
     if (messages.isEmpty() || !messages.stream().allMatch(JsonNode::isObject)) {
       throw ProblemException.invalid("The recording has no message to an agent.");
     }
+    if (!RecordedWait.in(recording).isEmpty() && !jobs.modules().runs().allNodesHoldChats()) {
+      throw ProblemException.conflict(
+              "A node of this cluster has an earlier version, which cannot repeat the waits of this recording. Finish the upgrade first.")
+          .withCode(ErrorCode.REPLAY_UNAVAILABLE);
+    }
     List<String> runs =
         IntStream.range(0, messages.size())
             .mapToObj(i -> i == 0 ? id : id + ".turn" + (i + 1))
@@ -130,16 +150,20 @@ public record ReplayService(JobService jobs) {
             : List.of();
     ReplayMode mode =
         prepare(call, runs, recording, options, drafts, histories).withCrews(crewDrafts);
-    long deadline = System.nanoTime() + timeout.toNanos();
-    for (int i = 0; i < runs.size(); i++) {
-      ObjectNode input = Json.object().set("data", Json.object());
-      input.setAll((ObjectNode) messages.get(i));
-      input.put("agent", agent).put("session", SESSION).remove(RecordedFailure.FIELD);
-      var _ = start(call, runs.get(i), RunStarter.StartRequest.builtin("ask-agent", input), mode);
-      RunStatus status = awaitEnd(call, new RunId(call.tenant(), runs.get(i)), deadline);
-      if (!endedAsRecorded(messages.get(i), status)) {
-        break;
+    var conversation = new ReplayConversation(jobs, call, id, session, recording, timeout);
+    try {
+      for (int i = 0; i < runs.size(); i++) {
+        ObjectNode input = Json.object().set("data", Json.object());
+        input.setAll((ObjectNode) messages.get(i));
+        input.put("agent", agent).put("session", SESSION).remove(RecordedFailure.FIELD);
+        var _ = start(call, runs.get(i), RunStarter.StartRequest.builtin("ask-agent", input), mode);
+        conversation.add(runs.get(i), messages.get(i));
+        if (!conversation.awaitTurns(i + 1 < runs.size() ? i + 1 : Integer.MAX_VALUE)) {
+          break;
+        }
       }
+    } finally {
+      conversation.cancelOpenTurns();
     }
     return id;
   }
@@ -148,19 +172,6 @@ public record ReplayService(JobService jobs) {
   public static boolean endedAsRecorded(JsonNode message, RunStatus status) {
     return status == RunStatus.COMPLETED
         || (status == RunStatus.FAULTED && RecordedFailure.in(message).isPresent());
-  }
-
-  private RunStatus awaitEnd(ApiCall call, RunId run, long deadline) {
-    RunEntityClient runs = jobs.modules().runs();
-    while (System.nanoTime() < deadline) {
-      RunStatus status = Blocking.await(runs.awaitSettled(run, Duration.ofSeconds(2))).status();
-      if (status.ended()) {
-        return status;
-      }
-      Blocking.pause(Duration.ofMillis(50));
-    }
-    var _ = runs.cancel(run, call.caller().id(), "The replay took too long.");
-    return RunStatus.CANCELLED;
   }
 
   /**
@@ -196,7 +207,8 @@ public record ReplayService(JobService jobs) {
             drafts.stream().map(Json::tree).toList(),
             Optional.of(histories),
             Optional.empty(),
-            recording.findDate());
+            recording.findDate(),
+            false);
     mode.modelTarget()
         .otherModel()
         .filter(it -> !ModelPermissions.allows(call.caller().rights(), it, it))
@@ -313,11 +325,16 @@ public record ReplayService(JobService jobs) {
   /** Only its agent knows when a job is done, so the comparison judges that from its calls. */
   private Progress progress(String tenant, ReplayStore.Replay replay) {
     JsonNode input = replay.recording().input();
-    JsonNode last = input.path("messages").valueStream().reduce(input, (_, it) -> it);
-    return findRun(new RunId(tenant, replay.runs().getLast()))
-        .filter(it -> JobService.isJob(it) || endedAsRecorded(last, it.status()))
-        .map(it -> it.status().ended() ? Progress.FINISHED : Progress.OPEN)
-        .orElse(Progress.UNFINISHED);
+    Progress progress = Progress.FINISHED;
+    for (int i = 0; i < replay.runs().size() && progress == Progress.FINISHED; i++) {
+      JsonNode message = input.has("messages") ? input.path("messages").path(i) : input;
+      progress =
+          findRun(new RunId(tenant, replay.runs().get(i)))
+              .filter(it -> JobService.isJob(it) || endedAsRecorded(message, it.status()))
+              .map(it -> it.status().ended() ? Progress.FINISHED : Progress.OPEN)
+              .orElse(Progress.UNFINISHED);
+    }
+    return progress;
   }
 
   /** Returns a comparison with the origin of its recording, if the caller may read both sides. */

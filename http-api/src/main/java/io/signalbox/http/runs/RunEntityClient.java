@@ -47,6 +47,11 @@ public final class RunEntityClient {
     this.timeout = timeout;
   }
 
+  /** Returns a client for the sessions to which runs send their messages. */
+  public AgentSessionClient sessions() {
+    return new AgentSessionClient(system, timeout);
+  }
+
   /**
    * Generates the ID of a new run and registers it as having no stored events yet.
    *

@@ -45,8 +45,12 @@ final class RecordingParser {
     }
     if (waits.stream()
         .flatMap(it -> it.step().stream())
-        .anyMatch(it -> it < 0 || it >= recording.steps().size())) {
-      throw new IllegalArgumentException("/input/waits refers to no step");
+        .anyMatch(
+            it ->
+                it < 0
+                    || it >= recording.steps().size()
+                    || !(recording.steps().get(it) instanceof RecordedStep.ToolStep))) {
+      throw new IllegalArgumentException("/input/waits refers to no tool step");
     }
   }
 

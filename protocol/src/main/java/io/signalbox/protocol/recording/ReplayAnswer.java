@@ -9,4 +9,13 @@ import java.util.Optional;
  *
  * @param step the recorded step that the call uses up
  */
-public record ReplayAnswer(Optional<Integer> step, Outcome outcome, ReplayNote note) {}
+public record ReplayAnswer(Optional<Integer> step, Outcome outcome, ReplayNote note) {
+
+  /** Returns a copy whose call first repeats this wait. */
+  public ReplayAnswer after(RecordedWait wait) {
+    return new ReplayAnswer(
+        step,
+        outcome,
+        new ReplayNote(note.match(), note.approval(), note.refusedBy(), Optional.of(wait.kind())));
+  }
+}

@@ -4,7 +4,9 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Stores the recording of each replay, and which of its steps have answered which calls. A call
@@ -27,6 +29,13 @@ public interface ReplayStore {
     public Replay {
       runs = List.copyOf(runs);
     }
+
+    /** Returns the waits to repeat, by their steps. Only a later message can overtake a call. */
+    public Map<Integer, RecordedWait> waitsByStep() {
+      return RecordedWait.in(recording).stream()
+          .filter(it -> runs.size() > 1 && it.spansMessage())
+          .collect(Collectors.toMap(it -> it.step().orElseThrow(), it -> it, (first, _) -> first));
+    }
   }
 
   /** Stores a replay under the id of its first run, and returns false if that id was ever used. */
@@ -43,6 +52,11 @@ public interface ReplayStore {
 
   /** Answers a call, or returns nothing if it is to be executed as a live read. */
   Optional<ReplayAnswer> answerCall(RunId replay, String key, ReplayedCall call);
+
+  /**
+   * Returns the recorded waits that the replay's calls repeat, by the subjects of the new waits.
+   */
+  Map<String, RecordedWait> findWaits(RunId replay);
 
   /** Finds the recorded reply to a client's model request. */
   Optional<RecordedReply> findReply(RunId replay, String key, ClientRequest request);

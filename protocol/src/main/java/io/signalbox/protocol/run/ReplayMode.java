@@ -1,6 +1,7 @@
 package io.signalbox.protocol.run;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -20,6 +21,8 @@ import java.util.Optional;
  * @param histories the conversations that the recorded run continued; absent if there are none
  * @param crews the digests of the workflows that replace nested crews, by name; absent if none does
  * @param date the day that agents are told; absent if the recording has none
+ * @param confirmed whether a job sends the recorded calls of a chat, whose recorded results stand
+ *     for the end user's confirmations
  */
 public record ReplayMode(
     String id,
@@ -29,7 +32,8 @@ public record ReplayMode(
     List<JsonNode> agents,
     Optional<List<History>> histories,
     Optional<Map<String, String>> crews,
-    Optional<LocalDate> date) {
+    Optional<LocalDate> date,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean confirmed) {
   /** The model that each request names answers it. */
   public static final String LIVE = "live";
 
@@ -59,7 +63,12 @@ public record ReplayMode(
   /** Returns a copy in which the workflows with these digests replace the crews of their names. */
   public ReplayMode withCrews(Map<String, String> digests) {
     return new ReplayMode(
-        id, model, liveReads, tools, agents, histories, Optional.of(digests), date);
+        id, model, liveReads, tools, agents, histories, Optional.of(digests), date, confirmed);
+  }
+
+  /** Returns a copy in which calls count as {@link #confirmed}. */
+  public ReplayMode asConfirmed() {
+    return new ReplayMode(id, model, liveReads, tools, agents, histories, crews, date, true);
   }
 
   /**

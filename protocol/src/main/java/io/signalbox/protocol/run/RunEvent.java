@@ -984,6 +984,9 @@ public sealed interface RunEvent {
     /** The rule and kind of a wait for the result of a client tool. Journal format 7. */
     public static final String CLIENT_RULE = "client";
 
+    /** The prefix of the rules that repeat a recorded wait in a replay. Journal format 7. */
+    public static final String REPLAY_RULE_PREFIX = "replay-wait:";
+
     /** The kind of a wait for consent, which also begins its rule. */
     public static final String CONNECTION_KIND = "connection";
 
@@ -1008,7 +1011,9 @@ public sealed interface RunEvent {
       if (rule.startsWith(CONNECTION_KIND + ":")) {
         return CONNECTION_KIND;
       }
-      return rule.equals(UNKNOWN_OUTCOME_RULE) || rule.startsWith(JOB_RULE_PREFIX)
+      return rule.equals(UNKNOWN_OUTCOME_RULE)
+              || rule.startsWith(JOB_RULE_PREFIX)
+              || rule.startsWith(REPLAY_RULE_PREFIX)
           ? "timer"
           : until.isPresent() ? "quota" : "freeze";
     }

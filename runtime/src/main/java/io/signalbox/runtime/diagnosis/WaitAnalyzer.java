@@ -117,7 +117,8 @@ final class WaitAnalyzer {
 
   private static Wait held(TaskRecord it, Recorded<RunEvent.CallHeld> held) {
     String rule = held.event().rule();
-    if (rule.startsWith(RunEvent.CallHeld.JOB_RULE_PREFIX)) {
+    if (rule.startsWith(RunEvent.CallHeld.JOB_RULE_PREFIX)
+        || rule.startsWith(RunEvent.CallHeld.REPLAY_RULE_PREFIX)) {
       return waiting(it.task, held.seq(), Kind.TIMER, held.event().why(), held.at());
     }
     return switch (RunEvent.CallHeld.kind(rule, held.event().until())) {

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.recording;
 
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.recording.RecordedWait;
@@ -48,14 +49,21 @@ final class JournalledWaitCollector {
         held.end = End.OPEN;
       }
       case SessionEvent.WaitEnded it -> onEnded(it);
+      case SessionEvent.Replied it when keys.contains(it.key()) && !endedSilently(it) ->
+          answeredLast = Optional.of(it.key());
       default -> {} // Other events say nothing about waits.
     }
+  }
+
+  /** A turn whose calls the model has withdrawn ends without a reply of its own. */
+  private static boolean endedSilently(SessionEvent.Replied event) {
+    return event.outcome() instanceof Outcome.Succeeded it
+        && it.result().path("withdrawn").asBoolean();
   }
 
   private void onModelAsked(String key) {
     if (keys.contains(key)) {
       begun.add(key);
-      answeredLast = Optional.of(key);
     }
     calls.values().stream()
         .filter(it -> it.end == End.OPEN && !it.wait.key().equals(key))
@@ -96,7 +104,7 @@ final class JournalledWaitCollector {
         .toList();
   }
 
-  /** Returns the key of the message that the model worked on last. */
+  /** Returns the key of the message that was answered last. */
   Optional<String> answeredLast() {
     return answeredLast;
   }

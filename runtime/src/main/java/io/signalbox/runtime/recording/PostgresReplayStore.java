@@ -6,8 +6,10 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.recording.RecordedReply;
+import io.signalbox.protocol.recording.RecordedWait;
 import io.signalbox.protocol.recording.ReplayAnswer;
 import io.signalbox.protocol.recording.ReplayStore;
 import io.signalbox.protocol.recording.ReplayedCall;
@@ -22,7 +24,9 @@ import io.signalbox.runtime.storage.Sql;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -51,8 +55,23 @@ public final class PostgresReplayStore implements ReplayStore {
       Replay replay,
       RecordedToolMatcher calls,
       RecordedReplyMatcher replies,
+      Map<Integer, RecordedWait> waits,
       AtomicReference<@Nullable ReplayClaims> claims,
-      int bytes) {}
+      int bytes) {
+
+    /** A read can be repeated, but only the first call waits. */
+    Optional<ReplayAnswer> answer(ReplayedCall call, Set<Integer> used) {
+      return calls
+          .answer(call, used)
+          .map(
+              it ->
+                  it.step()
+                      .filter(step -> !used.contains(step))
+                      .map(waits::get)
+                      .map(it::after)
+                      .orElse(it));
+    }
+  }
 
   public PostgresReplayStore(Database database, ContentKeyStore keys) {
     this.database = database;
@@ -101,6 +120,7 @@ public final class PostgresReplayStore implements ReplayStore {
               replay,
               new RecordedToolMatcher(replay.recording(), replay.options()),
               new RecordedReplyMatcher(replay.recording()),
+              replay.waitsByStep(),
               new AtomicReference<>(),
               content.length);
       cache.put(key, loaded);
@@ -138,7 +158,7 @@ public final class PostgresReplayStore implements ReplayStore {
   @Override
   public Optional<ReplayAnswer> answerCall(RunId replay, String key, ReplayedCall call) {
     try {
-      return claim(replay, key, (it, used) -> it.calls.answer(call, used), ReplayAnswer::step);
+      return claim(replay, key, (it, used) -> it.answer(call, used), ReplayAnswer::step);
     } catch (RefusalException e) {
       if (e.refusal() instanceof Refusal.TooBusy) {
         throw e;
@@ -150,6 +170,31 @@ public final class PostgresReplayStore implements ReplayStore {
                   .withCode(ErrorCode.CONTENT_ERASED),
               new ReplayNote(ReplayMatch.MISSING, Optional.empty(), Optional.empty())));
     }
+  }
+
+  @Override
+  public Map<String, RecordedWait> findWaits(RunId replay) {
+    return database.callOrRefuse(
+        connection -> {
+          ReplayTable table = new ReplayTable(connection);
+          ReplayTable.Row row = table.lock(replay).orElseThrow(PostgresReplayStore::erased);
+          Map<Integer, RecordedWait> waits = load(table, replay, row).waits;
+          Map<String, RecordedWait> found = new HashMap<>();
+          table
+              .claims(replay)
+              .forEach(
+                  (key, step) ->
+                      Optional.ofNullable(waits.get(step))
+                          .ifPresent(it -> found.put(subjectOf(replay.tenant(), key), it)));
+          return found;
+        });
+  }
+
+  /** The key of a tool call consists of its run's id and its own. */
+  private static String subjectOf(String tenant, String key) {
+    int dash = key.lastIndexOf('-');
+    return SessionWait.subjectOf(
+        new RunId(tenant, key.substring(0, dash)), Long.parseLong(key.substring(dash + 1)));
   }
 
   @Override

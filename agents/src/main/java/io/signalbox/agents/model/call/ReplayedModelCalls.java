@@ -11,6 +11,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent.MessageReceived;
+import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.model.ChatFormat;
 import io.signalbox.protocol.recording.RecordedFailure;
@@ -19,6 +20,7 @@ import io.signalbox.protocol.recording.ReplayStore;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.replay.RecordedToolMatcher;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +54,7 @@ record ReplayedModelCalls(ReplayStore replays) {
     return (summarises
             ? replays.findAgentSummary(id, key, agent, text)
             : replays.findAgentReply(id, key, agent, text, replies + 1))
-        .map(ReplayedModelCalls::toAnswer)
+        .map(it -> toAnswer(id, it))
         .or(
             () ->
                 Optional.of(new ModelAnswer.Failed(422, MISSING).withCode(ErrorCode.NOT_RECORDED)));
@@ -112,8 +114,24 @@ record ReplayedModelCalls(ReplayStore replays) {
     return found.map(replied);
   }
 
+  /** A recorded withdrawal names a wait that has another id in the replay. */
+  private ModelAnswer.Call withOwnWait(RunId replay, ModelAnswer.Call call) {
+    if (!call.tool().equals(InternalTools.WITHDRAW)) {
+      return call;
+    }
+    String recorded = SessionWait.subjectOf(call.arguments().path("waitId").asText());
+    return replays.findWaits(replay).entrySet().stream()
+        .filter(it -> it.getValue().waitId().equals(recorded))
+        .map(
+            it ->
+                new ModelAnswer.Call(
+                    call.id(), call.tool(), Json.object().put("waitId", it.getKey())))
+        .findFirst()
+        .orElse(call);
+  }
+
   /** Returns the reply as one of the gateway's agents gets it. It costs nothing. */
-  private static ModelAnswer toAnswer(RecordedReply recorded) {
+  private ModelAnswer toAnswer(RunId replay, RecordedReply recorded) {
     if (recorded.step().outcome().orElse(null) instanceof Outcome.Failed it) {
       // A session reacts to these two codes as if its own prompt or its own budget were the cause.
       boolean isOwn =
@@ -135,6 +153,7 @@ record ReplayedModelCalls(ReplayStore replays) {
                 it ->
                     new ModelAnswer.Call(
                         it.id(), it.name(), ChatFormat.arguments(TextNode.valueOf(it.arguments()))))
+            .map(it -> withOwnWait(replay, it))
             .toList();
     Usage usage = new Usage(1, 0, 0, 0);
     return calls.isEmpty()

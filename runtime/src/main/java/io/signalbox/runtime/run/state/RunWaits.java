@@ -146,6 +146,10 @@ public final class RunWaits {
 
   /** A call that only pauses between two attempts is still executing. */
   private static Optional<Kind> kind(TaskState.Held held) {
+    if (held.rule().startsWith(RunEvent.CallHeld.REPLAY_RULE_PREFIX)) {
+      return Optional.of(
+          Kind.valueOf(held.rule().substring(RunEvent.CallHeld.REPLAY_RULE_PREFIX.length())));
+    }
     return switch (RunEvent.CallHeld.kind(held.rule(), held.until())) {
       case "timer" -> Optional.empty();
       case "confirmation" -> Optional.of(Kind.CONFIRMATION);

@@ -42,7 +42,8 @@ class ReplayHandlerTest {
                     List.of(),
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.empty())),
+                    Optional.empty(),
+                    false)),
             RunSimulator.TAG));
   }
 

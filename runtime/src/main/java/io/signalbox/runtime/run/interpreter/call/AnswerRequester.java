@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.interpreter.call;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.RunEvent.CallHeld;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.policy.PolicyCheckResult;
@@ -37,7 +38,9 @@ public record AnswerRequester(DecisionContext context, CallRefuser refuser) {
       JsonNode arguments,
       Set<String> granted,
       List<PolicyCheckResult.RequireApproval> approvals) {
-    if (!tool.confirm() || granted.contains(CallHeld.CONFIRMATION_RULE)) {
+    if (!tool.confirm()
+        || granted.contains(CallHeld.CONFIRMATION_RULE)
+        || context.state().replay().filter(ReplayMode::confirmed).isPresent()) {
       return false;
     }
     if (!SenderTools.canAskSender(context.state().startInfo()) || execution.asked().isEmpty()) {

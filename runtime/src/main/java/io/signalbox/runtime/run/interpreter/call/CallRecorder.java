@@ -5,6 +5,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.quota.LimitExceeded;
@@ -36,6 +37,9 @@ public record CallRecorder(DecisionContext context) {
 
   /** The interval at which a call checks whether a budget that never resets has been raised. */
   private static final Duration DEFAULT_DELAY = Duration.ofSeconds(60);
+
+  /** The node that sends a replay's messages may stop before it has ended a wait. */
+  private static final Duration MAX_REPLAYED_WAIT = Duration.ofHours(1);
 
   /** Returns the recorder of the waits for consent. */
   public ConsentHoldRecorder consents() {
@@ -141,6 +145,16 @@ public record CallRecorder(DecisionContext context) {
   /** Holds a call with an unknown outcome until the service can be called again. */
   void holdUnknown(TaskExecution execution, TaskState.Calling call, String reason, Duration delay) {
     hold(execution, call, RunEvent.CallHeld.UNKNOWN_OUTCOME_RULE, reason, delay);
+  }
+
+  /** Holds a replay's call until its wait is answered, and for a limited time. */
+  public void holdInReplay(TaskExecution execution, TaskState.Calling call, SessionWait.Kind kind) {
+    hold(
+        execution,
+        call,
+        RunEvent.CallHeld.REPLAY_RULE_PREFIX + kind.name(),
+        "the recorded call waited while later messages were answered",
+        MAX_REPLAYED_WAIT);
   }
 
   private void hold(

@@ -67,6 +67,13 @@ public record AnswerHandler(
       return hasEnded();
     }
     TaskExecution execution = found.get();
+    if (execution.work() instanceof TaskState.Held held
+        && held.rule().startsWith(CallHeld.REPLAY_RULE_PREFIX)) {
+      // The recording supplies the result, whatever the answer is.
+      new CallRecorder(context)
+          .resend(execution, CallEventApplier.asCalling(held), "the recorded wait has ended");
+      return Optional.empty();
+    }
     boolean isConfirmation = answer instanceof WaitAnswer.Confirmation;
     if (!(execution.work() instanceof TaskState.Held call)
         || !call.rule()

@@ -111,6 +111,11 @@ public record ReplayHandler(
     }
     context.record(new RunEvent.CallReplayed(execution.id(), execution.task(), note));
     TaskExecution current = context.state().get(execution.id());
+    if (note.waitsFor().isPresent() && call.attempt() == 1) {
+      // The end of the wait sends the call again, and it then gets the same answer.
+      calls.recorder().holdInReplay(current, call, note.waitsFor().get());
+      return;
+    }
     Optional<ToolDefinition> approved =
         call.tool().filter(it -> startsAgents(it) && note.letsCallThrough());
     if (approved.isPresent()) {
