@@ -195,6 +195,7 @@ class AgentCapabilitiesJourney {
   }
 
   @Test
+  @Tag("long")
   void aTrialRepeatsTheWaitsOfItsSession() throws Exception {
     try (var scenarios = new ReplayedWaitScenarios(client, MODEL)) {
       scenarios.aTrialRepeatsEachWait();

@@ -110,7 +110,10 @@ final class ReplayedWaitScenarios implements AutoCloseable {
     assertThat(client.ended(stopped.path("run").asText()).path("status").asText())
         .isEqualTo("cancelled");
 
-    JsonNode withoutAgent = trials("imported", "subject: {kind: recording}");
+    JsonNode withoutAgent =
+        trials(
+            "imported",
+            "{subject: {kind: recording}, cases: [desk.stopped, desk.confirmed, desk.client]}");
     assertThat(statuses(withoutAgent).values()).as("%s", withoutAgent).containsOnly("undecided");
     assertThat(withoutAgent.toString())
         .contains("did not repeat that wait")

@@ -1,10 +1,10 @@
 package io.signalbox.runtime.recording;
 
-import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.recording.RecordedWait;
 import io.signalbox.protocol.recording.RecordedWait.End;
+import io.signalbox.protocol.run.Outcome;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
