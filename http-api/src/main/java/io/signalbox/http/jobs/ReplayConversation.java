@@ -1,5 +1,11 @@
 package io.signalbox.http.jobs;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.function.BiConsumer;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.http.core.ProblemException;
+import io.signalbox.protocol.recording.RecordedFailure;
+import io.signalbox.protocol.Json;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemMapper;
@@ -22,7 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Follows the turns of a replayed session. It ends each repeated wait at the point where the
+ * Sends the messages of a replayed session. It ends each repeated wait at the point where the
  * recorded one ended, and its call then gets the recorded result. Methods block.
  */
 final class ReplayConversation {
@@ -47,6 +53,11 @@ final class ReplayConversation {
       SessionId session,
       Recording recording,
       Duration timeout) {
+    if (!RecordedWait.in(recording).isEmpty() && !jobs.modules().runs().allNodesHoldChats()) {
+      throw ProblemException.conflict(
+              "A node of this cluster has an earlier version, which cannot repeat the waits of this recording. Finish the upgrade first.")
+          .withCode(ErrorCode.REPLAY_UNAVAILABLE);
+    }
     this.runs = jobs.modules().runs();
     this.store = jobs.services().replays();
     this.call = call;
@@ -56,9 +67,22 @@ final class ReplayConversation {
     this.deadline = System.nanoTime() + timeout.toNanos();
   }
 
-  /** Adds the run that has sent this recorded message. */
-  void add(String run, JsonNode message) {
-    open.add(new Turn(new RunId(call.tenant(), run), message));
+  /** Starts a run with each id for the message with the same index, until one of them fails. */
+  void send(List<String> ids, List<JsonNode> messages, BiConsumer<String, ObjectNode> starter) {
+    try {
+      for (int i = 0; i < ids.size(); i++) {
+        ObjectNode input = Json.object().set("data", Json.object());
+        input.setAll((ObjectNode) messages.get(i));
+        input.remove(RecordedFailure.FIELD);
+        starter.accept(ids.get(i), input);
+        open.add(new Turn(new RunId(call.tenant(), ids.get(i)), messages.get(i)));
+        if (!awaitTurns(i + 1 < ids.size() ? i + 1 : Integer.MAX_VALUE)) {
+          return;
+        }
+      }
+    } finally {
+      cancelOpenTurns();
+    }
   }
 
   /**
@@ -67,7 +91,7 @@ final class ReplayConversation {
    *
    * @param sent the number of messages after which the waits that are now due had ended
    */
-  boolean awaitTurns(int sent) {
+  private boolean awaitTurns(int sent) {
     while (System.nanoTime() < deadline) {
       for (Turn turn : List.copyOf(open)) {
         RunStatus status = awaitStatus(turn.run);
@@ -129,8 +153,7 @@ final class ReplayConversation {
     }
   }
 
-  /** Cancels the turns that have not ended. */
-  void cancelOpenTurns() {
+  private void cancelOpenTurns() {
     String reason =
         System.nanoTime() < deadline ? "The replay has stopped." : "The replay took too long.";
     for (Turn turn : open) {

@@ -17,7 +17,6 @@ import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.RecordedHistory;
-import io.signalbox.protocol.recording.RecordedWait;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.ReplayOptions;
 import io.signalbox.protocol.recording.ReplayStore;
@@ -134,37 +133,25 @@ public record ReplayService(JobService jobs) {
     if (messages.isEmpty() || !messages.stream().allMatch(JsonNode::isObject)) {
       throw ProblemException.invalid("The recording has no message to an agent.");
     }
-    if (!RecordedWait.in(recording).isEmpty() && !jobs.modules().runs().allNodesHoldChats()) {
-      throw ProblemException.conflict(
-              "A node of this cluster has an earlier version, which cannot repeat the waits of this recording. Finish the upgrade first.")
-          .withCode(ErrorCode.REPLAY_UNAVAILABLE);
-    }
     List<String> runs =
         IntStream.range(0, messages.size())
             .mapToObj(i -> i == 0 ? id : id + ".turn" + (i + 1))
             .toList();
     SessionId session = new SessionId(call.tenant(), agent, SESSION + "." + id);
+    var conversation = new ReplayConversation(jobs, call, id, session, recording, timeout);
     List<ReplayMode.History> histories =
         RecordedHistory.hasContent(recording.input())
             ? List.of(new ReplayMode.History(session, ""))
             : List.of();
     ReplayMode mode =
         prepare(call, runs, recording, options, drafts, histories).withCrews(crewDrafts);
-    var conversation = new ReplayConversation(jobs, call, id, session, recording, timeout);
-    try {
-      for (int i = 0; i < runs.size(); i++) {
-        ObjectNode input = Json.object().set("data", Json.object());
-        input.setAll((ObjectNode) messages.get(i));
-        input.put("agent", agent).put("session", SESSION).remove(RecordedFailure.FIELD);
-        var _ = start(call, runs.get(i), RunStarter.StartRequest.builtin("ask-agent", input), mode);
-        conversation.add(runs.get(i), messages.get(i));
-        if (!conversation.awaitTurns(i + 1 < runs.size() ? i + 1 : Integer.MAX_VALUE)) {
-          break;
-        }
-      }
-    } finally {
-      conversation.cancelOpenTurns();
-    }
+    conversation.send(
+        runs,
+        messages,
+        (run, input) -> {
+          input.put("agent", agent).put("session", SESSION);
+          var _ = start(call, run, RunStarter.StartRequest.builtin("ask-agent", input), mode);
+        });
     return id;
   }
 

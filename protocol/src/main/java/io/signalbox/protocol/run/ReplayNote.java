@@ -1,7 +1,6 @@
 package io.signalbox.protocol.run;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
-import io.signalbox.protocol.agent.SessionWait;
 import java.util.Optional;
 
 /**
@@ -9,14 +8,14 @@ import java.util.Optional;
  *
  * @param approval the approval that the call needed, with the recorded decision
  * @param refusedBy the rule that denied the recorded call, if the replay repeats that denial
- * @param waitsFor present if the call is first held, as the recorded one was while later messages
+ * @param waitsFor the name of the kind of wait, if the call is first held, as the recorded one was while later messages
  *     were answered
  */
 public record ReplayNote(
     ReplayMatch match,
     Optional<RecordedApproval> approval,
     Optional<String> refusedBy,
-    Optional<SessionWait.Kind> waitsFor) {
+    Optional<String> waitsFor) {
 
   @JsonCreator
   public ReplayNote {}

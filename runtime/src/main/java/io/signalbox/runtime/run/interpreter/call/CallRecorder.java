@@ -5,7 +5,6 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.MessageOrigin;
-import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.quota.LimitExceeded;
@@ -148,11 +147,11 @@ public record CallRecorder(DecisionContext context) {
   }
 
   /** Holds a replay's call until its wait is answered, and for a limited time. */
-  public void holdInReplay(TaskExecution execution, TaskState.Calling call, SessionWait.Kind kind) {
+  public void holdInReplay(TaskExecution execution, TaskState.Calling call, String kind) {
     hold(
         execution,
         call,
-        RunEvent.CallHeld.REPLAY_RULE_PREFIX + kind.name(),
+        RunEvent.CallHeld.REPLAY_RULE_PREFIX + kind,
         "the recorded call waited while later messages were answered",
         MAX_REPLAYED_WAIT);
   }
