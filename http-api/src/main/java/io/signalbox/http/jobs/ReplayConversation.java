@@ -1,19 +1,18 @@
 package io.signalbox.http.jobs;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.function.BiConsumer;
-import io.signalbox.protocol.ErrorCode;
-import io.signalbox.http.core.ProblemException;
-import io.signalbox.protocol.recording.RecordedFailure;
-import io.signalbox.protocol.Json;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
+import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.runs.RunEntityClient;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.agent.WaitAnswer;
+import io.signalbox.protocol.recording.RecordedFailure;
 import io.signalbox.protocol.recording.RecordedWait;
 import io.signalbox.protocol.recording.Recording;
 import io.signalbox.protocol.recording.ReplayStore;
@@ -26,12 +25,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /**
  * Sends the messages of a replayed session. It ends each repeated wait at the point where the
  * recorded one ended, and its call then gets the recorded result. Methods block.
  */
 final class ReplayConversation {
+
+  /** A run adds the replay's id to this name of an agent's session. */
+  static final String SESSION = "replay";
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
@@ -73,7 +76,7 @@ final class ReplayConversation {
       for (int i = 0; i < ids.size(); i++) {
         ObjectNode input = Json.object().set("data", Json.object());
         input.setAll((ObjectNode) messages.get(i));
-        input.remove(RecordedFailure.FIELD);
+        input.put("agent", session.agent()).put("session", SESSION).remove(RecordedFailure.FIELD);
         starter.accept(ids.get(i), input);
         open.add(new Turn(new RunId(call.tenant(), ids.get(i)), messages.get(i)));
         if (!awaitTurns(i + 1 < ids.size() ? i + 1 : Integer.MAX_VALUE)) {

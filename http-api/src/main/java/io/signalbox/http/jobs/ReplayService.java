@@ -46,9 +46,6 @@ import java.util.stream.IntStream;
  * stored before its run starts. Methods block.
  */
 public record ReplayService(JobService jobs) {
-  /** A run adds the replay's id to this name of an agent's session. */
-  private static final String SESSION = "replay";
-
   private ReplayStore store() {
     return jobs.services().replays();
   }
@@ -137,7 +134,7 @@ public record ReplayService(JobService jobs) {
         IntStream.range(0, messages.size())
             .mapToObj(i -> i == 0 ? id : id + ".turn" + (i + 1))
             .toList();
-    SessionId session = new SessionId(call.tenant(), agent, SESSION + "." + id);
+    SessionId session = new SessionId(call.tenant(), agent, ReplayConversation.SESSION + "." + id);
     var conversation = new ReplayConversation(jobs, call, id, session, recording, timeout);
     List<ReplayMode.History> histories =
         RecordedHistory.hasContent(recording.input())
@@ -149,7 +146,6 @@ public record ReplayService(JobService jobs) {
         runs,
         messages,
         (run, input) -> {
-          input.put("agent", agent).put("session", SESSION);
           var _ = start(call, run, RunStarter.StartRequest.builtin("ask-agent", input), mode);
         });
     return id;
