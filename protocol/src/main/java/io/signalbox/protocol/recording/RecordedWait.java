@@ -3,7 +3,6 @@ package io.signalbox.protocol.recording;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.agent.SessionWait;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -13,7 +12,8 @@ import java.util.stream.Stream;
  * A call that waited while its session answered another message, or that still waited when it was
  * recorded. The field {@code waits} of a recording's input lists them in the order of their ends.
  *
- * @param waitId the {@link SessionWait#subject subject} by which a model can name the call
+ * @param waitId the part of the id by which a model can name the call
+ * @param kind what the call waited for, as the session names it
  * @param step the index of the call; absent if the recording lacks it, or if it was already sent
  * @param from the number of recorded messages that had begun when the wait began
  * @param until the number of recorded messages that had begun when the wait ended
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public record RecordedWait(
     String waitId,
     String tool,
-    @JsonProperty("for") SessionWait.Kind kind,
+    @JsonProperty("for") String kind,
     Optional<Integer> step,
     int from,
     int until,

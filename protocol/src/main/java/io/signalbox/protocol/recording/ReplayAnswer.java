@@ -16,7 +16,6 @@ public record ReplayAnswer(Optional<Integer> step, Outcome outcome, ReplayNote n
     return new ReplayAnswer(
         step,
         outcome,
-        new ReplayNote(
-            note.match(), note.approval(), note.refusedBy(), Optional.of(wait.kind().name())));
+        new ReplayNote(note.match(), note.approval(), note.refusedBy(), Optional.of(wait.kind())));
   }
 }

@@ -8,8 +8,8 @@ import java.util.Optional;
  *
  * @param approval the approval that the call needed, with the recorded decision
  * @param refusedBy the rule that denied the recorded call, if the replay repeats that denial
- * @param waitsFor the name of the kind of wait, if the call is first held, as the recorded one was
- *     while later messages were answered
+ * @param waitsFor what the call waits for, if the call is first held, as the recorded one was while
+ *     later messages were answered
  */
 public record ReplayNote(
     ReplayMatch match,

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.recording;
 
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.recording.RecordedWait;
@@ -96,7 +97,7 @@ final class JournalledWaitCollector {
                 new RecordedWait(
                     it.wait.subject(),
                     it.wait.tool(),
-                    it.wait.kind(),
+                    Json.tree(it.wait.kind()).asText(),
                     Optional.ofNullable(steps.get(it.wait.subject())).filter(_ -> !it.wait.sent()),
                     it.from,
                     it.end == End.OPEN ? begun.size() : it.until,

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.state;
 
 import com.fasterxml.jackson.databind.node.NullNode;
+import com.google.common.base.Enums;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Sha256;
@@ -13,6 +14,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolRisk;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -147,8 +149,9 @@ public final class RunWaits {
   /** A call that only pauses between two attempts is still executing. */
   private static Optional<Kind> kind(TaskState.Held held) {
     if (held.rule().startsWith(RunEvent.CallHeld.REPLAY_RULE_PREFIX)) {
+      String name = held.rule().substring(RunEvent.CallHeld.REPLAY_RULE_PREFIX.length());
       return Optional.of(
-          Kind.valueOf(held.rule().substring(RunEvent.CallHeld.REPLAY_RULE_PREFIX.length())));
+          Enums.getIfPresent(Kind.class, name.toUpperCase(Locale.ROOT)).or(Kind.OTHER));
     }
     return switch (RunEvent.CallHeld.kind(held.rule(), held.until())) {
       case "timer" -> Optional.empty();
