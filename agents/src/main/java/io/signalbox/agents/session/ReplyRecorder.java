@@ -11,6 +11,7 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.agent.Attachment;
+import io.signalbox.protocol.agent.ChatContext;
 import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.agent.SessionEvent;
@@ -140,7 +141,7 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
         services.conversations().append(id, entry, EarlierCallsText.results(exchange));
     if (exchange.inConversation()) {
       String last = result.path("message").asText();
-      result.remove(List.of("message", AgentReplyText.EARLIER));
+      result.remove("message");
       result
           .put("by", session.agent())
           .put("position", placed.position())
@@ -153,16 +154,20 @@ record ReplyRecorder(SharedAgentServices services, BlobStore blobs, GuardrailEnf
     }
   }
 
-  /** Returns all that the agent has written in its turn. This method is pure. */
+  /**
+   * Returns the agent's remark. In a chat it includes the text that came with tool calls, whereas
+   * the result of any other crew stays a work product. This method is pure.
+   */
   static Remark toRemark(
       SessionId session, AgentExchange exchange, JsonNode result, boolean hasSensitiveHistory) {
     Optional<String> successor = Optional.ofNullable(result.at("/handoff/to").textValue());
+    boolean isChat = exchange.messageContext().chat().flatMap(ChatContext::turn).isPresent();
     return new Remark(
         exchange.key(),
         !exchange.inConversation() ? "answer" : successor.isPresent() ? "handoff" : "reply",
         session.agent(),
         successor.or(() -> exchange.sender().filter(_ -> !exchange.oneWay())),
-        AgentReplyText.joined(result).path("message").asText(),
+        (isChat ? AgentReplyText.joined(result) : result).path("message").asText(),
         Optional.ofNullable(result.get("data")),
         "",
         Optional.of(session),

@@ -13,6 +13,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.agent.CrewAgent;
+import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
@@ -246,12 +247,17 @@ class DelegatedTurnsTest {
   }
 
   @Test
-  void aMembersRemarkHasTheTextThatCameWithItsCalls() {
-    AgentExchange turn = session.state().active().orElseThrow();
+  void aMembersRemarkHasTheTextThatCameWithItsCallsOnlyInAChat() {
+    JsonNode chatTurn = Json.tree(new MessageContext.MessageRef(SessionFixtures.SESSION, "c"));
+    var inChat = message("b", it -> it.withObject("/brief/chat").set("turn", chatTurn));
+    AgentExchange turn = new SessionSimulator().converse(inChat).state().active().orElseThrow();
+    AgentExchange task = session.state().active().orElseThrow();
     JsonNode result = json("{'earlierText':['It has shipped.'],'message':'Anything else?'}");
 
     assertThat(ReplyRecorder.toRemark(SessionFixtures.SESSION, turn, result, false).text())
         .isEqualTo("It has shipped.\n\nAnything else?");
+    assertThat(ReplyRecorder.toRemark(SessionFixtures.SESSION, task, result, false).text())
+        .isEqualTo("Anything else?");
   }
 
   @Test
