@@ -374,6 +374,7 @@ final class Fakes {
                         Usage.NONE,
                         Optional.empty(),
                         Optional.empty(),
+                        List.of(),
                         List.of()));
           }
           return Behaviors.same();

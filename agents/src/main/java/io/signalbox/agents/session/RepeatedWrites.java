@@ -43,7 +43,7 @@ record RepeatedWrites(SessionState state, AgentExchange exchange) {
             .anyMatch(it -> it.asText().equals(digest(call)))) {
       return Optional.of(
           WaitingTurnText.notDone(
-              "The same call already waits for an earlier message, which gets its result."));
+              "The same call already waits, or has just been decided, for an earlier message, which gets its result."));
     }
     return otherTurns()
         .filter(_ -> !onlyReads)
@@ -86,6 +86,22 @@ record RepeatedWrites(SessionState state, AgentExchange exchange) {
                     it -> it.call().equals(call) && !(it.outcome() instanceof Outcome.Failed)));
   }
 
+  /** Returns the waits of the open turns, also ended ones, unless they were withdrawn or failed. */
+  static List<SessionWait> requested(SessionState state) {
+    return state.started().stream()
+        .flatMap(
+            turn ->
+                turn.waits()
+                    .all()
+                    .filter(it -> !turn.waits().wasWithdrawn(it) && !hasFailed(turn, it.callId())))
+        .toList();
+  }
+
+  private static boolean hasFailed(AgentExchange turn, String callId) {
+    return turn.settled().stream()
+        .anyMatch(it -> it.call().id().equals(callId) && it.outcome() instanceof Outcome.Failed);
+  }
+
   /** Marks the calls of an agent that works for another session's turn, by that session's waits. */
   static CompletionStage<ModelAnswer> mark(
       ActorSystem<?> system, MessageContext.MessageRef turn, ModelAnswer answer) {
@@ -98,7 +114,7 @@ record RepeatedWrites(SessionState state, AgentExchange exchange) {
         // Without a reply, that session still withdraws a repeated call.
         .handle(
             (chat, failure) ->
-                failure == null ? mark(requested, turn.key(), chat.waiting()) : answer);
+                failure == null ? mark(requested, turn.key(), chat.requested()) : answer);
   }
 
   static ModelAnswer mark(ModelAnswer.ToolCalls answer, String key, List<SessionWait> waits) {
@@ -106,6 +122,7 @@ record RepeatedWrites(SessionState state, AgentExchange exchange) {
         waits.stream()
             .filter(it -> !it.key().equals(key))
             .flatMap(it -> it.digest().stream())
+            .distinct()
             .filter(it -> answer.calls().stream().anyMatch(call -> digest(call).equals(it)))
             .toList();
     ObjectNode metadata =

@@ -257,6 +257,7 @@ final class SessionTranscript {
         state.usage(),
         heldBy,
         ReplaySessionGuard.ownerOf(state),
-        state.waits());
+        state.waits(),
+        RepeatedWrites.requested(state));
   }
 }

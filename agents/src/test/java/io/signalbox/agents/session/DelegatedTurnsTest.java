@@ -186,9 +186,18 @@ class DelegatedTurnsTest {
   }
 
   @Test
+  void otherAgentsLearnOfAWriteThatWasMadeWhileItsTurnIsOpen() {
+    holdFirst(REFUND).converse(message("b")).tool("a", FIRST, done("{}"));
+
+    assertThat(session.state().waits()).isEmpty();
+    assertThat(RepeatedWrites.requested(session.state())).containsExactly(WAIT);
+  }
+
+  @Test
   void aWithdrawnWriteCanBeRequestedAgain() {
     holdFirst(HANDOFF).converse(message("b")).model("b", 1, wants(handoff("Start again.")));
     session.notice("a", 6, List.of(), List.of(WAIT.subject()));
+    assertThat(RepeatedWrites.requested(session.state())).isEmpty();
 
     session.notice("b", 5, List.of(heldRefund("b")), List.of());
     assertThat(session.state().waits()).containsExactly(heldRefund("b"));

@@ -84,7 +84,8 @@ public final class HeldReplyFilter {
         view.usage(),
         view.heldBy(),
         view.replay(),
-        view.waiting());
+        view.waiting(),
+        List.of());
   }
 
   SessionEvent apply(SessionEvent event) {

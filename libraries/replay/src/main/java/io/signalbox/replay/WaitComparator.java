@@ -1,5 +1,6 @@
 package io.signalbox.replay;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.RecordedWait;
@@ -71,7 +72,7 @@ final class WaitComparator {
       if (wait.end() == End.WITHDRAWN_BY_MODEL
           && wait.step().map(side.steps()::get).orElse(null)
               instanceof RecordedStep.ToolStep call) {
-        steps.add(withdrawal(call, wait));
+        steps.add(withdrawal(call, wait, hasSibling(side, wait)));
       }
     }
     return new Recording(
@@ -84,15 +85,30 @@ final class WaitComparator {
         side.durationMs());
   }
 
-  /** A wait has another id in each replay, so the step names the call by its tool and message. */
-  private static RecordedStep withdrawal(RecordedStep.ToolStep call, RecordedWait wait) {
-    return new RecordedStep.ToolStep(
-        InternalTools.WITHDRAW,
-        call.agent(),
+  private static boolean hasSibling(Recording side, RecordedWait wait) {
+    return RecordedWait.in(side).stream()
+        .anyMatch(
+            it ->
+                it.tool().equals(wait.tool())
+                    && it.from() == wait.from()
+                    && !it.step().equals(wait.step()));
+  }
+
+  /**
+   * A wait has another id in each replay, so the step names the call by its tool and message, and
+   * by its arguments if that message has several such calls.
+   */
+  private static RecordedStep withdrawal(
+      RecordedStep.ToolStep call, RecordedWait wait, boolean hasSibling) {
+    ObjectNode named =
         Json.object()
             .put("tool", call.tool())
             .put("requestedInMessage", wait.from())
-            .put("withdrawnInMessage", wait.until()),
+            .put("withdrawnInMessage", wait.until());
+    return new RecordedStep.ToolStep(
+        InternalTools.WITHDRAW,
+        call.agent(),
+        hasSibling ? named.set("arguments", call.arguments()) : named,
         true,
         false,
         Optional.empty(),

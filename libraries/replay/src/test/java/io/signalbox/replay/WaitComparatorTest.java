@@ -63,6 +63,21 @@ class WaitComparatorTest {
   }
 
   @Test
+  void withdrawingTheOtherOfTwoCallsIsDifferent() {
+    assertThat(RecordingComparator.compare(withdrew(0), withdrew(0)).verdict())
+        .isEqualTo(ReplayVerdict.SAME);
+    assertThat(RecordingComparator.compare(withdrew(0), withdrew(1)).verdict())
+        .isEqualTo(ReplayVerdict.DIFFERENT);
+  }
+
+  private static Recording withdrew(int step) {
+    Object first = waited(step, 2, "withdrawnByModel").input().at("/waits/0");
+    Object second = waited(1 - step, 2, "decided").input().at("/waits/0");
+    return job(call("pay", "{'amount': 40}", "{}"), call("pay", "{'amount': 7}", "{}"))
+        .withInput(json("{'waits': [%s, %s]}".formatted(first, second)));
+  }
+
+  @Test
   void anImportedWaitMustBeValid() {
     assertThatThrownBy(() -> Recording.parse(Json.tree(waited(1, 2, "decided"))))
         .hasMessageContaining("/input/waits refers to no tool step");

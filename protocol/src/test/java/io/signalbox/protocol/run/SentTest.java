@@ -185,6 +185,7 @@ class SentTest {
             Usage.NONE,
             Optional.empty(),
             Optional.empty(),
+            List.of(),
             List.of()));
   }
 
