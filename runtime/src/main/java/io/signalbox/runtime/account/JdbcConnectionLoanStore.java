@@ -8,6 +8,7 @@ import io.signalbox.protocol.account.ConnectionKey;
 import io.signalbox.protocol.account.ConnectionLoan;
 import io.signalbox.protocol.account.ConnectionLoanStore;
 import io.signalbox.protocol.account.UserConnection;
+import io.signalbox.runtime.storage.CatalogPropagation;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -67,13 +68,17 @@ public record JdbcConnectionLoanStore(Database database) implements ConnectionLo
             it -> {
               throw new RefusalException(it);
             });
+    CatalogPropagation.await();
   }
 
   @Override
   public boolean delete(ConnectionKey key, String id) {
     String sql = "delete from connection_loan where id = ? and " + OF_CONNECTION;
-    return database.callOrRefuse(
-        it -> Sql.update(it, sql, id, key.tenant(), key.principal(), key.server()) > 0);
+    int deleted =
+        database.callOrRefuse(
+            it -> Sql.update(it, sql, id, key.tenant(), key.principal(), key.server()));
+    CatalogPropagation.await();
+    return deleted > 0;
   }
 
   private static Optional<Refusal> insert(Connection connection, String tenant, ConnectionLoan loan)

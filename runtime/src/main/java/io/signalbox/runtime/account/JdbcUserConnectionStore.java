@@ -12,6 +12,7 @@ import io.signalbox.protocol.account.UserConnectionStore;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.storage.CatalogPropagation;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -135,6 +136,7 @@ public record JdbcUserConnectionStore(
               it.connectedAt());
         });
     record("connection.connect", it);
+    CatalogPropagation.await();
   }
 
   @Override
@@ -145,6 +147,7 @@ public record JdbcUserConnectionStore(
                 UserConnectionTable.delete(
                     it, keys, key.tenant(), key.principal(), Optional.of(key.server())));
     deleted.forEach(it -> record("connection.disconnect", it.connection()));
+    CatalogPropagation.await();
     return deleted.stream().findFirst();
   }
 

@@ -18,6 +18,7 @@ import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
 import io.signalbox.runtime.policy.condition.CompiledPolicy;
+import io.signalbox.runtime.storage.CatalogPropagation;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Database.Work;
 import java.time.Duration;
@@ -381,7 +382,7 @@ record CatalogService(
                     : catalogs
                         .read(tenant)
                         .handle((_, _) -> reply)
-                        .thenCombine(delay(WorkflowLookup.PROPAGATION_DELAY), (it, _) -> it));
+                        .thenCombine(delay(CatalogPropagation.DELAY), (it, _) -> it));
   }
 
   private static CompletionStage<Boolean> delay(Duration time) {

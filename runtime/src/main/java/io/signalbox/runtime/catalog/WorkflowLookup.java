@@ -1,9 +1,9 @@
 package io.signalbox.runtime.catalog;
 
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.runtime.storage.CatalogPropagation;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.StatementBatcher;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,15 +14,12 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Looks up the current state of workflows. It queries only the revision of the tenant's catalog,
  * batched across concurrent callers, and reloads a workflow when the revision has increased. A
- * catalog change is acknowledged only after {@link #PROPAGATION_DELAY}, so on every node a revision
- * counts as current for that long after it was requested.
+ * catalog change is acknowledged only after {@link CatalogPropagation#DELAY}, so on every node a
+ * revision counts as current for that long after it was requested.
  */
 final class WorkflowLookup {
   private static final StatementBatcher.Limits BOUNDS = new StatementBatcher.Limits(2, 500, 10_000);
   private static final int MAX_ENTRIES = 256;
-
-  /** The delay between a change and its acknowledgement. */
-  static final Duration PROPAGATION_DELAY = Duration.ofMillis(20);
 
   private final Database database;
   private final StatementBatcher<String, Long> versions;
@@ -67,7 +64,7 @@ final class WorkflowLookup {
   CompletionStage<Long> version(String tenant) {
     long now = System.nanoTime();
     CachedRevision last = revisions.get(tenant);
-    return last != null && now - last.askedAt() < PROPAGATION_DELAY.toNanos()
+    return last != null && now - last.askedAt() < CatalogPropagation.DELAY.toNanos()
         ? CompletableFuture.completedStage(last.revision())
         : versions
             .submit(tenant)

@@ -6,6 +6,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.runtime.run.interpreter.agent.SenderTools;
 import io.signalbox.runtime.run.interpreter.decision.JobAnswer;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.ListenEventApplier;
@@ -170,9 +171,14 @@ final class RunResponder {
   }
 
   private static boolean hasHeldCall(RunState state) {
+    // An agent that has handed off its turn counts as working while the receiver's call waits.
     return state.index().externalWaits() > 0
         && state.live().values().stream()
-            .anyMatch(execution -> execution.work() instanceof TaskState.Held);
+            .anyMatch(
+                execution ->
+                    execution.work() instanceof TaskState.Held
+                        || (execution.work() instanceof TaskState.Approving
+                            && SenderTools.canAskSender(state.startInfo())));
   }
 
   /**
