@@ -84,6 +84,8 @@ describe('The support chat', { skip: !browserPath && 'Chromium is not installed.
     assert.deepEqual(await page.evaluate(async () => (await window.axe.run()).violations.map((it) => it.id)), [])
     await say('Stop, I will keep it.')
     await see('I have withdrawn')
+    // The earlier message is updated after the answer, and the next test must not press its button.
+    await see('The request was withdrawn.')
     await openApprovals(0)
   })
 

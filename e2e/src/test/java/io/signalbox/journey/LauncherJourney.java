@@ -62,6 +62,7 @@ class LauncherJourney {
   }
 
   @Test
+  @Tag("long")
   void aServerIsStartedInspectedAndStopped() throws Exception {
     Path config = Files.writeString(folder.resolve("old.conf"), "signalbox.leave-notice = 0s");
     Said started = launch("start", "--port", "0", "--config", config.toString());
