@@ -1,7 +1,14 @@
 package io.signalbox.http;
 
+import static io.signalbox.protocol.support.concurrent.Blocking.join;
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
@@ -13,18 +20,30 @@ import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.text.credential.PlainCredentials;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.Query;
+import org.apache.pekko.http.javadsl.model.Uri;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -219,5 +238,247 @@ final class HttpAuditor {
 
   private static AuditNote withRemoteAddress(ApiCall call, AuditNote note) {
     return call.remoteAddress().map(it -> note.with("address", it)).orElse(note);
+  }
+
+  /**
+   * Finds out what an administrative request changes, by reading the resource through its GET route
+   * before and after. It therefore needs nothing from a kind, and sees no secret that the API
+   * hides. It never reads content, which the audit log could not erase, and it never fails a
+   * request.
+   */
+  private static final class ChangeObserver {
+    /** A slow reading must not hold up a revocation for long. */
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
+
+    /**
+     * Matches the routes that change configuration. The first group is the route of the resource.
+     */
+    private static final Pattern CHANGES =
+        Pattern.compile(
+            "(/v1/(?:access-settings|audit/retention|owners/.*|workflows/\\{namespace}/.*"
+                + "|(?!runs/|evaluations/|memory/|searches/|links/)(?:audit/holds|me/keys|[a-z-]+)/\\{\\w+}(?:/required-suite)?)"
+                + "|/scim/v2/\\w+/\\{\\w+})(?:/rollback|/publish|/accept|/enable)?");
+
+    /** Matches the routes that answer with the configuration that they create. */
+    private static final Pattern CREATES =
+        Pattern.compile(
+            "/v1/(keys|keys/\\{id}/rotate|me/keys|freezes|revocations|workflows)|/scim/v2/\\w+");
+
+    /** The fields that the gateway derives, and that change without a request. */
+    private static final List<String> DERIVED =
+        List.of(
+            "digest",
+            "createdAt",
+            "updatedAt",
+            "lastUsedAt",
+            "warnings",
+            "notice",
+            "usage",
+            "owned");
+
+    /** The attributes that decide about access. The others are personal data. */
+    private static final List<String> SCIM_FIELDS = List.of("userName", "active", "members");
+
+    private final Map<String, HttpEndpoint> readers = new HashMap<>();
+
+    ChangeObserver(List<HttpEndpoint> endpoints) {
+      endpoints.stream()
+          .filter(it -> it.method().equals("GET"))
+          .forEach(it -> readers.put(it.pattern(), it));
+    }
+
+    /** Serves the request, and reports its response with its changes if it succeeds. It blocks. */
+    ApiResponse observe(
+        ApiCall call,
+        Supplier<CompletionStage<ApiResponse>> work,
+        BiConsumer<ApiResponse, Map<String, String>> report) {
+      Matcher route = CHANGES.matcher(call.endpoint().pattern());
+      boolean changes = route.matches();
+      Optional<JsonNode> nothing = Optional.of(MissingNode.getInstance());
+      Optional<JsonNode> before = changes ? join(read(call, route.group(1))) : nothing;
+      ApiResponse response = join(work.get());
+      Optional<JsonNode> after =
+          changes
+              ? ownVersion(join(read(call, route.group(1))), response)
+              : created(call, response).or(() -> nothing);
+      report.accept(response, describe(call, before, after));
+      return response;
+    }
+
+    /** A response that holds a secret also has a form without it. */
+    private static Optional<JsonNode> created(ApiCall call, ApiResponse response) {
+      return CREATES.matcher(call.endpoint().pattern()).matches()
+              && response instanceof ApiResponse.JsonResponse json
+          ? json.kept().or(json::body)
+          : Optional.empty();
+    }
+
+    /**
+     * Another request may have stored a newer version already, which is not this caller's change.
+     */
+    private static Optional<JsonNode> ownVersion(Optional<JsonNode> read, ApiResponse response) {
+      return response
+          .objectBody()
+          .map(JsonNode.class::cast)
+          .filter(it -> it.has("digest") && it.has("version"))
+          .filter(
+              it -> read.filter(now -> now.path("version").equals(it.path("version"))).isEmpty())
+          .or(() -> read);
+    }
+
+    private static Map<String, String> describe(
+        ApiCall call, Optional<JsonNode> before, Optional<JsonNode> after) {
+      if (before.isEmpty() || after.isEmpty()) {
+        return Map.of("changes", "The resource could not be read, so its changes are not known.");
+      }
+      Map<String, String> details = new LinkedHashMap<>();
+      JsonNode known = after.get().isMissingNode() ? before.get() : after.get();
+      if (!call.endpoint().isOfTheApi()) {
+        // SCIM addresses a user or a group by an ID that means nothing to a reader.
+        details.put("name", known.path("userName").asText(known.path("displayName").asText()));
+      }
+      details.putAll(
+          ChangeDetails.between(settingsOf(call, before.get()), settingsOf(call, after.get())));
+      return details;
+    }
+
+    private static JsonNode settingsOf(ApiCall call, JsonNode resource) {
+      ObjectNode copy = Json.object();
+      resource.forEachEntry(copy::set);
+      if (call.endpoint().pattern().startsWith("/v1/mcp-servers/") && copy.has("changes")) {
+        // A server's offer can hold the text that it shows to one account.
+        copy.remove("offered");
+        copy.set("changes", Json.tree(resource.path("changes").findValuesAsText("item")));
+      }
+      return PlainCredentials.maskSettings(
+          call.endpoint().isOfTheApi() ? copy.remove(DERIVED) : copy.retain(SCIM_FIELDS));
+    }
+
+    /** Returns a missing node if the resource does not exist, and nothing if it cannot be read. */
+    private CompletionStage<Optional<JsonNode>> read(ApiCall call, String pattern) {
+      return completedStage(pattern)
+          .thenCompose(
+              it -> readers.containsKey(it) ? get(call, it, Map.of()) : findInList(call, it))
+          .toCompletableFuture()
+          .orTimeout(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+          .handle(
+              (found, failure) ->
+                  failure == null
+                      ? Optional.of(found)
+                      : Optional.<JsonNode>of(MissingNode.getInstance())
+                          .filter(_ -> ProblemMapper.toProblem(failure).status() == 404));
+    }
+
+    /** Keys and legal holds have no route of their own to read them. */
+    private CompletionStage<JsonNode> findInList(ApiCall call, String pattern) {
+      String field = call.path().containsKey("id") ? "id" : "name";
+      String name = call.path(field);
+      return get(call, pattern.substring(0, pattern.lastIndexOf('/')), Map.of("q", name))
+          .thenApply(
+              page ->
+                  page.path("items")
+                      .valueStream()
+                      .filter(it -> it.path(field).asText().equals(name))
+                      .findFirst()
+                      .orElse(MissingNode.getInstance()));
+    }
+
+    private CompletionStage<JsonNode> get(ApiCall call, String pattern, Map<String, String> query) {
+      HttpEndpoint reader = Optional.ofNullable(readers.get(pattern)).orElseThrow();
+      Uri uri = call.request().getUri().query(Query.create(query));
+      ApiCall reading =
+          new ApiCall(
+              call.request().withMethod(HttpMethods.GET).withUri(uri),
+              reader,
+              call.path(),
+              call.principal(),
+              ByteString.emptyByteString(),
+              Optional.empty());
+      return reader.handler().handle(reading).thenApply(it -> it.objectBody().orElseThrow());
+    }
+
+    /**
+     * Describes the difference between two versions of a resource as details of audit entries. A
+     * value has the details {@code old.FIELD} and {@code new.FIELD}, and a list has {@code
+     * removed.FIELD} and {@code added.FIELD}. A list that is too long for one detail continues in
+     * {@code added.FIELD#2}.
+     */
+    private static final class ChangeDetails {
+      /** The characters that are kept before the first difference in a long text. */
+      private static final int CONTEXT = 60;
+
+      private final Map<String, String> details = new LinkedHashMap<>();
+
+      private ChangeDetails() {}
+
+      static Map<String, String> between(JsonNode before, JsonNode after) {
+        ChangeDetails changes = new ChangeDetails();
+        changes.compareFields("", before, after);
+        return changes.details;
+      }
+
+      private void compareFields(String path, JsonNode before, JsonNode after) {
+        Set<String> fields = new LinkedHashSet<>();
+        before.fieldNames().forEachRemaining(fields::add);
+        after.fieldNames().forEachRemaining(fields::add);
+        fields.forEach(it -> compare(path + "." + it, before.path(it), after.path(it)));
+      }
+
+      private void compare(String path, JsonNode before, JsonNode after) {
+        if (before.equals(after)) {
+          return;
+        }
+        if (before.isObject() && after.isObject()) {
+          compareFields(path, before, after);
+          return;
+        }
+        Set<String> old = elements(before);
+        Set<String> changed = elements(after);
+        boolean areLists =
+            (before.isArray() || before.isMissingNode())
+                && (after.isArray() || after.isMissingNode());
+        if (areLists && !old.equals(changed)) {
+          addList("removed" + path, Sets.difference(old, changed));
+          addList("added" + path, Sets.difference(changed, old));
+        } else {
+          addValues(path, text(before), text(after));
+        }
+      }
+
+      private void addValues(String path, String old, String changed) {
+        boolean fits = Math.max(old.length(), changed.length()) <= AuditNote.MAX_TEXT_LENGTH;
+        int start = fits ? 0 : Math.max(0, Strings.commonPrefix(old, changed).length() - CONTEXT);
+        int from = start > 0 && Character.isLowSurrogate(old.charAt(start)) ? start - 1 : start;
+        String skipped = from > 0 ? "..." : "";
+        if (!old.isEmpty()) {
+          details.put("old" + path, skipped + old.substring(from));
+        }
+        if (!changed.isEmpty()) {
+          details.put("new" + path, skipped + changed.substring(from));
+        }
+      }
+
+      private void addList(String name, Set<String> elements) {
+        String key = name;
+        int part = 1;
+        for (String element : elements) {
+          String text = details.get(key);
+          if (text != null && text.length() + element.length() + 2 > AuditNote.MAX_TEXT_LENGTH) {
+            key = name + "#" + ++part;
+          }
+          details.merge(key, element, (first, second) -> first + ", " + second);
+        }
+      }
+
+      private static Set<String> elements(JsonNode list) {
+        Set<String> texts = new LinkedHashSet<>();
+        list.forEach(it -> texts.add(text(it)));
+        return texts;
+      }
+
+      private static String text(JsonNode value) {
+        return value.isContainerNode() && !value.isEmpty() ? value.toString() : value.asText("");
+      }
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.mcp.McpPins;
 import io.signalbox.protocol.mcp.McpServerDefinition;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.catalog.McpServerRepository.McpToolMapper;
 import io.signalbox.runtime.definition.DefinitionReader;
 import java.util.List;
 

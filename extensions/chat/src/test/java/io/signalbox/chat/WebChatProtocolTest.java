@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.signalbox.chat.AgUiProtocol.AgUiEncoder;
 import io.signalbox.chat.WebChatRequest.UserMessage;
 import io.signalbox.http.chat.EndUserView;
 import io.signalbox.http.chat.FeedEvent;

@@ -1,7 +1,10 @@
 package io.signalbox.detectors;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import io.signalbox.agents.guardrail.DetectorDescriptor;
+import io.signalbox.agents.guardrail.DetectorOptionRules;
+import io.signalbox.agents.guardrail.DetectorUnavailableException;
 import io.signalbox.agents.guardrail.MiniLmEmbedder;
 import io.signalbox.agents.guardrail.enforcement.GuardrailSettings;
 import io.signalbox.detectors.injection.InjectionClassifier;
@@ -16,8 +19,14 @@ import io.signalbox.detectors.service.PromptShieldsService;
 import io.signalbox.detectors.service.ServiceDescriptor;
 import io.signalbox.extension.Extension;
 import io.signalbox.protocol.support.settings.SettingsBinder;
+import io.signalbox.text.pii.DetectorMatch;
+import io.signalbox.text.pii.PiiScanner;
 import java.net.http.HttpClient;
 import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 
 /**
  * Adds the guardrail detectors that ship with Signalbox. A test compares their names with those of
@@ -82,5 +91,201 @@ public final class DetectorsExtension implements Extension {
         new ServiceDescriptor(new BedrockGuardrailService(), client),
         new ServiceDescriptor(new PromptShieldsService(), client),
         new ServiceDescriptor(new GenericGuardrailService(), client));
+  }
+
+  /** Detects any of the listed words as whole words, ignoring case. */
+  private record WordListDescriptor() implements DetectorDescriptor {
+    @Override
+    public String name() {
+      return "words";
+    }
+
+    @Override
+    public Set<String> optionNames() {
+      return Set.of("any");
+    }
+
+    @Override
+    public void validate(JsonNode options, BiConsumer<String, String> errors) {
+      DetectorOptionRules.checkStrings(options, "any", errors);
+    }
+
+    @Override
+    public List<DetectorMatch> detect(Input input) {
+      return KeywordAndPatternDetector.findWords(input.options().path("any"), input.text());
+    }
+  }
+
+  /** Detects the part of a text that exceeds {@code max} characters. */
+  record LengthDescriptor() implements DetectorDescriptor {
+    @Override
+    public String name() {
+      return "length";
+    }
+
+    @Override
+    public Set<String> optionNames() {
+      return Set.of("max");
+    }
+
+    @Override
+    public void validate(JsonNode options, BiConsumer<String, String> errors) {
+      DetectorOptionRules.checkMax(options, errors);
+    }
+
+    @Override
+    public List<DetectorMatch> detect(Input input) {
+      int max = input.options().path("max").asInt();
+      int length = input.text().length();
+      return length > max
+          ? List.of(new DetectorMatch("length", "too-long", max, length, 1))
+          : List.of();
+    }
+
+    /** The limit is meant for text from users and tools. */
+    @Override
+    public boolean inspectsOwnMessages() {
+      return false;
+    }
+  }
+
+  /** Detects one kind of secret or personally identifiable information (PII). */
+  private record SensitiveDataDescriptor(String name, Set<String> optionNames, String defaultRegion)
+      implements DetectorDescriptor {
+    /** Creates a detector without options. */
+    static SensitiveDataDescriptor of(String name) {
+      return new SensitiveDataDescriptor(name, Set.of(), "");
+    }
+
+    /** Creates a detector that reads phone numbers and therefore accepts a {@code region}. */
+    static SensitiveDataDescriptor regional(String name, String defaultRegion) {
+      return new SensitiveDataDescriptor(name, Set.of("region"), defaultRegion);
+    }
+
+    @Override
+    public List<DetectorMatch> detect(Input input) {
+      // The field name is prepended because it often identifies the value, as in {"ssn": "..."}.
+      String label =
+          input
+              .fieldName()
+              .replaceAll("(?<=[a-z])(?=[A-Z])", " ")
+              .replace('_', ' ')
+              .replace('-', ' ');
+      String prefix = label.isEmpty() ? "" : label + ": ";
+      int offset = prefix.length();
+      String region = input.options().path("region").asText(defaultRegion);
+      return PiiScanner.find(prefix + input.text(), Set.of(name), region).stream()
+          .filter(it -> it.start() >= offset)
+          .map(
+              it ->
+                  new DetectorMatch(
+                      it.kind(), it.rule(), it.start() - offset, it.end() - offset, it.score()))
+          .toList();
+    }
+  }
+
+  /** Detects matches of a regular expression, with a limit on the matching effort. */
+  private record PatternDescriptor() implements DetectorDescriptor {
+    @Override
+    public String name() {
+      return "pattern";
+    }
+
+    @Override
+    public Set<String> optionNames() {
+      return Set.of("pattern");
+    }
+
+    @Override
+    public void validate(JsonNode options, BiConsumer<String, String> errors) {
+      String pattern = options.path("pattern").asText();
+      if (pattern.isEmpty() || pattern.length() > 1000) {
+        errors.accept("pattern", "must have 1 to 1000 characters");
+      }
+      try {
+        Pattern.compile(pattern);
+      } catch (PatternSyntaxException e) {
+        errors.accept("pattern", "is not a valid regular expression: " + e.getDescription());
+      }
+    }
+
+    @Override
+    public List<DetectorMatch> detect(Input input) throws DetectorUnavailableException {
+      return KeywordAndPatternDetector.findPattern(
+          input.options().path("pattern").asText(), input.text());
+    }
+  }
+
+  /** Detects passages whose meaning is close to one of the check's examples. */
+  record TopicDescriptor(TopicDetector topics) implements DetectorDescriptor {
+    @Override
+    public String name() {
+      return "topic";
+    }
+
+    @Override
+    public Set<String> optionNames() {
+      return Set.of("examples", "threshold");
+    }
+
+    @Override
+    public void validate(JsonNode options, BiConsumer<String, String> errors) {
+      DetectorOptionRules.checkThreshold(options, errors);
+      DetectorOptionRules.checkStrings(options, "examples", errors);
+      topics
+          .whyModelUnavailable()
+          .ifPresent(why -> errors.accept("detector", "cannot be topic. " + why));
+    }
+
+    @Override
+    public List<DetectorMatch> detect(Input input) throws DetectorUnavailableException {
+      return topics.find(input.options(), input.text(), input.scope());
+    }
+
+    /** A system prompt may name a topic in order to forbid it. */
+    @Override
+    public boolean inspectsOwnMessages() {
+      return false;
+    }
+  }
+
+  /** Detects prompt injection with rules and, unless {@code model} is false, a classifier. */
+  record InjectionDescriptor(InjectionDetector detector) implements DetectorDescriptor {
+    @Override
+    public String name() {
+      return "injection";
+    }
+
+    @Override
+    public Set<String> optionNames() {
+      return Set.of("threshold", "model");
+    }
+
+    @Override
+    public void validate(JsonNode options, BiConsumer<String, String> errors) {
+      DetectorOptionRules.checkThreshold(options, errors);
+      if (options.path("model").asBoolean(true)) {
+        detector
+            .whyModelUnavailable()
+            .ifPresent(
+                why ->
+                    errors.accept("model", "must be false, so that only rules are used. " + why));
+      }
+    }
+
+    @Override
+    public List<DetectorMatch> detect(Input input) throws DetectorUnavailableException {
+      return detector.find(
+          input.text(),
+          input.options().path("threshold").asDouble(InjectionDetector.DEFAULT_THRESHOLD),
+          input.options().path("model").asBoolean(true),
+          input.scope());
+    }
+
+    /** A system prompt consists of instructions, so it would always match. */
+    @Override
+    public boolean inspectsOwnMessages() {
+      return false;
+    }
   }
 }

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.agents.guardrail.DetectorDescriptor;
 import io.signalbox.agents.guardrail.DetectorUnavailableException;
 import io.signalbox.agents.guardrail.MiniLmEmbedder;
+import io.signalbox.detectors.DetectorsExtension.InjectionDescriptor;
+import io.signalbox.detectors.DetectorsExtension.TopicDescriptor;
 import io.signalbox.detectors.injection.InjectionClassifier;
 import io.signalbox.detectors.injection.InjectionDetector;
 import io.signalbox.protocol.Json;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.evaluation.ModelComparisonRoutes.TurnReply;
+import io.signalbox.evaluation.TrialRoutes.JunitReport;
 import io.signalbox.evaluation.store.Trial;
 import io.signalbox.evaluation.store.TrialCounts;
 import io.signalbox.evaluation.suite.SuiteCheck;

@@ -1,19 +1,28 @@
 package io.signalbox.openapi;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.agents.tool.http.DocumentFetcher;
 import io.signalbox.agents.tool.http.HttpCallScope;
 import io.signalbox.agents.tool.http.RequestAuthorization;
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;
@@ -208,6 +217,262 @@ public final class OpenApiDocumentLoader {
 
     private static long totalBytes(Collection<Entry> entries) {
       return entries.stream().mapToLong(it -> it.bytes).sum();
+    }
+  }
+
+  /**
+   * Extracts from a document the parts that one operation's request needs. Schemas that exceed the
+   * size limit are omitted, and the service validates their values.
+   */
+  private static final class OperationExtractor {
+    /**
+     * The limit in bytes of source text. The parsed tree and its validators need many times as much
+     * memory.
+     */
+    static final int MAX_BYTES = 1 << 19;
+
+    private static final Set<String> DOCUMENT_POINTERS =
+        Set.of(
+            "/swagger",
+            "/openapi",
+            "/host",
+            "/basePath",
+            "/schemes",
+            "/consumes",
+            "/produces",
+            "/security",
+            "/servers",
+            "/securityDefinitions",
+            "/components/securitySchemes");
+
+    private static final List<String> OPERATION_FIELDS =
+        List.of(
+            "operationId",
+            "parameters",
+            "requestBody",
+            "servers",
+            "security",
+            "schemes",
+            "consumes",
+            "produces");
+
+    /** Fields whose references are not followed, because a request does not use them. */
+    private static final Set<String> IGNORED_FIELDS =
+        Set.of("example", "examples", "links", "callbacks", "headers", "discriminator");
+
+    private final OpenApiSource source;
+    private final ObjectNode root = Json.object();
+    private final Set<String> requested = new HashSet<>();
+    private int remainingBytes = MAX_BYTES;
+
+    private OperationExtractor(OpenApiSource source) {
+      this.source = source;
+    }
+
+    /**
+     * Extracts the operation with this id, or with this method and path, such as {@code GET
+     * /pets/{id}}.
+     */
+    static Extracted extract(URI address, OpenApiSource source, String id) throws CallException {
+      var extractor = new OperationExtractor(source);
+      extractor.copy(DOCUMENT_POINTERS);
+      var document = OpenApiDocument.of(address, extractor.root);
+      var found = OperationFinder.find(source, id);
+      var item = found.item();
+      var wanted = new HashSet<>(Set.of(item + "/parameters", item + "/servers"));
+      OPERATION_FIELDS.forEach(it -> wanted.add(found.pointer() + "/" + it));
+      if (!extractor.copy(wanted)) {
+        throw OpenApiDocument.unusable(
+            "the definition of '" + id + "' is longer than " + MAX_BYTES + " bytes");
+      }
+      extractor.copyReferenced(extractor.root);
+      var accept = ResponseMediaTypeFinder.find(source, found.pointer());
+      return new Extracted(
+          new OpenApiOperationReader(document, found, accept).read(id),
+          MAX_BYTES - extractor.remainingBytes);
+    }
+
+    /**
+     * An extracted operation.
+     *
+     * @param bytes the size of the source text that it was built from
+     */
+    record Extracted(OpenApiOperation operation, int bytes) {}
+
+    private void copyReferenced(JsonNode from) throws CallException {
+      var next = new HashSet<String>();
+      collectReferences(from, false, next);
+      while (!next.isEmpty()) {
+        copy(next);
+        var further = new HashSet<String>();
+        next.forEach(it -> collectReferences(root.at(it), false, further));
+        next = further;
+      }
+    }
+
+    /** Collects the pointers that are referenced and not yet copied. */
+    private void collectReferences(JsonNode node, boolean keysAreNames, Set<String> pointers) {
+      if (!keysAreNames && node.path("$ref").isTextual()) {
+        OpenApiRefResolver.pointer(node.path("$ref").asText())
+            .filter(it -> root.at(it).isMissingNode() && requested.add(it))
+            .ifPresent(pointers::add);
+      }
+      for (var member : node.properties()) {
+        if (keysAreNames || !IGNORED_FIELDS.contains(member.getKey())) {
+          collectReferences(
+              member.getValue(), !keysAreNames && member.getKey().equals("properties"), pointers);
+        }
+      }
+      if (node.isArray()) {
+        node.forEach(it -> collectReferences(it, false, pointers));
+      }
+    }
+
+    /**
+     * Copies the values at these pointers to the same positions in the excerpt. Returns whether all
+     * of them fit within the size limit.
+     */
+    private boolean copy(Set<String> wanted) throws CallException {
+      var visitor = new CopyVisitor(wanted);
+      source.visit(visitor);
+      return visitor.complete;
+    }
+
+    private final class CopyVisitor implements OpenApiSource.Visitor {
+      private final Set<String> wanted;
+      private final Set<String> ancestors = new HashSet<>();
+      private final String prefix;
+      private boolean inside;
+      private boolean past;
+      private int found;
+      private boolean complete = true;
+
+      CopyVisitor(Set<String> wanted) {
+        this.wanted = wanted;
+        this.prefix = commonPrefix(wanted);
+        for (var pointer : wanted) {
+          for (int i = pointer.lastIndexOf('/'); i > 0; i = pointer.lastIndexOf('/', i - 1)) {
+            ancestors.add(pointer.substring(0, i));
+          }
+        }
+      }
+
+      /** Returns the pointer prefix that contains all wanted values. The scan can stop after it. */
+      private static String commonPrefix(Set<String> wanted) {
+        var first = wanted.iterator().next();
+        int end = first.lastIndexOf('/');
+        while (end > 0 && !allStartWith(wanted, first.substring(0, end + 1))) {
+          end = first.lastIndexOf('/', end - 1);
+        }
+        return first.substring(0, end + 1);
+      }
+
+      private static boolean allStartWith(Set<String> wanted, String within) {
+        return wanted.stream().allMatch(it -> it.startsWith(within));
+      }
+
+      private void trackPosition(String pointer) {
+        boolean within = pointer.startsWith(prefix);
+        past |= inside && !within;
+        inside |= within;
+      }
+
+      @Override
+      public boolean shouldEnter(String pointer) {
+        trackPosition(pointer);
+        return ancestors.contains(pointer) && !wanted.contains(pointer);
+      }
+
+      /** An array that contains a wanted value is copied whole. */
+      @Override
+      public void visitValue(String pointer, JsonParser parser) throws IOException {
+        trackPosition(pointer);
+        if (!wanted.contains(pointer) && !ancestors.contains(pointer)) {
+          return;
+        }
+        int start = (int) parser.currentTokenLocation().getByteOffset();
+        parser.skipChildren();
+        parser.finishToken();
+        int length = (int) parser.currentLocation().getByteOffset() - start;
+        found++;
+        if (length > remainingBytes) {
+          complete = false;
+          return;
+        }
+        remainingBytes -= length;
+        var parent = root;
+        var keysAreNames = List.of(pointer.substring(1).split("/", -1));
+        for (var name : keysAreNames.subList(0, keysAreNames.size() - 1)) {
+          parent = parent.withObjectProperty(OpenApiRefResolver.unescape(name));
+        }
+        parent.set(OpenApiRefResolver.unescape(keysAreNames.getLast()), source.tree(start, length));
+      }
+
+      @Override
+      public boolean isDone() {
+        return past || found == wanted.size();
+      }
+    }
+
+    /**
+     * Finds the media types of an operation's response without reading the rest of its responses.
+     */
+    private static final class ResponseMediaTypeFinder implements OpenApiSource.Visitor {
+      private final String responses;
+      private final List<String> types = new ArrayList<>();
+      private String response;
+      private Optional<String> referencedResponse = Optional.empty();
+      private boolean done;
+
+      private ResponseMediaTypeFinder(String responses, String response) {
+        this.responses = responses;
+        this.response = response;
+      }
+
+      /** Returns the media types of the first successful response. */
+      static List<String> find(OpenApiSource source, String operation) throws CallException {
+        var finder = new ResponseMediaTypeFinder(operation + "/responses", "");
+        source.visit(finder);
+        if (finder.types.isEmpty() && finder.referencedResponse.isPresent()) {
+          finder = new ResponseMediaTypeFinder("", finder.referencedResponse.get());
+          source.visit(finder);
+        }
+        return finder.types;
+      }
+
+      @Override
+      public boolean shouldEnter(String pointer) {
+        if (!responses.isEmpty() && pointer.startsWith(responses + "/")) {
+          var status = pointer.substring(responses.length() + 1);
+          if (status.startsWith("2") || status.equals("default")) {
+            if (!status.contains("/")) {
+              response = pointer;
+            }
+          }
+        }
+        var content = response + "/content";
+        return (responses + "/").startsWith(pointer + "/")
+            || (content + "/").startsWith(pointer + "/");
+      }
+
+      @Override
+      public void visitValue(String pointer, JsonParser parser) throws IOException {
+        var content = response + "/content/";
+        if (!response.isEmpty() && pointer.startsWith(content)) {
+          types.add(OpenApiRefResolver.unescape(pointer.substring(content.length())));
+        } else if (!response.isEmpty()
+            && referencedResponse.isEmpty()
+            && pointer.equals(response + "/$ref")
+            && parser.currentToken() == JsonToken.VALUE_STRING) {
+          referencedResponse = OpenApiRefResolver.pointer(parser.getText());
+        }
+        done |= !types.isEmpty() && !pointer.startsWith(content);
+      }
+
+      @Override
+      public boolean isDone() {
+        return done;
+      }
     }
   }
 }

@@ -1,21 +1,39 @@
 package io.signalbox.openapi;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import io.signalbox.agents.tool.ToolSet;
+import io.signalbox.agents.tool.auth.AuthorizationResolver;
+import io.signalbox.agents.tool.http.HttpCallRunner;
+import io.signalbox.agents.tool.http.HttpCallScope;
+import io.signalbox.agents.tool.http.HttpRequestEncoder;
+import io.signalbox.agents.tool.http.OutboundHttpTransport;
+import io.signalbox.agents.tool.http.PreparedHttpCall;
+import io.signalbox.agents.tool.http.RequestAuthorization;
+import io.signalbox.agents.tool.http.SecretCredential;
+import io.signalbox.agents.tool.outcome.OutcomeClassifier;
+import io.signalbox.agents.tool.secrets.SecretMasker;
+import io.signalbox.agents.tool.secrets.SecretStore;
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.agents.tool.support.IdempotencyMarker;
 import io.signalbox.agents.tool.support.ToolExecutor;
+import io.signalbox.agents.tool.support.ToolOutcomes;
 import io.signalbox.extension.Extension;
 import io.signalbox.extension.ExtensionContext;
 import io.signalbox.http.rest.connection.SecretUseCheck;
 import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.openapi.OpenApiService;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Imports OpenAPI documents as tools, and executes these tools and {@code call: openapi}. */
 public final class OpenApiExtension implements Extension {
@@ -68,6 +86,159 @@ public final class OpenApiExtension implements Extension {
     @Override
     public Outcome probe(Perform call) throws CallException {
       return (call.kind() == CallKind.OPENAPI ? calls : tools).probe(call);
+    }
+  }
+
+  /** Executes the tools of imported OpenAPI services. It never follows a redirect. */
+  private record OpenApiToolExecutor(
+      OutboundHttpTransport transport, SecretStore secretStore, RequestAuthorization.Source users)
+      implements ToolExecutor {
+
+    @Override
+    public Outcome send(Perform call) throws CallException {
+      var masker = SecretMasker.forCall(secretStore, call);
+      var user = users.authorize(call);
+      try {
+        return masker.mask(
+            HttpCallRunner.execute(
+                transport.scope(call),
+                prepare(call, masker),
+                user,
+                body -> user.addTo(masker).mask(body)));
+      } catch (CallException e) {
+        throw new CallException(user.addTo(masker).mask(e.outcome()));
+      }
+    }
+
+    private static PreparedHttpCall prepare(Perform call, SecretMasker masker)
+        throws CallException {
+      var tool = call.tool().orElseThrow();
+      var operation = ToolRequestLayout.operationOf(tool);
+      var request = OpenApiRequest.ofTool(operation, call.arguments());
+      var headers = request.headers();
+      boolean writes = tool.risk() != ToolRisk.READ;
+      if (writes || !operation.isSafe()) {
+        headers.putIfAbsent("Idempotency-Key", List.of(IdempotencyMarker.of(call).text()));
+      }
+      var uri = HttpRequestEncoder.uri(request.address(), Json.object());
+      var credential = tool.config().path("credential");
+      if (credential.isObject()) {
+        uri = SecretCredential.addTo(credential, uri, headers, masker);
+      }
+      return new PreparedHttpCall(
+          operation.method(),
+          uri,
+          headers,
+          SecretCredential.headerNames(credential),
+          request.body(),
+          PreparedHttpCall.Output.CONTENT,
+          false,
+          PreparedHttpCall.Redirects.NONE,
+          OutcomeClassifier.of(writes, call));
+    }
+  }
+
+  /**
+   * Executes the DSL's {@code call: openapi}: it loads the document and sends the operation's
+   * request.
+   */
+  private record OpenApiCallExecutor(
+      OutboundHttpTransport transport,
+      SecretStore secretStore,
+      AuthorizationResolver authorizations,
+      OpenApiDocumentLoader documents)
+      implements ToolExecutor {
+
+    @Override
+    public Outcome send(Perform call) throws CallException {
+      var masker = SecretMasker.forCall(secretStore, call);
+      try {
+        return masker.mask(execute(call, masker));
+      } catch (CallException e) {
+        throw new CallException(masker.mask(e.outcome()));
+      }
+    }
+
+    /**
+     * An idempotent operation may be sent again. The outcome of any other operation cannot be
+     * verified.
+     */
+    @Override
+    public Outcome probe(Perform call) throws CallException {
+      var masker = SecretMasker.forCall(secretStore, call);
+      try {
+        return findOperation(transport.scope(call), call, masker).isIdempotent()
+            ? ToolOutcomes.absent()
+            : new Outcome.Unknown(
+                "The outcome cannot be verified because the operation leaves no marker.");
+      } catch (CallException e) {
+        throw new CallException(masker.mask(e.outcome()));
+      }
+    }
+
+    private Outcome execute(Perform call, SecretMasker masker) throws CallException {
+      var http = transport.scope(call);
+      var callArguments = call.arguments();
+      var operation = findOperation(http, call, masker);
+      var authorization =
+          authorizations.resolve(callArguments.path("authentication"), call.run().tenant(), masker);
+      authorization.expose(http.boundBy(masker), callArguments, masker);
+      return HttpCallRunner.execute(
+          http.boundBy(masker), buildCall(call, operation, masker), authorization, masker::mask);
+    }
+
+    private OpenApiOperation findOperation(HttpCallScope http, Perform call, SecretMasker masker)
+        throws CallException {
+      var endpoint = call.arguments().at("/document/endpoint");
+      var policy = endpoint.path("authentication");
+      var tenant = call.run().tenant();
+      return documents.operation(
+          masker.containsMarker(endpoint) || !policy.isEmpty() ? http.boundBy(masker) : http,
+          parseAddress(
+              masker.resolveAddress(
+                  (endpoint.isTextual() ? endpoint : endpoint.path("uri")).asText())),
+          tenant,
+          policy.toString(),
+          authorizations.resolve(policy, tenant, masker),
+          call.arguments().path("operationId").asText());
+    }
+
+    private static URI parseAddress(String text) throws CallException {
+      if (text.startsWith("file:")) {
+        try {
+          return URI.create(text);
+        } catch (IllegalArgumentException e) {
+          throw CallException.invalid("/document/endpoint: not a valid address: " + e.getMessage());
+        }
+      }
+      return HttpRequestEncoder.uri(text, Json.object());
+    }
+
+    private static PreparedHttpCall buildCall(
+        Perform call, OpenApiOperation operation, SecretMasker masker) throws CallException {
+      var callArguments = call.arguments();
+      var parameters = callArguments.path("parameters");
+      if (!parameters.isObject() && !parameters.isNull() && !parameters.isMissingNode()) {
+        throw CallException.failed(
+            "validation", 400, "/parameters: must be an object of names and values");
+      }
+      JsonNode arguments = parameters.isObject() ? masker.resolve(parameters) : Json.object();
+      var request = OpenApiRequest.of(operation, arguments, masker::mask);
+      var headers = request.headers();
+      if (!operation.isSafe()) {
+        headers.putIfAbsent("Idempotency-Key", List.of(IdempotencyMarker.of(call).text()));
+      }
+      boolean containsSecret = masker.containsMarker(parameters);
+      return new PreparedHttpCall(
+          operation.method(),
+          HttpRequestEncoder.uri(request.address(), Json.object()),
+          headers,
+          containsSecret ? Set.copyOf(headers.keySet()) : Set.of(),
+          request.body(),
+          PreparedHttpCall.Output.parse(callArguments.path("output")),
+          containsSecret,
+          PreparedHttpCall.Redirects.NONE.orAll(callArguments.path("redirect")),
+          OutcomeClassifier.of(!operation.isSafe(), call));
     }
   }
 }

@@ -26,6 +26,7 @@ import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailCheck;
 import io.signalbox.protocol.mcp.McpServerDefinition;
 import io.signalbox.protocol.mcp.McpServerStatus;
+import io.signalbox.protocol.mcp.McpTransportConfig;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.reference.ReferenceGraph;
 import io.signalbox.protocol.reference.ResourceId;
@@ -39,6 +40,7 @@ import io.signalbox.runtime.policy.condition.CompiledPolicy;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Database.Work;
 import io.signalbox.runtime.storage.OwnerTable;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -50,6 +52,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -479,6 +482,68 @@ record CatalogClient(
         }
       }
       return errors;
+    }
+  }
+
+  /** Validates an MCP server definition before it is stored, and reports all errors at once. */
+  private static final class McpServerValidator {
+    /** The name must be usable in a URI scheme. */
+    private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,62}");
+
+    private static final Pattern PREFIX = Pattern.compile("([A-Za-z0-9][A-Za-z0-9._-]{0,62})?");
+    private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
+
+    static List<ValidationError> validate(McpServerDefinition server) {
+      List<ValidationError> errors = new ArrayList<>();
+      if (!NAME.matcher(server.name()).matches()) {
+        errors.add(
+            new ValidationError(
+                "/name", "must be 1 to 63 of a-z, 0-9 and '-', a letter first: " + NAME));
+      }
+      if (!PREFIX.matcher(server.prefix()).matches()) {
+        errors.add(
+            new ValidationError(
+                "/prefix",
+                "must be empty, or letters, digits, '.', '_' and '-', such as 'files.'"));
+      }
+      if (!server.timeout().isPositive() || server.timeout().compareTo(MAX_TIMEOUT) > 0) {
+        errors.add(new ValidationError("/timeout", "must be more than 0 and at most PT1H"));
+      }
+      switch (server.reach()) {
+        case McpTransportConfig.Http http -> errors.addAll(validateUrl(http.url()));
+        case McpTransportConfig.Stdio stdio -> {
+          if (stdio.command().isBlank()) {
+            errors.add(new ValidationError("/command", "must name a program"));
+          }
+        }
+      }
+      server
+          .tools()
+          .forEach(
+              (name, rule) -> {
+                for (String approver : rule.approvers()) {
+                  if (!approver.matches("(role|user):.+")) {
+                    errors.add(
+                        new ValidationError(
+                            "/tools/" + name + "/approvers", "must be role:NAME or user:ID each"));
+                  }
+                }
+              });
+      return errors;
+    }
+
+    private static List<ValidationError> validateUrl(String url) {
+      try {
+        URI uri = URI.create(url);
+        boolean web = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
+        return web && uri.getHost() != null && uri.getUserInfo() == null
+            ? List.of()
+            : List.of(
+                new ValidationError(
+                    "/url", "must be an http or https address without user and password"));
+      } catch (IllegalArgumentException e) {
+        return List.of(new ValidationError("/url", "is not an address: " + e.getMessage()));
+      }
     }
   }
 }

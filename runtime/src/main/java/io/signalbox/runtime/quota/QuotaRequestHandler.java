@@ -4,23 +4,32 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Comparators;
+import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.Budget;
+import io.signalbox.protocol.quota.BudgetShare;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaCapacity;
 import io.signalbox.protocol.quota.QuotaCommand;
+import io.signalbox.protocol.quota.QuotaEvent;
 import io.signalbox.protocol.quota.QuotaReply;
 import io.signalbox.protocol.quota.ShareLease;
 import io.signalbox.protocol.quota.ShareReport;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -258,6 +267,221 @@ final class QuotaRequestHandler {
               .containing()
               .map(it -> it.stream().anyMatch(QuotaCounterId.of(counter).value()::contains))
               .orElse(true);
+    }
+  }
+
+  /**
+   * Decides the leases within a batch of quota requests. A lease always holds at least what its
+   * node can still spend: it grows before the node learns of that, and shrinks only on the node's
+   * own report or from the call log.
+   *
+   * @param nodes the number of nodes in the cluster
+   * @param isScarce tests whether a counter was just recalled, and is therefore leased call by call
+   */
+  record LeaseDecider(QuotaDecider quota, int nodes, Predicate<String> isScarce) {
+
+    /**
+     * A lost node can import its spool when it restarts, so its leases follow the log this long.
+     */
+    private static final Duration KEEP_LOST = Duration.ofDays(7);
+
+    /** Counts the reported usage, decides the requests and refills the shares that are in use. */
+    QuotaReply decide(ShareReport report) {
+      if (report.shares().keySet().stream()
+          .flatMap(it -> find(report, it).stream())
+          .anyMatch(it -> it.sequence() >= report.sequence())) {
+        return new QuotaReply.Busy(Duration.ZERO); // A later report has overtaken this one.
+      }
+      Set<String> counters = new TreeSet<>(report.shares().keySet());
+      counters.forEach(counter -> find(report, counter).ifPresent(it -> accept(report, it)));
+      Set<String> promised = new HashSet<>();
+      List<QuotaReply> replies = new ArrayList<>();
+      for (ShareReport.Request request : report.requests()) {
+        replies.add(promise(report, request));
+        if (replies.getLast() instanceof QuotaReply.Promised it) {
+          promised.addAll(it.counters());
+        }
+      }
+      counters.addAll(promised);
+      report.wanted().stream().sorted().filter(this::mayRefill).forEach(it -> open(report, it));
+      Map<String, QuotaReply.Renewal> renewals = new HashMap<>();
+      for (String counter : counters) {
+        find(report, counter)
+            .flatMap(it -> renew(report, it, promised.contains(counter)))
+            .ifPresent(it -> renewals.put(counter, it));
+      }
+      return new QuotaReply.Shares(renewals, replies);
+    }
+
+    private void accept(ShareReport report, ShareLease lease) {
+      BudgetShare known = lease.share();
+      Optional<BudgetShare> reported =
+          report
+              .shares()
+              .getOrDefault(lease.counter(), Optional.empty())
+              .filter(it -> it.id() == known.id());
+      if (reported.isEmpty()) {
+        end(lease); // The reply that began the lease was lost.
+      } else if (!reported.get().equals(known)) {
+        BudgetShare share = reported.get();
+        // Starts beyond the lease were spread over an outage, and must not delay later calls.
+        long starts =
+            Math.min(share.used().starts() - known.used().starts(), known.held().starts());
+        store(report, lease.counter(), share, recoveryAfter(lease, starts, share.recovered()));
+      }
+    }
+
+    private QuotaReply promise(ShareReport report, ShareReport.Request request) {
+      Bill bill = request.bill();
+      List<ChargedCounter> charged = ChargedCounter.leased(quota.budgets(), bill, quota.now());
+      Optional<QuotaReply> obstacle = quota.check(quota.state(), charged, bill, request.recalled());
+      if (obstacle.isPresent()) {
+        return obstacle.get();
+      }
+      for (ChargedCounter it : charged) {
+
+        store(
+            report,
+            it.id().text(),
+            shareOf(report, it).promise(it.counted(bill.most())),
+            Optional.empty());
+      }
+      return new QuotaReply.Promised(charged.stream().map(it -> it.id().text()).toList());
+    }
+
+    /** Gives the node a share without a call, which its renewal then fills. */
+    private void open(ShareReport report, String counter) {
+      QuotaCounterId id = QuotaCounterId.of(counter);
+      BudgetShare share =
+          shareOf(report, new ChargedCounter(quota.findBudget(id.budget()).orElseThrow(), id));
+      store(report, counter, share.plusSpare(QuotaCapacity.NONE), Optional.empty());
+    }
+
+    private BudgetShare shareOf(ShareReport report, ChargedCounter counter) {
+      return find(report, counter.id().text())
+          .map(it -> it.share().withTerms(counter.terms()))
+          .orElseGet(
+              () -> BudgetShare.empty(leases().lastId() + 1, counter.terms(), QuotaCapacity.NONE));
+    }
+
+    private Optional<QuotaReply.Renewal> renew(
+        ShareReport report, ShareLease lease, boolean wasPromised) {
+      String counter = lease.counter();
+      BudgetShare share = lease.share();
+      if (share.spare().isEmpty() && share.reserved().permits() == 0) {
+        end(lease);
+        return Optional.empty();
+      }
+      QuotaCapacity unleased = share.terms().limits().without(taken(counter, share.terms()));
+      QuotaCapacity left = unleased.without(leases().reserved(counter));
+      QuotaCapacity spare = share.spare().orElse(QuotaCapacity.NONE);
+      // Half of what is left stays with the entity, for calls in runs and for large calls.
+      Optional<QuotaCapacity> more =
+          Optional.of(
+                  left.dividedBy(2 * nodes)
+                      .without(spare)
+                      .min(unleased.without(leases().held(counter))))
+              .filter(_ -> (wasPromised || share.spare().isPresent()) && mayRefill(counter));
+      more.map(share::plusSpare)
+          .filter(it -> !it.equals(share))
+          .ifPresent(it -> store(report, counter, it, Optional.empty()));
+      return Optional.of(
+          new QuotaReply.Renewal(
+              share.id(), share.terms(), more, left.without(more.map(spare::plus).orElse(spare))));
+    }
+
+    private boolean mayRefill(String counter) {
+      QuotaCounterId id = QuotaCounterId.of(counter);
+      return !isScarce.test(counter)
+          && quota
+              .findBudget(id.budget())
+              .filter(it -> !ChargedCounter.isPerRun(it))
+              .filter(it -> !leases().hasOutdated(counter, BudgetShare.Terms.of(it, id.value())))
+              .isPresent();
+    }
+
+    /** Returns the capacity that is used, or reserved outside the shares. */
+    private QuotaCapacity taken(String id, BudgetShare.Terms terms) {
+      QuotaCounter counter = quota.state().counter(id);
+      long starts =
+          counter
+              .recovered()
+              .filter(_ -> terms.intervalNanos() > 0)
+              .map(it -> terms.occupiedUntil(it, quota.now()))
+              .map(
+                  it ->
+                      Math.ceilDiv(
+                          TimeUnit.NANOSECONDS.convert(Duration.between(quota.now(), it)),
+                          terms.intervalNanos()))
+              .orElse(0L);
+      return new QuotaCapacity(counter.committed(), counter.inFlight(quota.now()), starts);
+    }
+
+    /** Settles the shares of lost nodes with the call log's totals, which are given by share. */
+    void settleLost(Map<Long, QuotaAmounts> logged) {
+      if (!logged.isEmpty()) {
+        leases()
+            .all()
+            .forEach(
+                lease ->
+                    Optional.ofNullable(logged.get(lease.share().id()))
+                        .ifPresent(it -> settleLost(lease, it)));
+      }
+    }
+
+    private void settleLost(ShareLease lease, QuotaAmounts logged) {
+      BudgetShare share = lease.share();
+      ShareLease.Loss loss = lease.loss().orElse(new ShareLease.Loss(quota.now(), share.used()));
+      QuotaCapacity used = loss.reported().max(new QuotaCapacity(logged, 0, 0));
+      ShareLease settled =
+          new ShareLease(
+              lease.counter(),
+              lease.node(),
+              lease.sequence(),
+              BudgetShare.empty(share.id(), share.terms(), used),
+              Optional.of(loss));
+      if (!settled.equals(lease)) {
+        // The totals do not say when calls began, so a rate limit assumes that all began just now.
+        long starts = share.held().starts();
+        Instant alone = quota.now().plusNanos(starts * share.terms().intervalNanos());
+        quota.record(new QuotaEvent.Leased(settled, recoveryAfter(lease, starts, alone)));
+      } else if (loss.at().plus(KEEP_LOST).isBefore(quota.now())) {
+        end(lease);
+      }
+    }
+
+    /** Adds calls to a rate limit, which would recover from them alone at the given time. */
+    private Optional<Instant> recoveryAfter(ShareLease lease, long starts, Instant alone) {
+      BudgetShare.Terms terms = lease.share().terms();
+      Instant stored = quota.state().counter(lease.counter()).recovered().orElse(Instant.EPOCH);
+      Instant known = Comparators.min(stored, terms.occupiedUntil(stored, quota.now()));
+      return Optional.of(
+              Comparators.max(
+                  known.plusNanos(starts * terms.intervalNanos()),
+                  Comparators.min(alone, terms.occupiedUntil(alone, quota.now()))))
+          .filter(_ -> starts > 0);
+    }
+
+    private void store(
+        ShareReport report, String counter, BudgetShare share, Optional<Instant> recovered) {
+      long sequence =
+          Math.max(report.sequence(), find(report, counter).map(ShareLease::sequence).orElse(0L));
+      quota.record(
+          new QuotaEvent.Leased(
+              new ShareLease(counter, report.node(), sequence, share, Optional.empty()),
+              recovered));
+    }
+
+    private void end(ShareLease lease) {
+      quota.record(new QuotaEvent.LeaseEnded(lease.counter(), lease.share().id()));
+    }
+
+    private Optional<ShareLease> find(ShareReport report, String counter) {
+      return leases().findHeld(counter, report.node());
+    }
+
+    private LeaseLedger leases() {
+      return quota.state().leases();
     }
   }
 }

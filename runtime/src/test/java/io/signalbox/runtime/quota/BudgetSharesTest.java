@@ -13,6 +13,7 @@ import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.quota.QuotaCommand.End;
 import io.signalbox.protocol.quota.QuotaEventBatch;
 import io.signalbox.protocol.quota.QuotaReply;
+import io.signalbox.runtime.quota.QuotaRequestHandler.LeaseDecider;
 import io.signalbox.runtime.quota.QuotaRequestHandler.QuotaGauges;
 import io.signalbox.runtime.quota.SimulatedLeaseCluster.Node;
 import io.signalbox.runtime.storage.Sql;

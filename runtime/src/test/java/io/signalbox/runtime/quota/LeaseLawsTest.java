@@ -12,6 +12,7 @@ import io.signalbox.protocol.quota.QuotaCapacity;
 import io.signalbox.protocol.quota.QuotaCommand.End;
 import io.signalbox.protocol.quota.QuotaEventBatch;
 import io.signalbox.protocol.quota.QuotaReply;
+import io.signalbox.runtime.quota.QuotaRequestHandler.LeaseDecider;
 import io.signalbox.runtime.quota.SimulatedLeaseCluster.Node;
 import java.time.Duration;
 import java.time.Instant;

@@ -6,6 +6,7 @@ import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaEventBatch;
 import io.signalbox.protocol.quota.QuotaReply;
 import io.signalbox.protocol.quota.ShareReport;
+import io.signalbox.runtime.quota.QuotaRequestHandler.LeaseDecider;
 import io.signalbox.runtime.storage.Sql;
 import java.time.Duration;
 import java.time.Instant;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.agents.model.provider.AgentRequester.AgentPrompts;
 import io.signalbox.formats.ContentBlock;
 import io.signalbox.formats.Prompt;
 import io.signalbox.formats.TranslationLosses;

@@ -3,6 +3,7 @@ package io.signalbox.agents.model.provider;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.agents.model.provider.AgentRequester.AgentPrompts;
 import io.signalbox.agents.model.provider.descriptor.OpenAiAdapter;
 import io.signalbox.formats.TranslationLosses;
 import io.signalbox.formats.wire.ProviderTarget;

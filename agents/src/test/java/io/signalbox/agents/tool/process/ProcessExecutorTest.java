@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
+import io.signalbox.agents.tool.process.ProcessExecutor.ProcessSpecParser;
 import io.signalbox.agents.tool.process.ProcessRunner.SandboxCommandLine;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;

@@ -2,6 +2,7 @@ package io.signalbox.detectors.injection;
 
 import io.signalbox.agents.guardrail.DetectorEmbedder;
 import io.signalbox.agents.guardrail.MiniLmEmbedder;
+import io.signalbox.detectors.injection.InjectionClassifier.InjectionCorpus;
 import io.signalbox.detectors.injection.InjectionClassifier.InjectionFeatures;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -1,21 +1,28 @@
 package io.signalbox.incidents.diagnosis;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.incidents.diagnosis.RunDiagnoser.WaitAnalyzer.Wait;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Alike;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Cause;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Difference;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Kind;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Link;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.State;
-import io.signalbox.incidents.diagnosis.WaitAnalyzer.Wait;
+import io.signalbox.protocol.account.ConsentWait;
+import io.signalbox.protocol.run.CallTimeline.Call;
+import io.signalbox.protocol.run.CallTimeline.Recorded;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.view.AffectedRun;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -141,5 +148,208 @@ public final class RunDiagnoser {
   public static List<Difference> compare(
       DiagnosisHistory history, List<RunEventBatch> baseline, String task) {
     return RunComparison.compare(history, RunBaseline.of(baseline, task), task);
+  }
+
+  /** Finds what a run waits for, and since when. */
+  static final class WaitAnalyzer {
+    /**
+     * A response that is this late will not arrive, because the gateway should have noticed by now.
+     */
+    private static final Duration OVERDUE = Duration.ofMinutes(5);
+
+    /**
+     * One thing that the run waits for.
+     *
+     * @param stuck whether a person has to intervene
+     */
+    record Wait(Cause cause, boolean stuck) {}
+
+    /** Returns the waits, first those that need a person, and then the oldest. */
+    static List<Wait> analyze(DiagnosisHistory history, Instant now) {
+      List<Wait> waits = new ArrayList<>();
+      history.abandonedQuestions().forEach(it -> waits.add(awaitingResolution(it)));
+      if (history.status.ended()) {
+        return waits;
+      }
+      history.stopped.ifPresent(it -> waits.add(stopped(it)));
+      for (TaskRecord it : history.executions()) {
+        if (it.isOpen() && it.children.stream().noneMatch(TaskRecord::isOpen)) {
+          findWait(it, now).ifPresent(waits::add);
+        }
+      }
+      waits.sort(
+          Comparator.comparing((Wait it) -> !it.stuck()).thenComparingLong(it -> it.cause().seq()));
+      return waits;
+    }
+
+    private static Wait stopped(Recorded<RunEvent> event) {
+      return switch (event.event()) {
+        case RunEvent.RunFrozen it ->
+            stuck(
+                "",
+                event.seq(),
+                Kind.FROZEN,
+                it.scope() + " is frozen: " + it.reason(),
+                event.at());
+        case RunEvent.RunSuspended it ->
+            stuck(
+                "",
+                event.seq(),
+                Kind.SUSPENDED,
+                it.by() + " suspended it" + it.reason().map(reason -> ": " + reason).orElse(""),
+                event.at());
+        default -> stuck("", event.seq(), Kind.OTHER, "the run was stopped", event.at());
+      };
+    }
+
+    private static Optional<Wait> findWait(TaskRecord it, Instant now) {
+      if (it.call.isPresent()) {
+        return findWait(it, it.call.get(), now);
+      }
+      if (it.retry.isPresent()) {
+        return it.retry.map(
+            retry ->
+                waiting(
+                    it.task,
+                    retry.seq(),
+                    ErrorClassifier.classify(it, retry.event().error()),
+                    "it is tried again at "
+                        + retry.event().at()
+                        + " after: "
+                        + DiagnosisMessages.describe(retry.event().error()),
+                    retry.at()));
+      }
+      return it.waitingFor.map(event -> simpleWait(it, event));
+    }
+
+    private static Optional<Wait> findWait(TaskRecord it, Call call, Instant now) {
+      Optional<Recorded<RunEvent.CallHeld>> held = call.last(RunEvent.CallHeld.class);
+      Optional<Recorded<RunEvent.ApprovalRequested>> approval =
+          call.last(RunEvent.ApprovalRequested.class).filter(_ -> call.hasApproval("open"));
+      return switch (call.state()) {
+        // The latest event says what the call waits for.
+        case AWAITING_DECISION, HELD, WITH_CLIENT, UNKNOWN, RESULT_HELD -> {
+          Optional<Recorded<RunEvent.CallUnknown>> question =
+              call.last(RunEvent.CallUnknown.class)
+                  .filter(unknown -> unknown.event().policy() == OnUnknownOutcome.ASK);
+          yield Stream.of(
+                  question.map(_ -> awaitingResolution(it)),
+                  held.map(event -> held(it, event)),
+                  approval.map(event -> awaitingApproval(it, event)))
+              .flatMap(Optional::stream)
+              .max(Comparator.comparingLong(wait -> wait.cause().seq()));
+        }
+        case SENT, RESENT ->
+            call.last(RunEvent.ChildPinned.class)
+                .map(
+                    child ->
+                        waiting(
+                            it.task,
+                            child.seq(),
+                            Kind.CHILD_RUN,
+                            "it waits for run " + child.event().run(),
+                            child.at()))
+                .or(() -> findOverdue(it, now));
+        case REQUESTED, SUCCEEDED, FAILED, DENIED, REJECTED, EXPIRED, WITHDRAWN -> Optional.empty();
+      };
+    }
+
+    private static Wait awaitingResolution(TaskRecord it) {
+      var unknown = it.last(RunEvent.CallUnknown.class).orElseThrow();
+      String reason =
+          "it is unknown whether " + it.name() + " took effect: " + unknown.event().why();
+      return stuck(
+          it.task, unknown.seq(), ErrorClassifier.classifyUnknownOutcome(it), reason, unknown.at());
+    }
+
+    private static Optional<Wait> findOverdue(TaskRecord it, Instant now) {
+      return it.last(RunEvent.CallDispatched.class)
+          .filter(
+              call ->
+                  !call.event().kind().durable()
+                      && call.event().leaseUntil().plus(OVERDUE).isBefore(now))
+          .map(
+              call ->
+                  stuck(
+                      it.task,
+                      call.seq(),
+                      Kind.LOST_NODE,
+                      "the call to " + it.name() + " never reported an outcome",
+                      call.at()));
+    }
+
+    private static Wait held(TaskRecord it, Recorded<RunEvent.CallHeld> held) {
+      String rule = held.event().rule();
+      if (rule.startsWith(RunEvent.CallHeld.JOB_RULE_PREFIX)
+          || rule.startsWith(RunEvent.CallHeld.REPLAY_RULE_PREFIX)) {
+        return waiting(it.task, held.seq(), Kind.TIMER, held.event().why(), held.at());
+      }
+      return switch (RunEvent.CallHeld.kind(rule, held.event().until())) {
+        case "freeze" -> stuck(it.task, held.seq(), Kind.FROZEN, held.event().why(), held.at());
+        case ConsentWait.KIND -> {
+          ConsentWait wait = ConsentWait.parse(rule).orElseThrow();
+          String reason = wait.principal() + " must connect an account of " + wait.server();
+          yield stuck(it.task, held.seq(), Kind.CONNECTION, reason, held.at());
+        }
+        case RunEvent.CallHeld.CONFIRMATION_RULE, RunEvent.CallHeld.CLIENT_RULE ->
+            waiting(it.task, held.seq(), Kind.EVENT, held.event().why(), held.at());
+        case "quota" -> waiting(it.task, held.seq(), Kind.BUDGET, held.event().why(), held.at());
+        default ->
+            waiting(
+                it.task,
+                held.seq(),
+                ErrorClassifier.classifyUnknownOutcome(it),
+                held.event().why(),
+                held.at());
+      };
+    }
+
+    private static Wait awaitingApproval(
+        TaskRecord it, Recorded<RunEvent.ApprovalRequested> approval) {
+      String reason =
+          "“%s” waits for %s%s"
+              .formatted(
+                  DiagnosisMessages.title(it),
+                  String.join(" or ", approval.event().approvers()),
+                  approval.event().expires().map(at -> " until " + toSeconds(at)).orElse(""));
+      return waiting(it.task, approval.seq(), Kind.APPROVAL, reason, approval.at());
+    }
+
+    private static Wait simpleWait(TaskRecord it, Recorded<RunEvent> event) {
+      return switch (event.event()) {
+        case RunEvent.WaitStarted wait ->
+            waiting(
+                it.task,
+                event.seq(),
+                Kind.TIMER,
+                "it waits until " + toSeconds(wait.until()),
+                event.at());
+        default -> waiting(it.task, event.seq(), Kind.EVENT, "it waits for an event", event.at());
+      };
+    }
+
+    private static Instant toSeconds(Instant at) {
+      return at.truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    private static Wait stuck(String task, long seq, Kind kind, String reason, Instant since) {
+      return new Wait(
+          new Cause(
+              task,
+              seq,
+              kind,
+              DiagnosisMessages.truncate(reason) + " (since " + toSeconds(since) + ")"),
+          true);
+    }
+
+    private static Wait waiting(String task, long seq, Kind kind, String reason, Instant since) {
+      return new Wait(
+          new Cause(
+              task,
+              seq,
+              kind,
+              DiagnosisMessages.truncate(reason) + " (since " + toSeconds(since) + ")"),
+          false);
+    }
   }
 }

@@ -1,21 +1,36 @@
 package io.signalbox.incidents.search;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.extension.ActivityStores;
 import io.signalbox.http.rest.governance.ValueEraser;
+import io.signalbox.incidents.search.IncidentPosition.Stage;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.audit.ErasureRequest;
+import io.signalbox.protocol.memory.MemoryNote;
+import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.memory.MemoryService;
 import io.signalbox.protocol.thread.CallLog;
+import io.signalbox.runtime.audit.LegalHoldTable;
+import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.thread.CallLogBarrier;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -131,5 +146,259 @@ public final class IncidentSearch implements ValueEraser {
   @FunctionalInterface
   interface Readings {
     void note(Owner owner, String kind, String id);
+  }
+
+  /**
+   * Finds and erases everything that holds a value as a whole word. It reads threads and runs as
+   * the incident search does, but over all time, and then sessions and memories. It serves one
+   * request, and blocks.
+   */
+  private static final class ValueHolderSearch {
+    private static final Duration MAX_TIME = Duration.ofSeconds(15);
+    private static final int MAX_HOLDERS = 100;
+    private static final int MAX_GAPS = 500;
+    private static final int PAGE_SIZE = 200;
+
+    /**
+     * A session without a key cannot be erased, and one whose key is destroyed is erased already.
+     */
+    private static final String NEXT_SESSIONS =
+        "select persistence_id from content_key where persistence_id > ? and starts_with(persistence_id, ?)"
+            + " and wrapped is not null order by persistence_id limit "
+            + PAGE_SIZE;
+
+    /** A model call can be searched only once it has ended. */
+    private static final String CALLS_IN_PROGRESS =
+        """
+        select run from call_open where tenant = ?
+        union select id from run_view v where tenant = ? and status in ('running', 'waiting', 'suspended')
+          and exists (select 1 from model_request r where r.run = v.tenant || '|' || v.id and not exists (
+            select 1 from model_call c where c.run = v.id and c.tenant = v.tenant and c.request = r.digest))
+        limit %d
+        """
+            .formatted(MAX_HOLDERS);
+
+    private final ActivityStores stores;
+    private final MemoryService memoryService;
+    private final String tenant;
+    private final boolean isTooShort;
+    private final PassageMatcher matcher;
+    private final SearchCandidates candidates;
+    private final ThreadExposureFinder threadFinder;
+    private final SessionExposureFinder sessionFinder;
+    private final RunExposureFinder runFinder;
+    private final long deadline = System.nanoTime() + MAX_TIME.toNanos();
+    private final List<String> threads = new ArrayList<>();
+    private final List<String> runs = new ArrayList<>();
+    private final List<SessionId> sessions = new ArrayList<>();
+    private final Map<MemoryScope, List<Long>> memories = new LinkedHashMap<>();
+    private final Set<SearchGap> gaps = new LinkedHashSet<>();
+    private IncidentPosition position;
+
+    ValueHolderSearch(
+        ActivityStores stores,
+        MemoryService memoryService,
+        String tenant,
+        String value,
+        IncidentPosition position) {
+      IncidentSearch.Searcher searcher = IncidentSearch.Searcher.unlimited(tenant);
+      this.stores = stores;
+      this.memoryService = memoryService;
+      this.tenant = tenant;
+      this.position = position;
+      this.isTooShort = PassageMatcher.normalize(value).length() < PassageMatcher.MIN_LENGTH;
+      this.matcher = PassageMatcher.forErasure(value);
+      this.candidates = new SearchCandidates(stores.database(), searcher);
+      this.threadFinder = new ThreadExposureFinder(stores, tenant, matcher);
+      this.sessionFinder = new SessionExposureFinder(stores, tenant, matcher);
+      this.runFinder =
+          new RunExposureFinder(
+              new RunEventScanner(stores, searcher), threadFinder, sessionFinder, matcher);
+    }
+
+    /** Returns whether the search is complete. */
+    boolean search() {
+      stores
+          .database()
+          .callOrRefuse(
+              it -> Sql.query(it, CALLS_IN_PROGRESS, row -> row.getString("run"), tenant, tenant))
+          .forEach(it -> addGap(SearchGap.of("run", it, SearchGap.Reason.IN_PROGRESS)));
+      boolean isComplete =
+          isTooShort
+              || (search(Stage.THREADS, () -> candidates.nextCalls(position), this::searchThread)
+                  && search(Stage.RUNS, () -> candidates.nextRuns(position), this::searchRun)
+                  && search(Stage.SESSIONS, this::nextSessions, this::searchSession)
+                  && search(
+                      Stage.MEMORIES,
+                      () -> memoryService.scopes(tenant, position.id(), PAGE_SIZE),
+                      this::searchScope));
+      List<String> kinds = List.of("thread", "run", "session", "memory");
+      if (isTooShort) {
+        addGaps(kinds, SearchGap.Reason.VALUE_TOO_SHORT);
+      } else if (!isComplete) {
+        addGaps(kinds, SearchGap.Reason.UNFINISHED);
+      }
+      if (!stores.keys().isEnabled()) {
+        addGaps(List.of("session"), SearchGap.Reason.NOT_SUPPORTED);
+      }
+      addGaps(List.of("knowledge", "event"), SearchGap.Reason.NOT_SUPPORTED);
+      return isComplete;
+    }
+
+    IncidentPosition position() {
+      return position;
+    }
+
+    /** Erases what the search has found, and adds that and the gaps to the result. */
+    JsonNode erase(
+        ErasureRequest request, Function<ErasureRequest, JsonNode> archive, ObjectNode result) {
+      var found =
+          new ErasureRequest(
+              tenant,
+              runs,
+              Map.of(),
+              Optional.empty(),
+              Optional.empty(),
+              sessions,
+              threads,
+              request.reason(),
+              request.by());
+      merge(archive.apply(found), result);
+      for (var scope : memories.entrySet()) {
+        for (long id : scope.getValue()) {
+          var _ = memoryService.forget(scope.getKey(), Optional.of(id));
+          result
+              .withArray("erased")
+              .addObject()
+              .put("scope", scope.getKey().name())
+              .put("memory", id);
+        }
+      }
+      if (isFull()) {
+        result.put("more", true);
+      }
+      return result.set("notSearched", Json.tree(List.copyOf(gaps)));
+    }
+
+    private static void merge(JsonNode part, ObjectNode result) {
+      part.forEachEntry(
+          (name, value) -> {
+            if (value.isArray()) {
+              ArrayNode list = result.withArrayProperty(name);
+              value
+                  .valueStream()
+                  .filter(it -> list.valueStream().noneMatch(it::equals))
+                  .forEach(list::add);
+            } else if (value.booleanValue()) {
+              result.set(name, value);
+            }
+          });
+    }
+
+    /** Returns whether the stage has ended. */
+    private <T> boolean search(Stage stage, Supplier<List<T>> nextRows, Consumer<T> search) {
+      if (position.stage().compareTo(stage) > 0) {
+        return true;
+      }
+      if (position.stage() != stage) {
+        position = position.begin(stage, 0);
+      }
+      return SearchCandidates.searchAll(
+          nextRows,
+          search,
+          () -> isFull() || gaps.size() >= MAX_GAPS || System.nanoTime() - deadline > 0);
+    }
+
+    private boolean isFull() {
+      return threads.size() + runs.size() + sessions.size() >= MAX_HOLDERS;
+    }
+
+    private void searchThread(SearchCandidates.CallRow call) {
+      call.newThread()
+          .filter(
+              id ->
+                  threadFinder
+                      .findInPeriod(
+                          id,
+                          position.from(),
+                          position.to(),
+                          it -> addGap(SearchGap.of("thread", id, it)))
+                      .isPresent())
+          .ifPresent(threads::add);
+      call.failedRun().ifPresent(this::addIfHolder);
+      position = position.after(call.startedAt(), call.id());
+    }
+
+    private void searchRun(SearchCandidates.RunRow run) {
+      addIfHolder(run.id());
+      position = position.after(run.startedAt(), run.id());
+    }
+
+    private void addIfHolder(String run) {
+      String key = "run|" + new RunId(tenant, run).text();
+      if (!runs.contains(run)
+          && !stores.database().callOrRefuse(it -> stores.keys().isErased(it, key)).orElse(false)
+          && runFinder.holds(run, this::addGap)) {
+        runs.add(run);
+      }
+    }
+
+    private List<String> nextSessions() {
+      String prefix = "session|" + tenant + "|";
+      return stores
+          .database()
+          .callOrRefuse(
+              it ->
+                  Sql.query(
+                      it,
+                      NEXT_SESSIONS,
+                      row -> row.getString("persistence_id").substring(prefix.length()),
+                      prefix + position.id(),
+                      prefix));
+    }
+
+    private void searchSession(String session) {
+      if (sessionFinder
+          .findFirstReader(session, IncidentPosition.LATEST, this::addGap)
+          .isPresent()) {
+        sessions.add(SessionId.parse(tenant + "|" + session));
+      }
+      position = position.after(position.at(), session);
+    }
+
+    private void searchScope(String name) {
+      if (!name.startsWith(MemoryScope.KNOWLEDGE)) {
+        MemoryScope scope = new MemoryScope(tenant, name);
+        for (var page = memoryService.list(scope, Long.MAX_VALUE, PAGE_SIZE);
+            !page.isEmpty();
+            page = memoryService.list(scope, page.getLast().id(), PAGE_SIZE)) {
+          page.stream()
+              .filter(it -> matcher.find(it.note().text()).isPresent() && !isHeld(it.note()))
+              .forEach(it -> memories.computeIfAbsent(scope, _ -> new ArrayList<>()).add(it.id()));
+        }
+      }
+      position = position.after(position.at(), name);
+    }
+
+    /** The run that is held is reported as refused, and its memories stay with it. */
+    private boolean isHeld(MemoryNote note) {
+      String run = note.source().path("run").asText();
+      return stores
+          .database()
+          .callOrRefuse(it -> LegalHoldTable.findCovering(it, tenant, run))
+          .isPresent();
+    }
+
+    /** Content that is erased or was never stored cannot hold the value. */
+    private void addGap(SearchGap gap) {
+      if (gap.reason() != SearchGap.Reason.ERASED
+          && gap.reason() != SearchGap.Reason.CONTENT_NOT_KEPT) {
+        gaps.add(gap);
+      }
+    }
+
+    private void addGaps(List<String> kinds, SearchGap.Reason reason) {
+      kinds.forEach(it -> gaps.add(new SearchGap(it, Optional.empty(), reason)));
+    }
   }
 }
