@@ -80,9 +80,38 @@ final class SimulationRegressionTest {
               new Step.Thaw(),
               new Step.Pause(millis),
               new Step.Ask(ORDER, 2, true));
-      assertThat(play(new Simulation(new History(millis, setup, steps), Set.of())).deliveries())
+      var history = new History(millis, setup, steps);
+      assertThat(play(new Simulation(history, Set.of())).deliveries()).hasSizeLessThan(2);
+      assertThat(play(new Simulation(history, Set.of(SimulatedFault.DECISION_SPLIT))).deliveries())
           .hasSizeLessThan(2);
     }
+  }
+
+  @Test
+  void aRetryOfAnMcpCallDoesNotUseUpTheNoticeThatItsClientIsOwed() {
+    var other = new Order(2, 0, List.of(new Order.Payment("2a", 0, 60)));
+    var setup =
+        setup(
+            List.of(Entrance.MCP),
+            Recovery.ASK,
+            HistorySetup.Review.ALWAYS,
+            HistorySetup.DailyLimit.NONE);
+    List<Step> steps =
+        List.of(
+            ASK,
+            PAUSE,
+            new Step.Ask(ORDER, 2, true),
+            PAUSE,
+            new Step.Ask(other, 3, false),
+            PAUSE,
+            new Step.Retry(ORDER),
+            PAUSE,
+            new Step.Ask(other, 4, true),
+            PAUSE);
+
+    assertThat(play(new Simulation(new History(0, setup, steps), Set.of())).deliveries())
+        .extracting(it -> it.payment().booking())
+        .containsExactly("1a", "2a");
   }
 
   @Test
@@ -368,6 +397,14 @@ final class SimulationRegressionTest {
       var history = new History(seed, setup, List.of(ASK, new Step.Pause(20_000)));
       assertThat(play(new Simulation(history, faults)).deliveries()).hasSize(1);
     }
+  }
+
+  @Test
+  void aFaultedJobIsNotRetriedWithoutItsCalls() {
+    assertThat(play(Simulation.of(79229440191768L)).attempts())
+        .filteredOn(it -> it.request() instanceof Step.Retry)
+        .extracting(Evidence.Attempt::isAccepted)
+        .containsExactly(false);
   }
 
   private static Evidence play(Entrance entrance, Recovery recovery, Step... steps) {

@@ -11,6 +11,7 @@ import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.runtime.run.interpreter.agent.ActionScopes;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.ExpressionVariables;
@@ -72,7 +73,11 @@ record RunControlHandler(
           new Refusal.Conflict("Task " + control.task().get() + " is not where the run failed.")
               .withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
-    Optional<String> conflict = compensationConflict(context.state(), control.verb());
+    Optional<String> conflict =
+        control.verb() == Verb.RETRY && ActionScopes.isJob(context.state().startInfo())
+            ? Optional.of(
+                "A job cannot be retried, because it would forget its calls and repeat them. Check its history, and continue in a job with a new name.")
+            : compensationConflict(context.state(), control.verb());
     if (conflict.isPresent()) {
       return Optional.of(
           new Refusal.Conflict(conflict.get()).withCode(ErrorCode.RUN_STATE_CONFLICT));

@@ -87,7 +87,7 @@ public final class JobHistory {
     return find(id).orElseThrow();
   }
 
-  Optional<JobCall> find(long id) {
+  public Optional<JobCall> find(long id) {
     return Optional.ofNullable(calls.get(id));
   }
 

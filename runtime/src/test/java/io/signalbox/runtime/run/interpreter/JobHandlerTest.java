@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.job.JobRequest;
+import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -73,6 +75,43 @@ class JobHandlerTest {
   @Test
   void onlyItsOwnerCanSubmitRequestsToAJob() {
     assertThat(job.give(pay("user:bob", "1")).refusal).containsInstanceOf(Refusal.NotAllowed.class);
+    assertThat(job.sent()).isEmpty();
+  }
+
+  @Test
+  void aFaultedJobIsNotRetriedBecauseItWouldRepeatItsCalls() {
+    job.give(pay("user:ada", "1")).succeed(job.lastSent().key(), 1, "{}");
+    job.give(new RunInput.MemoryExceeded(2, RunInput.MemoryExceeded.Bound.NODE, 1));
+
+    job.give(
+        new RunInput.Control(
+            RunCommand.Verb.RETRY, "user:ada", Optional.empty(), Optional.empty()));
+    Optional<Refusal> refusal = job.refusal;
+
+    assertThat(job.give(pay("user:ada", "1")).sent()).hasSize(1);
+    assertThat(refusal).containsInstanceOf(Refusal.Conflict.class);
+  }
+
+  @Test
+  void theResultOfACallThatTheJobLacksCannotBeCollected() {
+    var client =
+        new JobRequest.ToolClient(
+            Optional.empty(), "1", Instant.EPOCH, Optional.of(new JobRequest.Collection(99, 100)));
+    var request =
+        new JobRequest.Tool(
+            "pay",
+            "pay",
+            Json.object(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(client),
+            Optional.empty());
+
+    job.give(
+        new RunInput.JobRequested(
+            request, "user:ada", Optional.empty(), "t", Optional.empty(), false));
+
+    assertThat(job.refusal).containsInstanceOf(Refusal.Conflict.class);
     assertThat(job.sent()).isEmpty();
   }
 

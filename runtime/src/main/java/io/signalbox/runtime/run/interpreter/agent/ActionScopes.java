@@ -29,7 +29,7 @@ public final class ActionScopes {
     if (start.labels().containsKey(ReservedLabels.MCP_OWNER)) {
       return Optional.of(ActionScope.ofMcpCaller(start.owner()));
     }
-    if (isBuiltIn(start, JobRequest.JOB)) {
+    if (isJob(start)) {
       return Optional.of(ActionScope.ofJob(run.id()));
     }
     TaskExecution root = AgentMessageTree.rootTask(state, execution);
@@ -41,6 +41,11 @@ public final class ActionScopes {
   /** Returns whether the run only makes one tool call for its caller. */
   public static boolean isDirectCall(RunStartInfo start) {
     return isBuiltIn(start, "call-tool") && start.parent().isEmpty();
+  }
+
+  /** Returns whether the run is the job of an external agent. */
+  public static boolean isJob(RunStartInfo start) {
+    return isBuiltIn(start, JobRequest.JOB);
   }
 
   private static boolean isBuiltIn(RunStartInfo start, String workflow) {

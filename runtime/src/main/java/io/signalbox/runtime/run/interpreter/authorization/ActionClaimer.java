@@ -42,6 +42,9 @@ import java.util.stream.Stream;
 public record ActionClaimer(DecisionContext context) {
   private static final int MAX_EXCERPT_LENGTH = 2_000;
 
+  /** The number of a run's first task, if no pause and no earlier attempt has preceded it. */
+  private static final long FIRST_TASK = 2;
+
   /**
    * Decides a call with its history.
    *
@@ -102,14 +105,17 @@ public record ActionClaimer(DecisionContext context) {
   }
 
   /**
-   * Returns whether a freeze has kept an MCP client's call from its first decision. The client was
-   * told that it waits, and may have called again while the record had no row for it.
+   * Returns whether an MCP client's call is decided after a freeze, a suspension or a retry. The
+   * client no longer waits for the reply, and may have called again while the record had no row for
+   * it.
    */
   private boolean isLateMcpCall(ActionRow.Call call) {
     return call.agent().isEmpty()
         && call.conversation().filter(ActionScope::isMcpCaller).isPresent()
         && !isWaiting(call.number())
-        && context.events().stream().anyMatch(RunEvent.RunThawed.class::isInstance);
+        && (context.events().stream().anyMatch(RunEvent.RunThawed.class::isInstance)
+            || (ActionScopes.isDirectCall(context.state().startInfo())
+                && call.number() > FIRST_TASK));
   }
 
   private boolean isWaiting(long number) {
@@ -223,7 +229,8 @@ public record ActionClaimer(DecisionContext context) {
     if (owed.isEmpty()) {
       return Optional.empty();
     }
-    context.actions().answer(call, owed);
+    // An answer that the client may never read leaves the outcomes owed.
+    context.actions().answer(call, isLateMcpCall(call) ? List.of() : owed);
     return Optional.of(
         owed.stream()
             .map(this::describe)
@@ -241,7 +248,9 @@ public record ActionClaimer(DecisionContext context) {
    */
   private Optional<Instant> findKnownUntil(
       ActionRow.Call call, TaskExecution parent, JsonNode arguments) {
-    if (isLateMcpCall(call)) {
+    // A person who retries a failed call wants it sent, whatever the client has called since.
+    if (isLateMcpCall(call)
+        && context.events().stream().noneMatch(RunEvent.RunRetried.class::isInstance)) {
       return Optional.of(context.state().startInfo().at());
     }
     boolean isDelegate = !call.delegates().isEmpty() || !call.run().equals(call.request());

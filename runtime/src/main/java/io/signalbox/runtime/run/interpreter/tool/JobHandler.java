@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
-import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobRequest;
@@ -14,6 +13,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.runtime.run.interpreter.agent.ActionScopes;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
 import io.signalbox.runtime.run.interpreter.authorization.LocalCallHandler;
 import io.signalbox.runtime.run.interpreter.call.ChildRunHandler;
@@ -127,8 +127,7 @@ public record JobHandler(
           new Refusal.Conflict("This job has ended. A new job needs a new name.")
               .withCode(ErrorCode.JOB_ENDED));
     }
-    if (!context.definition().ref().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
-        || !context.definition().ref().name().equals(JobRequest.JOB)) {
+    if (!ActionScopes.isJob(state.startInfo())) {
       return Optional.of(new Refusal.Conflict("Run " + context.run().id() + " is not a job."));
     }
     if (state.phase() instanceof RunPhase.Running && JobEventApplier.openJob(state).isPresent()) {
@@ -250,6 +249,10 @@ public record JobHandler(
       JobHistory history,
       JobRequest.Tool tool,
       JobRequest.Collection collection) {
+    // A database failover can lose a call whose result is being handed over.
+    if (history.find(collection.call()).isEmpty()) {
+      return Optional.of(new Refusal.Conflict("The job has no call " + collection.call() + "."));
+    }
     JobToolRequest request = toolRequest(input, tool);
     JobCallMatcher matcher = new JobCallMatcher(history, request);
     JobCall call = history.get(collection.call());
