@@ -59,8 +59,7 @@ record ChatActionLoader(SessionState state) {
                           && (!it.waits().isEmpty() || turn.waits().all().findAny().isPresent()));
       case SessionCommand.Interrupt _, SessionCommand.Abandon _ -> isWatched && state.busy();
       // A call that was in flight when its turn ended has its outcome only later, however many
-      // turns
-      // have followed.
+      // turns have followed.
       case SessionCommand.Listen _ ->
           isWatched
               && (hasFailure(Integer.MAX_VALUE)

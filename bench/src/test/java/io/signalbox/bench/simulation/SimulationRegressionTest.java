@@ -235,6 +235,29 @@ final class SimulationRegressionTest {
   }
 
   @Test
+  void aRunThatIsResumedAfterAConsentIsWokenByTheViews() {
+    var tool =
+        new HistorySetup.Tool(
+            Recovery.ASK,
+            HistorySetup.Review.NEVER,
+            HistorySetup.Ceiling.NONE,
+            false,
+            HistorySetup.Transport.PERSONAL_HTTP,
+            OptionalInt.empty(),
+            false,
+            HistorySetup.DailyLimit.NONE);
+    var setup =
+        new HistorySetup(List.of(Entrance.WORKFLOW), List.of(tool), "queue", OptionalInt.empty());
+    List<Step> steps =
+        List.of(ASK, new Step.Pause(700), new Step.Connect(0), new Step.Pause(6_000));
+    var faults = Set.of(SimulatedFault.RUN_SUSPENDED, SimulatedFault.DECISION_SPLIT);
+    for (long seed = 0; seed < 100; seed++) {
+      assertThat(play(new Simulation(new History(seed, setup, steps), faults)).deliveries())
+          .hasSize(1);
+    }
+  }
+
+  @Test
   void aJobWhoseCallsHaveEndedNeedsNoWakeUp() {
     for (long seed = 0; seed < 30; seed++) {
       var history = new History(seed, setup(Entrance.JOB, Recovery.ASK), List.of(ASK, PAUSE));

@@ -303,7 +303,8 @@ public final class SimulatedRun extends SimulatedEntity<RunState, RunEventBatch>
   private boolean lacksWakeUp(RunEventBatch batch, RunState after) {
     Instant latest = batch.at().plus(RunDependencies.Settings.STANDARD.lookAgain());
     WorkflowDefinition definition = cluster.definition(after.startInfo().digest());
-    return batch.due().filter(it -> !it.isAfter(latest)).isEmpty()
+    // The views ping a run that awaits a consent after each row, if it is in the wake-up table.
+    return batch.due().filter(it -> !it.isAfter(latest) || RunViews.awaitsConsent(after)).isEmpty()
         && !INTERPRETER
             .decide(
                 id,
