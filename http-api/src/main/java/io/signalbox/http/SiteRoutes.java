@@ -50,7 +50,7 @@ final class SiteRoutes {
   }
 
   List<HttpEndpoint> endpoints() {
-    var metrics = HttpEndpoint.getAsync(METRICS, this::metrics);
+    var metrics = HttpEndpoint.get(METRICS, this::metrics);
     return List.of(
         openMetrics ? metrics.unauthenticated() : metrics.requires("metric:read", OwnerRule.NONE),
         HttpEndpoint.getAsync("/openapi.json", this::openApi).unauthenticated(),
@@ -61,11 +61,13 @@ final class SiteRoutes {
   private CompletionStage<ApiResponse> openApi(ApiCall call) {
     String prefix = PathPrefix.of(call.request());
     if (prefix.isEmpty()) {
-      return bytes(ContentTypes.APPLICATION_JSON, OPEN_API_DOCUMENT);
+      return completedStage(bytes(ContentTypes.APPLICATION_JSON, OPEN_API_DOCUMENT));
     }
     String members = new String(OPEN_API_DOCUMENT, StandardCharsets.UTF_8).substring(1);
-    return text(
-        ContentTypes.APPLICATION_JSON, "{\"servers\":[{\"url\":\"" + prefix + "\"}]," + members);
+    return completedStage(
+        text(
+            ContentTypes.APPLICATION_JSON,
+            "{\"servers\":[{\"url\":\"" + prefix + "\"}]," + members));
   }
 
   private CompletionStage<ApiResponse> frontPage(ApiCall call) {
@@ -75,9 +77,10 @@ final class SiteRoutes {
             page -> completedStage(new ApiResponse.RawResponse(page)))
         .orElseGet(
             () ->
-                text(
-                    ContentTypes.TEXT_HTML_UTF8,
-                    ConsoleAssets.prefixLinks(frontPage, PathPrefix.of(call.request()))));
+                completedStage(
+                    text(
+                        ContentTypes.TEXT_HTML_UTF8,
+                        ConsoleAssets.prefixLinks(frontPage, PathPrefix.of(call.request())))));
   }
 
   /**
@@ -97,7 +100,7 @@ final class SiteRoutes {
   /**
    * Serves the metrics. They aggregate all tenants, so an authenticated caller must be an operator.
    */
-  private CompletionStage<ApiResponse> metrics(ApiCall call) {
+  private ApiResponse metrics(ApiCall call) {
     if (call.principal().filter(it -> !it.operator()).isPresent()) {
       throw ProblemException.notOperator();
     }
@@ -125,13 +128,13 @@ final class SiteRoutes {
     }
   }
 
-  private static CompletionStage<ApiResponse> text(ContentType type, String text) {
+  private static ApiResponse text(ContentType type, String text) {
     return bytes(type, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static CompletionStage<ApiResponse> bytes(ContentType type, byte[] bytes) {
+  private static ApiResponse bytes(ContentType type, byte[] bytes) {
     HttpResponse response =
         HttpResponse.create().withEntity(type, bytes).addHeader(CONTENT_SECURITY_POLICY);
-    return completedStage(new ApiResponse.RawResponse(response));
+    return new ApiResponse.RawResponse(response);
   }
 }

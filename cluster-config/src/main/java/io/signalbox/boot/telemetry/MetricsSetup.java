@@ -2,7 +2,6 @@ package io.signalbox.boot.telemetry;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -10,8 +9,6 @@ import kamon.Kamon;
 import kamon.metric.PeriodSnapshot;
 import kamon.module.MetricReporter;
 import kamon.prometheus.PrometheusReporter;
-import scala.collection.immutable.Seq;
-import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Starts metrics collection. All metrics are recorded by explicit calls, without bytecode
@@ -25,7 +22,7 @@ public final class MetricsSetup {
    * in Prometheus text format until {@code end} completes.
    */
   public static Supplier<String> start(Config config, CompletionStage<?> end) {
-    PrometheusReporter reporter = prometheus(config);
+    var reporter = new PrometheusText(config);
     var collector = OtlpSettings.from(config.getConfig("signalbox.telemetry"));
     Kamon.initWithoutAttaching(
         collector.isEmpty()
@@ -44,46 +41,44 @@ public final class MetricsSetup {
     return reporter::scrapeData;
   }
 
-  /** Returns a reporter that also exports renamed metrics under their old names. */
-  static PrometheusReporter prometheus(Config config) {
-    Config withoutServer =
-        config.withValue(
-            "kamon.prometheus.start-embedded-http-server", ConfigValueFactory.fromAnyRef(false));
-    return new PrometheusReporter("kamon.prometheus", config) {
-      private volatile String text = super.scrapeData();
+  /** Keeps the totals, and writes them as text only when they are scraped. */
+  static final class PrometheusText implements MetricReporter {
+    private final MetricTotals totals = new MetricTotals();
+    private final Config withoutServer;
+    private String text = "# No metrics have been collected yet.\n";
+    private boolean isOutdated;
 
-      // A reporter never forgets a gauge, such as a deleted budget's, so a new one writes them.
-      @Override
-      public void reportPeriodSnapshot(PeriodSnapshot snapshot) {
-        PeriodSnapshot all = MetricAliases.withOldNames(snapshot);
-        PeriodSnapshot empty =
-            new PeriodSnapshot(all.from(), all.to(), none(), none(), none(), none(), none());
-        PrometheusReporter current = new PrometheusReporter("kamon.prometheus", withoutServer);
-        current.reportPeriodSnapshot(withGauges(empty, all));
-        super.reportPeriodSnapshot(withGauges(all, empty));
-        text = super.scrapeData() + current.scrapeData();
+    PrometheusText(Config config) {
+      withoutServer =
+          config.withValue(
+              "kamon.prometheus.start-embedded-http-server", ConfigValueFactory.fromAnyRef(false));
+    }
+
+    @Override
+    public synchronized void reportPeriodSnapshot(PeriodSnapshot snapshot) {
+      totals.add(snapshot);
+      isOutdated = true;
+    }
+
+    /** Returns the text, in which a renamed metric also has its old name. */
+    synchronized String scrapeData() {
+      if (isOutdated) {
+        var writer = new PrometheusReporter("kamon.prometheus", withoutServer);
+        writer.reportPeriodSnapshot(MetricAliases.withOldNames(totals.get()));
+        text = writer.scrapeData();
+        isOutdated = false;
       }
+      return text;
+    }
 
-      @Override
-      public String scrapeData() {
-        return text;
-      }
-    };
-  }
+    @Override
+    public void stop() {
+      // It holds no resources.
+    }
 
-  /** Returns a snapshot with the gauges of another. */
-  static PeriodSnapshot withGauges(PeriodSnapshot it, PeriodSnapshot other) {
-    return new PeriodSnapshot(
-        it.from(),
-        it.to(),
-        it.counters(),
-        other.gauges(),
-        it.histograms(),
-        it.timers(),
-        it.rangeSamplers());
-  }
-
-  private static <T> Seq<T> none() {
-    return CollectionConverters.asScala(List.<T>of()).toSeq();
+    @Override
+    public void reconfigure(Config config) {
+      // The gateway's settings are fixed at startup.
+    }
   }
 }

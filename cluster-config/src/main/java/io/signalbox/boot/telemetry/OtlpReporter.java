@@ -38,11 +38,9 @@ import scala.jdk.javaapi.CollectionConverters;
 final class OtlpReporter implements CombinedReporter {
   private static final Logger LOG = LoggerFactory.getLogger(OtlpReporter.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration UNBOUNDED = Duration.ofDays(3650);
 
   private final HttpClient client = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
-  private final PeriodSnapshot.Accumulator total =
-      PeriodSnapshot.accumulator(UNBOUNDED, Duration.ZERO, UNBOUNDED);
+  private final MetricTotals totals = new MetricTotals();
   private final OtlpSettings settings;
   private volatile boolean failing;
 
@@ -53,8 +51,8 @@ final class OtlpReporter implements CombinedReporter {
   /** Exports cumulative values, from which back ends can compute deltas. */
   @Override
   public void reportPeriodSnapshot(PeriodSnapshot snapshot) {
-    var _ = total.add(snapshot);
-    send("/v1/metrics", OtlpJson.metrics(MetricsSetup.withGauges(total.peek(), snapshot)));
+    totals.add(snapshot);
+    send("/v1/metrics", OtlpJson.metrics(totals.get()));
   }
 
   @Override

@@ -11,7 +11,6 @@ import kamon.Kamon;
 import kamon.metric.MeasurementUnit;
 import kamon.metric.MetricRegistry;
 import kamon.metric.PeriodSnapshot;
-import kamon.prometheus.PrometheusReporter;
 import org.junit.jupiter.api.Test;
 import scala.Option;
 
@@ -35,7 +34,7 @@ class MetricAliasesTest {
 
   @Test
   void prometheusHasEverySampleUnderBothNames() {
-    PrometheusReporter reporter = MetricsSetup.prometheus(WITHOUT_SERVER);
+    var reporter = new MetricsSetup.PrometheusText(WITHOUT_SERVER);
     reporter.reportPeriodSnapshot(snapshot());
     String text = reporter.scrapeData();
     assertThat(text).contains("signalbox_jvm_heap_most_bytes{", "signalbox_hands_calls_total{");
@@ -46,13 +45,37 @@ class MetricAliasesTest {
 
   @Test
   void aRemovedGaugeDisappearsUnderBothNamesWhileCountersStay() {
-    PrometheusReporter reporter = MetricsSetup.prometheus(WITHOUT_SERVER);
+    var reporter = new MetricsSetup.PrometheusText(WITHOUT_SERVER);
     reporter.reportPeriodSnapshot(snapshot());
     reporter.reportPeriodSnapshot(
         new MetricRegistry(ConfigFactory.defaultReference(), Kamon.clock()).snapshot(true));
     assertThat(reporter.scrapeData())
         .contains("signalbox_tool_calls_total{")
         .doesNotContain("signalbox_files_");
+  }
+
+  @Test
+  void aTimerKeepsItsTotalThroughPeriodsWithoutValues() {
+    var reporter = new MetricsSetup.PrometheusText(WITHOUT_SERVER);
+    MetricRegistry registry = new MetricRegistry(ConfigFactory.defaultReference(), Kamon.clock());
+    var timer = registry.timer("t", Option.empty(), Option.empty(), Option.empty()).withoutTags();
+    int total = 0;
+    for (int values : List.of(2, 0, 0, 1)) {
+      for (int i = 0; i < values; i++, total++) {
+        var _ = timer.record(1_000_000L);
+      }
+      reporter.reportPeriodSnapshot(registry.snapshot(true));
+      assertThat(samples(reporter.scrapeData(), "t_seconds_count"))
+          .containsExactly(" " + total + ".0");
+    }
+  }
+
+  @Test
+  void theTotalsEndWithTheLastPeriod() {
+    var totals = new MetricTotals();
+    PeriodSnapshot period = snapshot();
+    totals.add(period);
+    assertThat(totals.get().to()).isEqualTo(period.to());
   }
 
   @Test
