@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reads the authentication policies of a definition: basic, bearer, digest, oauth2 and oidc. */
-final class AuthenticationPolicyReader {
+record AuthenticationPolicyReader(DefinitionCompilation compilation, DefinitionValidator validator) {
   static final String TOKEN_EXCHANGE = "urn:ietf:params:oauth:grant-type:token-exchange";
   private static final String SCHEME_REQUIRED =
       "must have one of basic, bearer, digest, oauth2 and oidc";
@@ -34,22 +34,17 @@ final class AuthenticationPolicyReader {
           "subject",
           "actor");
 
-  private final DefinitionCompilation compilation;
-
-  AuthenticationPolicyReader(DefinitionCompilation compilation) {
-    this.compilation = compilation;
-  }
 
   /** Returns the policy, resolving it first if it is given by name. */
   Optional<JsonNode> read(DefinitionNode location, VariableScope names) {
     if (!location.isPresent()
-        || !compilation.validator.requireObject(location, "'authentication'")) {
+        || !validator.requireObject(location, "'authentication'")) {
       return Optional.empty();
     }
     DefinitionNode policy = location;
     if (location.at("use").isPresent()) {
-      compilation.validator.allowOnly(location, "'authentication' with 'use'", Set.of("use"));
-      if (compilation.validator.optionalText(location.at("use")).isEmpty()) {
+      validator.allowOnly(location, "'authentication' with 'use'", Set.of("use"));
+      if (validator.optionalText(location.at("use")).isEmpty()) {
         return Optional.empty();
       }
       policy = compilation.components.resolve(location.at("use"), "authentications");
@@ -65,7 +60,7 @@ final class AuthenticationPolicyReader {
    */
   Optional<JsonNode> readPolicy(DefinitionNode policy, VariableScope names) {
     if (!policy.node().isObject() || policy.node().size() != 1) {
-      compilation.validator.addError(policy, SCHEME_REQUIRED);
+      validator.addError(policy, SCHEME_REQUIRED);
       return Optional.empty();
     }
     String scheme = policy.node().fieldNames().next();
@@ -76,13 +71,13 @@ final class AuthenticationPolicyReader {
       case "oauth2" -> checkTokenOptions(options, names, true);
       case "oidc" -> checkTokenOptions(options, names, false);
       case "certificate" ->
-          compilation.validator.addError(
+          validator.addError(
               options,
               "certificate authentication is not supported because the DSL does not specify how to"
                   + " provide certificates; the policy "
                   + SCHEME_REQUIRED);
       default ->
-          compilation.validator.addError(
+          validator.addError(
               options,
               "there is no authentication '" + scheme + "'; the policy " + SCHEME_REQUIRED);
     }
@@ -90,14 +85,14 @@ final class AuthenticationPolicyReader {
   }
 
   private void checkCredentials(DefinitionNode options, VariableScope names, Set<String> required) {
-    if (!compilation.validator.requireObject(options, "it") || usesSecret(options)) {
+    if (!validator.requireObject(options, "it") || usesSecret(options)) {
       return;
     }
-    compilation.validator.allowOnly(options, "it", required);
+    validator.allowOnly(options, "it", required);
     required.stream()
         .sorted()
-        .forEach(name -> compilation.validator.requiredText(options, name, "it"));
-    compilation.validator.readTemplate(options, names);
+        .forEach(name -> validator.requiredText(options, name, "it"));
+    validator.readTemplate(options, names);
   }
 
   /** Handles {@code use: NAME}, which takes all options from the fields of a secret. */
@@ -105,58 +100,57 @@ final class AuthenticationPolicyReader {
     if (!options.at("use").isPresent()) {
       return false;
     }
-    compilation.validator.allowOnly(options, "authentication by a secret", Set.of("use"));
-    compilation
-        .validator
+    validator.allowOnly(options, "authentication by a secret", Set.of("use"));
+    validator
         .optionalText(options.at("use"))
         .ifPresent(
             name ->
-                compilation.validator.secrets.requireDeclared(
-                    options.at("use"), name, compilation.validator));
+                validator.secrets.requireDeclared(
+                    options.at("use"), name, validator));
     return true;
   }
 
   private void checkTokenOptions(DefinitionNode options, VariableScope names, boolean oauth2) {
-    if (!compilation.validator.requireObject(options, "it") || usesSecret(options)) {
+    if (!validator.requireObject(options, "it") || usesSecret(options)) {
       return;
     }
     Set<String> allowed = new java.util.TreeSet<>(TOKEN_OPTIONS);
     if (oauth2) {
       allowed.add("endpoints");
     }
-    compilation.validator.allowOnly(options, oauth2 ? "oauth2" : "oidc", allowed);
-    String authority = compilation.validator.requiredText(options, "authority", "it");
+    validator.allowOnly(options, oauth2 ? "oauth2" : "oidc", allowed);
+    String authority = validator.requiredText(options, "authority", "it");
     if (!authority.isEmpty()
         && !Expressions.isExpression(authority)
         && !authority.matches(HttpCallReader.URL_PATTERN)) {
-      compilation.validator.addError(options.at("authority"), HttpCallReader.URL_EXPECTED);
+      validator.addError(options.at("authority"), HttpCallReader.URL_EXPECTED);
     }
-    String grant = compilation.validator.requiredText(options, "grant", "it");
+    String grant = validator.requiredText(options, "grant", "it");
     if (grant.equals("authorization_code")) {
-      compilation.validator.addError(
+      validator.addError(
           options.at("grant"),
           "authorization_code needs a person at a browser, which a workflow does not have; use one"
               + " of "
               + String.join(", ", GRANTS));
     } else if (!grant.isEmpty() && !GRANTS.contains(grant)) {
-      compilation.validator.addError(
+      validator.addError(
           options.at("grant"), "must be one of " + String.join(", ", GRANTS));
     }
     checkGrantFields(options, grant);
     checkClient(options);
-    compilation.validator.readTemplate(options, names);
+    validator.readTemplate(options, names);
   }
 
   /** Checks the fields that each grant type requires. */
   private void checkGrantFields(DefinitionNode options, String grant) {
     switch (grant) {
       case "password" -> {
-        compilation.validator.requiredText(options, "username", "the grant 'password'");
-        compilation.validator.requiredText(options, "password", "the grant 'password'");
+        validator.requiredText(options, "username", "the grant 'password'");
+        validator.requiredText(options, "password", "the grant 'password'");
       }
       case "refresh_token", TOKEN_EXCHANGE -> {
         if (!options.at("subject").at("token").isPresent()) {
-          compilation.validator.addError(
+          validator.addError(
               options,
               "the grant '" + grant + "' needs 'subject' with the token to exchange and its type");
         }
@@ -169,24 +163,24 @@ final class AuthenticationPolicyReader {
     DefinitionNode client = options.at("client");
     DefinitionNode method = client.at("authentication");
     if (method.isPresent() && !CLIENT_AUTH_METHODS.contains(method.text())) {
-      compilation.validator.addError(
+      validator.addError(
           method, "must be one of " + String.join(", ", CLIENT_AUTH_METHODS));
       return;
     }
     if (!client.isPresent()) {
-      compilation.validator.addError(options, "the policy needs 'client' with its 'id'");
+      validator.addError(options, "the policy needs 'client' with its 'id'");
       return;
     }
-    if (!compilation.validator.requireObject(client, "'client'")) {
+    if (!validator.requireObject(client, "'client'")) {
       return;
     }
     switch (method.isPresent() ? method.text() : "client_secret_post") {
       case "none" -> {}
       case "private_key_jwt" ->
-          compilation.validator.requiredText(client, "assertion", "a client with private_key_jwt");
+          validator.requiredText(client, "assertion", "a client with private_key_jwt");
       default -> {
-        compilation.validator.requiredText(client, "id", "a client");
-        compilation.validator.requiredText(
+        validator.requiredText(client, "id", "a client");
+        validator.requiredText(
             client, "secret", "a client that authenticates with a secret");
       }
     }

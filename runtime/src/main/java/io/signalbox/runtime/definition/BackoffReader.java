@@ -13,18 +13,13 @@ import java.util.Set;
  * Reads the backoff of a retry policy. The DSL does not specify the objects under {@code constant},
  * {@code linear} and {@code exponential}, so their options are specific to Signalbox.
  */
-final class BackoffReader {
+record BackoffReader(DefinitionValidator validator) {
   private static final Map<String, Set<String>> OPTIONS =
       Map.of(
           "constant", Set.of(),
           "linear", Set.of("increment", "maxDelay"),
           "exponential", Set.of("factor", "maxDelay"));
 
-  private final DefinitionCompilation compilation;
-
-  BackoffReader(DefinitionCompilation compilation) {
-    this.compilation = compilation;
-  }
 
   WorkflowRetryPolicy.Backoff readKind(DefinitionNode location) {
     return switch (backoffName(location).orElse("constant")) {
@@ -40,20 +35,20 @@ final class BackoffReader {
     }
     Optional<String> name = backoffName(location);
     if (name.isEmpty()) {
-      compilation.validator.addError(
+      validator.addError(
           location, "must be one of {constant: {}}, {linear: {}} and {exponential: {}}");
       return BackoffParameters.STANDARD;
     }
     DefinitionNode options = location.at(name.get());
-    if (!compilation.validator.requireObject(options, "'" + name.get() + "'")) {
+    if (!validator.requireObject(options, "'" + name.get() + "'")) {
       return BackoffParameters.STANDARD;
     }
-    compilation.validator.allowOnly(
+    validator.allowOnly(
         options, "a " + name.get() + " backoff", OPTIONS.getOrDefault(name.get(), Set.of()));
     return new BackoffParameters(
-        compilation.validator.readDuration(options.at("increment"), names),
+        validator.readDuration(options.at("increment"), names),
         readFactor(options.at("factor")),
-        compilation.validator.readDuration(options.at("maxDelay"), names));
+        validator.readDuration(options.at("maxDelay"), names));
   }
 
   private static Optional<String> backoffName(DefinitionNode location) {
@@ -70,7 +65,7 @@ final class BackoffReader {
     }
     double factor = location.node().isNumber() ? location.node().doubleValue() : 0;
     if (factor < 1 || factor > 100) {
-      compilation.validator.addError(location, "must be a number from 1 to 100");
+      validator.addError(location, "must be a number from 1 to 100");
       return Optional.empty();
     }
     return Optional.of(factor);
@@ -82,7 +77,7 @@ final class BackoffReader {
         List.of(parseLiteral(jitter.at("from").node()), parseLiteral(jitter.at("to").node()));
     if (bounds.stream().allMatch(Optional::isPresent)
         && bounds.getFirst().get().compareTo(bounds.getLast().get()) > 0) {
-      compilation.validator.addError(jitter.at("to"), "must not be shorter than 'from'");
+      validator.addError(jitter.at("to"), "must not be shorter than 'from'");
     }
   }
 

@@ -13,19 +13,19 @@ import java.util.Set;
 /** Reads the {@code catch} of a try task, including its retry policy. */
 final class CatchClauseReader {
   private final DefinitionCompilation compilation;
+  private final DefinitionValidator validator;
   private final BackoffReader backoffs;
 
   CatchClauseReader(DefinitionCompilation compilation) {
     this.compilation = compilation;
-    this.backoffs = new BackoffReader(compilation);
+    this.validator = compilation.validator;
+    this.backoffs = new BackoffReader(validator);
   }
 
   Optional<CatchClause> read(DefinitionNode location, TaskContext context) {
-    if (!compilation.validator.requireObject(location, "'catch'")) {
+    if (!validator.requireObject(location, "'catch'", Set.of("errors", "as", "when", "exceptWhen", "retry", "do"))) {
       return Optional.empty();
     }
-    compilation.validator.allowOnly(
-        location, "'catch'", Set.of("errors", "as", "when", "exceptWhen", "retry", "do"));
     String as = compilation.flowTasks.readVariableName(location.at("as"), "error");
     VariableScope names = context.names().plus(as);
     Optional<StepList> handler =
@@ -37,22 +37,21 @@ final class CatchClauseReader {
         new CatchClause(
             readErrorFilter(location.at("errors")),
             as,
-            compilation.validator.readExpression(location.at("when"), names),
-            compilation.validator.readExpression(location.at("exceptWhen"), names),
+            validator.readExpression(location.at("when"), names),
+            validator.readExpression(location.at("exceptWhen"), names),
             readRetry(location.at("retry"), names),
             handler));
   }
 
   private JsonNode readErrorFilter(DefinitionNode errors) {
-    if (!errors.isPresent() || !compilation.validator.requireObject(errors, "'errors'")) {
+    if (!errors.isPresent() || !validator.requireObject(errors, "'errors'", Set.of("with"))) {
       return Json.object();
     }
-    compilation.validator.allowOnly(errors, "'errors'", Set.of("with"));
     DefinitionNode with = errors.at("with");
-    if (!with.isPresent() || !compilation.validator.requireObject(with, "'with'")) {
+    if (!with.isPresent() || !validator.requireObject(with, "'with'")) {
       return Json.object();
     }
-    compilation.validator.allowOnly(
+    validator.allowOnly(
         with,
         "an error filter",
         Set.of("type", "status", "instance", "title", "detail", "details"));
@@ -69,43 +68,38 @@ final class CatchClauseReader {
 
   /** Reads a retry policy that is inline or declared under {@code use.retries}. */
   Optional<WorkflowRetryPolicy> readRetryPolicy(DefinitionNode retry, VariableScope names) {
-    if (!compilation.validator.requireObject(retry, "a retry policy")) {
+    if (!validator.requireObject(retry, "a retry policy", Set.of("when", "exceptWhen", "delay", "backoff", "limit", "jitter"))) {
       return Optional.empty();
     }
-    compilation.validator.allowOnly(
-        retry,
-        "a retry policy",
-        Set.of("when", "exceptWhen", "delay", "backoff", "limit", "jitter"));
     DefinitionNode limit = retry.at("limit");
     DefinitionNode attempt = limit.at("attempt");
-    if (limit.isPresent() && compilation.validator.requireObject(limit, "'limit'")) {
-      compilation.validator.allowOnly(limit, "'limit'", Set.of("attempt", "duration"));
-    }
-    if (attempt.isPresent() && compilation.validator.requireObject(attempt, "'attempt'")) {
-      compilation.validator.allowOnly(attempt, "'attempt'", Set.of("count", "duration"));
-    }
+    if (limit.isPresent()) {
+validator.requireObject(limit, "'limit'", Set.of("attempt", "duration"));
+}
+    if (attempt.isPresent()) {
+validator.requireObject(attempt, "'attempt'", Set.of("count", "duration"));
+}
     DefinitionNode jitter = retry.at("jitter");
-    if (jitter.isPresent() && compilation.validator.requireObject(jitter, "'jitter'")) {
-      compilation.validator.allowOnly(jitter, "'jitter'", Set.of("from", "to"));
+    if (jitter.isPresent() && validator.requireObject(jitter, "'jitter'", Set.of("from", "to"))) {
       for (String bound : List.of("from", "to")) {
         if (!jitter.at(bound).isPresent()) {
-          compilation.validator.addError(jitter, "'jitter' needs '" + bound + "'");
+          validator.addError(jitter, "'jitter' needs '" + bound + "'");
         }
       }
       backoffs.checkJitterRange(jitter);
     }
     return Optional.of(
         new WorkflowRetryPolicy(
-            compilation.validator.readExpression(retry.at("when"), names),
-            compilation.validator.readExpression(retry.at("exceptWhen"), names),
-            compilation.validator.readDuration(retry.at("delay"), names),
+            validator.readExpression(retry.at("when"), names),
+            validator.readExpression(retry.at("exceptWhen"), names),
+            validator.readDuration(retry.at("delay"), names),
             backoffs.readKind(retry.at("backoff")),
             backoffs.readParameters(retry.at("backoff"), names),
             readCount(attempt.at("count")),
-            compilation.validator.readDuration(limit.at("duration"), names),
-            compilation.validator.readDuration(attempt.at("duration"), names),
-            compilation.validator.readDuration(jitter.at("from"), names),
-            compilation.validator.readDuration(jitter.at("to"), names)));
+            validator.readDuration(limit.at("duration"), names),
+            validator.readDuration(attempt.at("duration"), names),
+            validator.readDuration(jitter.at("from"), names),
+            validator.readDuration(jitter.at("to"), names)));
   }
 
   private Optional<Integer> readCount(DefinitionNode location) {
@@ -113,7 +107,7 @@ final class CatchClauseReader {
       return Optional.empty();
     }
     if (!location.node().isInt() || location.node().intValue() < 0) {
-      compilation.validator.addError(location, "must be a whole number, 0 or more");
+      validator.addError(location, "must be a whole number, 0 or more");
       return Optional.empty();
     }
     return Optional.of(location.node().intValue());

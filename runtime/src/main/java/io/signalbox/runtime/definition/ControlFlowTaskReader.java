@@ -10,12 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reads the tasks that contain other tasks or choose between them. */
-final class ControlFlowTaskReader {
-  private final DefinitionCompilation compilation;
-
-  ControlFlowTaskReader(DefinitionCompilation compilation) {
-    this.compilation = compilation;
-  }
+record ControlFlowTaskReader(DefinitionCompilation compilation, DefinitionValidator validator) {
 
   WorkflowTask readDo(DefinitionNode task, TaskContext context) {
     return new WorkflowTask.Do(
@@ -24,23 +19,22 @@ final class ControlFlowTaskReader {
 
   Optional<WorkflowTask> readFor(DefinitionNode task, TaskContext context) {
     DefinitionNode loop = task.at("for");
-    if (!compilation.validator.requireObject(loop, "'for'")) {
+    if (!validator.requireObject(loop, "'for'", Set.of("each", "in", "at"))) {
       return Optional.empty();
     }
-    compilation.validator.allowOnly(loop, "'for'", Set.of("each", "in", "at"));
     String each = readVariableName(loop.at("each"), "item");
     String at = readVariableName(loop.at("at"), "index");
     if (each.equals(at)) {
-      compilation.validator.addError(
+      validator.addError(
           loop.at("at"), "'each' and 'at' must name different variables");
     }
-    compilation.validator.requiredText(loop, "in", "'for'");
-    String items = compilation.validator.readExpression(loop.at("in"), context.names()).orElse("");
+    validator.requiredText(loop, "in", "'for'");
+    String items = validator.readExpression(loop.at("in"), context.names()).orElse("");
     VariableScope variables = context.names().plus(each).plus(at);
     Optional<String> whileCondition =
-        compilation.validator.readExpression(task.at("while"), variables);
+        validator.readExpression(task.at("while"), variables);
     if (!task.at("do").isPresent()) {
-      compilation.validator.addError(task, "a 'for' task needs 'do'");
+      validator.addError(task, "a 'for' task needs 'do'");
       return Optional.empty();
     }
     return Optional.of(
@@ -54,16 +48,15 @@ final class ControlFlowTaskReader {
 
   Optional<WorkflowTask> readFork(DefinitionNode task, TaskContext context) {
     DefinitionNode fork = task.at("fork");
-    if (!compilation.validator.requireObject(fork, "'fork'")) {
+    if (!validator.requireObject(fork, "'fork'", Set.of("branches", "compete"))) {
       return Optional.empty();
     }
-    compilation.validator.allowOnly(fork, "'fork'", Set.of("branches", "compete"));
     JsonNode compete = fork.at("compete").node();
     if (!compete.isMissingNode() && !compete.isBoolean()) {
-      compilation.validator.addError(fork.at("compete"), "must be true or false");
+      validator.addError(fork.at("compete"), "must be true or false");
     }
     if (!fork.at("branches").isPresent()) {
-      compilation.validator.addError(fork, "'fork' needs 'branches'");
+      validator.addError(fork, "'fork' needs 'branches'");
       return Optional.empty();
     }
     return Optional.of(
@@ -77,7 +70,7 @@ final class ControlFlowTaskReader {
     var body =
         compilation.stepLists.readSequence(task.at("try"), context.names(), context.depth() + 1);
     if (!task.at("catch").isPresent()) {
-      compilation.validator.addError(task, "a 'try' task needs 'catch'");
+      validator.addError(task, "a 'try' task needs 'catch'");
       return Optional.empty();
     }
     return compilation
@@ -89,7 +82,7 @@ final class ControlFlowTaskReader {
   Optional<WorkflowTask> readSwitch(DefinitionNode task, TaskContext context) {
     DefinitionNode switchNode = task.at("switch");
     if (!switchNode.node().isArray() || switchNode.node().isEmpty()) {
-      compilation.validator.addError(
+      validator.addError(
           switchNode, "must be a list of named cases, such as [{red: {when: ..., then: ...}}]");
       return Optional.empty();
     }
@@ -97,7 +90,7 @@ final class ControlFlowTaskReader {
     for (int i = 0; i < switchNode.node().size(); i++) {
       DefinitionNode item = switchNode.at(i);
       if (!item.node().isObject() || item.node().size() != 1) {
-        compilation.validator.addError(item, "must be an object with one key, the case's name");
+        validator.addError(item, "must be an object with one key, the case's name");
         continue;
       }
       String name = item.node().fieldNames().next();
@@ -105,7 +98,7 @@ final class ControlFlowTaskReader {
     }
     long defaults = cases.stream().filter(it -> it.when().isEmpty()).count();
     if (defaults > 1) {
-      compilation.validator.addError(
+      validator.addError(
           switchNode, "more than one case has no 'when'; only the first could ever be chosen");
     }
     return Optional.of(new WorkflowTask.Switch(cases));
@@ -113,13 +106,12 @@ final class ControlFlowTaskReader {
 
   private Optional<WorkflowTask.Case> readCase(
       DefinitionNode location, String name, TaskContext context) {
-    if (!compilation.validator.requireObject(location, "a case")) {
+    if (!validator.requireObject(location, "a case", Set.of("when", "then"))) {
       return Optional.empty();
     }
-    compilation.validator.allowOnly(location, "a case", Set.of("when", "then"));
     Optional<String> when =
-        compilation.validator.readExpression(location.at("when"), context.names());
-    compilation.validator.requiredText(location, "then", "a case");
+        validator.readExpression(location.at("when"), context.names());
+    validator.requiredText(location, "then", "a case");
     FlowDirective then =
         compilation.stepReader.readFlowDirective(location.at("then"), context.siblings());
     return Optional.of(new WorkflowTask.Case(name, when, then));
@@ -127,14 +119,14 @@ final class ControlFlowTaskReader {
 
   /** Reads the name of a variable, which is written without {@code $}. */
   String readVariableName(DefinitionNode location, String defaultName) {
-    String name = compilation.validator.optionalText(location).orElse(defaultName);
+    String name = validator.optionalText(location).orElse(defaultName);
     if (!name.matches("[A-Za-z_][A-Za-z0-9_]{0,62}")) {
-      compilation.validator.addError(
+      validator.addError(
           location, "must be a variable name: letters, digits and _ only, written without $");
       return defaultName;
     }
     if (VariableScope.RESERVED.contains(name)) {
-      compilation.validator.addError(
+      validator.addError(
           location, "$" + name + " is a reserved variable; choose another name");
     }
     return name;

@@ -7,14 +7,9 @@ import java.util.Set;
 /**
  * Reads {@code input}, {@code output} and {@code export}, each of which has a filter and a schema.
  */
-final class DataFlowReader {
+record DataFlowReader(DefinitionValidator validator) {
   private static final String DIALECT = "https://json-schema.org/draft/2020-12/schema";
 
-  private final DefinitionCompilation compilation;
-
-  DataFlowReader(DefinitionCompilation compilation) {
-    this.compilation = compilation;
-  }
 
   /**
    * Returns the filter. The schema is only checked here; {@link DataSchemaValidator} later reads it
@@ -24,29 +19,27 @@ final class DataFlowReader {
       DefinitionNode owner, String property, String filter, VariableScope variables) {
     DefinitionNode location = owner.at(property);
     if (!location.isPresent()
-        || !compilation.validator.requireObject(location, "'" + property + "'")) {
+        || !validator.requireObject(location, "'" + property + "'", Set.of(filter, "schema"))) {
       return Optional.empty();
     }
-    compilation.validator.allowOnly(location, "'" + property + "'", Set.of(filter, "schema"));
     if (location.at("schema").isPresent()) {
       checkSchema(location.at("schema"));
     }
-    return compilation.validator.readFilter(location.at(filter), variables);
+    return validator.readFilter(location.at(filter), variables);
   }
 
   private void checkSchema(DefinitionNode schema) {
-    if (!compilation.validator.requireObject(schema, "'schema'")) {
+    if (!validator.requireObject(schema, "'schema'", Set.of("format", "document", "resource"))) {
       return;
     }
-    compilation.validator.allowOnly(schema, "'schema'", Set.of("format", "document", "resource"));
     DefinitionNode format = schema.at("format");
     if (format.isPresent() && !Set.of("json", "json:2020-12").contains(format.text())) {
-      compilation.validator.addError(
+      validator.addError(
           format, "must be json (JSON Schema 2020-12); no other format is supported");
     }
     DefinitionNode document = schema.at("document");
     if (schema.at("resource").isPresent()) {
-      compilation.validator.addError(
+      validator.addError(
           schema.at("resource"),
           document.isPresent()
               ? "a schema has 'document' or 'resource', not both"
@@ -54,7 +47,7 @@ final class DataFlowReader {
                   + " (signalbox.runtime.definitions.schemas); inline the schema under 'document'"
                   + " or ask the operator to add its location");
     } else if (!document.isPresent()) {
-      compilation.validator.addError(schema, "a schema needs 'document'");
+      validator.addError(schema, "a schema needs 'document'");
     } else {
       checkDocument(document);
     }
@@ -62,19 +55,19 @@ final class DataFlowReader {
 
   private void checkDocument(DefinitionNode document) {
     if (!document.node().isObject() && !document.node().isBoolean()) {
-      compilation.validator.addError(
+      validator.addError(
           document, "must be a JSON Schema: an object, or true or false");
       return;
     }
     String dialect = document.node().path("$schema").asText(DIALECT);
     if (!dialect.replaceFirst("#$", "").equals(DIALECT)) {
-      compilation.validator.addError(
+      validator.addError(
           document.at("$schema"), "must be " + DIALECT + "; other dialects are not supported");
       return;
     }
     DataSchemaValidator.findSchemaError(document.node())
         .ifPresent(
             reason ->
-                compilation.validator.addError(document, "is not a usable JSON Schema: " + reason));
+                validator.addError(document, "is not a usable JSON Schema: " + reason));
   }
 }

@@ -19,19 +19,19 @@ final class DefinitionCompilation {
   final Optional<DslSchemaValidator> schema;
   final DefinitionPermissions permissions;
   final FunctionCallReader functions;
-  final StepListReader stepLists = new StepListReader(this);
-  final StepReader stepReader = new StepReader(this);
-  final ControlFlowTaskReader flowTasks = new ControlFlowTaskReader(this);
-  final DataFlowReader data = new DataFlowReader(this);
-  final WorkflowExtensionReader extensions = new WorkflowExtensionReader(this);
+  final StepListReader stepLists = new StepListReader(this, validator);
+  final StepReader stepReader = new StepReader(this, validator);
+  final ControlFlowTaskReader flowTasks = new ControlFlowTaskReader(this, validator);
+  final DataFlowReader data = new DataFlowReader(validator);
+  final WorkflowExtensionReader extensions = new WorkflowExtensionReader(this, validator);
   final CatchClauseReader catches = new CatchClauseReader(this);
-  final SimpleTaskReader simpleTasks = new SimpleTaskReader(this);
-  final ListenTaskReader listenTasks = new ListenTaskReader(this);
-  final HttpCallReader http = new HttpCallReader(this);
-  final OpenApiCallReader openapi = new OpenApiCallReader(this);
-  final EndpointReader endpoints = new EndpointReader(this);
-  final AuthenticationPolicyReader authentications = new AuthenticationPolicyReader(this);
-  final GatewayCallReader gatewayCalls = new GatewayCallReader(this);
+  final SimpleTaskReader simpleTasks = new SimpleTaskReader(this, validator);
+  final ListenTaskReader listenTasks = new ListenTaskReader(this, validator);
+  final HttpCallReader http = new HttpCallReader(this, validator);
+  final OpenApiCallReader openapi = new OpenApiCallReader(this, validator);
+  final EndpointReader endpoints = new EndpointReader(this, validator);
+  final AuthenticationPolicyReader authentications = new AuthenticationPolicyReader(this, validator);
+  final GatewayCallReader gatewayCalls = new GatewayCallReader(validator);
   final DslAdditionsReader additions = new DslAdditionsReader(this);
   final RunTaskReader runTasks = new RunTaskReader(this);
 
@@ -61,10 +61,9 @@ final class DefinitionCompilation {
       return Optional.empty();
     }
     DefinitionNode timeout = components.resolve(location, "timeouts");
-    if (!timeout.isPresent() || !validator.requireObject(timeout, "a timeout")) {
+    if (!timeout.isPresent() || !validator.requireObject(timeout, "a timeout", Set.of("after"))) {
       return Optional.empty();
     }
-    validator.allowOnly(timeout, "a timeout", Set.of("after"));
     if (!timeout.at("after").isPresent()) {
       validator.addError(timeout, "a timeout needs 'after'");
     }

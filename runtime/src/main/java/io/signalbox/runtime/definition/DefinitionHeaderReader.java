@@ -9,35 +9,24 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reads the parts of a definition other than its tasks: document, use and schedule. */
-final class DefinitionHeaderReader {
+record DefinitionHeaderReader(DefinitionCompilation compilation, DefinitionValidator validator, DefinitionNode root) {
   private static final String LABEL = "[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?";
   private static final String SEMVER =
       "(0|[1-9]\\d*)\\.(0|[1-9]\\d*)\\.(0|[1-9]\\d*)(-[0-9A-Za-z.-]+)?(\\+[0-9A-Za-z.-]+)?";
 
   private static final List<String> TIME_SCHEDULE_KINDS = List.of("every", "cron", "after");
 
-  private final DefinitionCompilation compilation;
-  private final DefinitionNode root;
-
-  DefinitionHeaderReader(DefinitionCompilation compilation, DefinitionNode root) {
-    this.compilation = compilation;
-    this.root = root;
-  }
 
   WorkflowRef readDocument() {
     DefinitionNode document = root.at("document");
     if (!document.isPresent()) {
-      compilation.validator.addError(
+      validator.addError(
           root, "a definition needs 'document' (dsl, namespace, name, version)");
       return new WorkflowRef("", "", "");
     }
-    if (!compilation.validator.requireObject(document, "'document'")) {
+    if (!validator.requireObject(document, "'document'", Set.of("dsl", "namespace", "name", "version", "title", "summary", "tags", "metadata"))) {
       return new WorkflowRef("", "", "");
     }
-    compilation.validator.allowOnly(
-        document,
-        "'document'",
-        Set.of("dsl", "namespace", "name", "version", "title", "summary", "tags", "metadata"));
     requireMatch(
         document,
         "dsl",
@@ -45,8 +34,8 @@ final class DefinitionHeaderReader {
         document.at("dsl").text().matches("1\\.0\\.\\d+-.*")
             ? "is a pre-release of the DSL, which differs from the released version: write '1.0.3'"
             : "must be a 1.0 version of the DSL, such as '1.0.3'");
-    compilation.validator.optionalText(document.at("title"));
-    compilation.validator.optionalText(document.at("summary"));
+    validator.optionalText(document.at("title"));
+    validator.optionalText(document.at("summary"));
     return new WorkflowRef(
         requireMatch(document, "namespace", LABEL, LABEL_EXPECTED),
         requireMatch(document, "name", LABEL, LABEL_EXPECTED),
@@ -61,24 +50,24 @@ final class DefinitionHeaderReader {
       DefinitionNode document, String name, String pattern, String errorMessage) {
     DefinitionNode location = document.at(name);
     if (!location.isPresent()) {
-      compilation.validator.addError(document, "'document' needs '" + name + "'");
+      validator.addError(document, "'document' needs '" + name + "'");
       return "";
     }
     if (!location.node().isTextual()
         || !location.text().matches(pattern)
         || location.text().length() > 200) {
-      compilation.validator.addError(location, errorMessage);
+      validator.addError(location, errorMessage);
     }
     return location.text();
   }
 
   Optional<EventConsumption> readSchedule() {
     DefinitionNode schedule = root.at("schedule");
-    if (!schedule.isPresent() || !compilation.validator.requireObject(schedule, "'schedule'")) {
+    if (!schedule.isPresent() || !validator.requireObject(schedule, "'schedule'")) {
       return Optional.empty();
     }
     checkTimeSchedule(schedule);
-    compilation.validator.allowOnly(schedule, "'schedule'", Set.of("every", "cron", "after", "on"));
+    validator.allowOnly(schedule, "'schedule'", Set.of("every", "cron", "after", "on"));
     return schedule.at("on").isPresent() ? readEventTrigger(schedule.at("on")) : Optional.empty();
   }
 
@@ -88,7 +77,7 @@ final class DefinitionHeaderReader {
    */
   private Optional<EventConsumption> readEventTrigger(DefinitionNode on) {
     if (on.at("until").isPresent()) {
-      compilation.validator.addUnsupported(
+      validator.addUnsupported(
           on.at("until"), "collecting events with 'until' before a run starts is");
       return Optional.empty();
     }
@@ -101,7 +90,7 @@ final class DefinitionHeaderReader {
                   to.filters().stream().map(it -> it.correlations().keySet()).distinct().count()
                       <= 1;
               if (to.mode() == EventConsumption.Mode.ALL && !sameCorrelations) {
-                compilation.validator.addError(
+                validator.addError(
                     on.at("all"), "every filter needs the same correlations, by name");
               }
               return true;
@@ -111,31 +100,29 @@ final class DefinitionHeaderReader {
   private void checkTimeSchedule(DefinitionNode schedule) {
     List<String> kinds = TIME_SCHEDULE_KINDS.stream().filter(schedule.node()::has).toList();
     if (kinds.size() > 1) {
-      compilation.validator.addError(
+      validator.addError(
           schedule, "may have only one of " + String.join(", ", TIME_SCHEDULE_KINDS));
     }
     DefinitionNode zone = root.at("document").at("metadata").at("signalbox").at("timeZone");
     if (zone.isPresent()) {
-      compilation
-          .validator
+      validator
           .optionalText(zone)
           .flatMap(text -> TimeSchedule.validateCron("TZ=" + text + " 0 0 * * *", Instant.EPOCH))
           .ifPresent(
               reason ->
-                  compilation.validator.addError(
+                  validator.addError(
                       zone, "must be a zone such as Europe/Zurich: " + reason));
     }
     for (String kind : kinds) {
       DefinitionNode location = schedule.at(kind);
       if (kind.equals("cron")) {
         // Any start time will do to check that the expression ever fires.
-        compilation
-            .validator
+        validator
             .optionalText(location)
             .flatMap(text -> TimeSchedule.validateCron(text, Instant.EPOCH))
             .ifPresent(
                 reason ->
-                    compilation.validator.addError(
+                    validator.addError(
                         location, "is not a valid Unix cron expression: " + reason));
       } else {
         Duration minimum = kind.equals("every") ? TimeSchedule.MIN_INTERVAL : Duration.ZERO;
@@ -143,7 +130,7 @@ final class DefinitionHeaderReader {
             DslDurations.parse(location.node()).map(it -> it.compareTo(minimum) >= 0).orElse(false)
                 && DslDurations.hasFixedLength(location.node());
         if (!valid) {
-          compilation.validator.addError(
+          validator.addError(
               location,
               "must be a duration such as PT5M or {minutes: 5}"
                   + (kind.equals("every") ? " of one second or more" : "")
@@ -156,22 +143,21 @@ final class DefinitionHeaderReader {
   /** Reads {@code evaluate}: the language, which must be jq, and the template mode. */
   void readEvaluate() {
     DefinitionNode evaluate = root.at("evaluate");
-    if (!evaluate.isPresent() || !compilation.validator.requireObject(evaluate, "'evaluate'")) {
+    if (!evaluate.isPresent() || !validator.requireObject(evaluate, "'evaluate'", Set.of("language", "mode"))) {
       return;
     }
-    compilation.validator.allowOnly(evaluate, "'evaluate'", Set.of("language", "mode"));
     DefinitionNode language = evaluate.at("language");
     if (language.isPresent() && !language.text().equals("jq")) {
-      compilation.validator.addError(
+      validator.addError(
           language,
           "must be jq; other languages, including JavaScript, are not supported because"
               + " their step and size limits could not be enforced identically on every machine");
     }
     DefinitionNode mode = evaluate.at("mode");
     if (mode.isPresent() && !Set.of("strict", "loose").contains(mode.text())) {
-      compilation.validator.addError(mode, "must be strict or loose");
+      validator.addError(mode, "must be strict or loose");
     }
-    compilation.validator.loose = mode.text().equals("loose");
+    validator.loose = mode.text().equals("loose");
   }
 
   /** Validates everything declared under {@code use}, even if nothing refers to it. */
@@ -186,7 +172,7 @@ final class DefinitionHeaderReader {
           .forEachRemaining(
               name -> {
                 DefinitionNode location = compilation.components.declaration(section, name);
-                if (compilation.validator.hasErrorNear(location.pointer())) {
+                if (validator.hasErrorNear(location.pointer())) {
                   return;
                 }
                 switch (section) {

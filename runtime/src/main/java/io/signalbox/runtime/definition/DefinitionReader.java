@@ -93,7 +93,7 @@ public final class DefinitionReader {
     DefinitionCompilation compilation = new DefinitionCompilation(root, limits, check, permissions);
     compilation.validator.alreadyValidated = check.isEmpty();
     compilation.validator.allowOnly(root, "a definition", TOP_LEVEL_PROPERTIES);
-    DefinitionHeaderReader head = new DefinitionHeaderReader(compilation, root);
+    DefinitionHeaderReader head = new DefinitionHeaderReader(compilation, compilation.validator, root);
     WorkflowRef ref = head.readDocument();
     head.readEvaluate();
     head.readSchedule();
@@ -150,6 +150,6 @@ public final class DefinitionReader {
             DefinitionLimits.DEPLOYED,
             Optional.empty(),
             DefinitionPermissions.ALREADY_VALIDATED);
-    return new DefinitionHeaderReader(compilation, root).readSchedule();
+    return new DefinitionHeaderReader(compilation, compilation.validator, root).readSchedule();
   }
 }

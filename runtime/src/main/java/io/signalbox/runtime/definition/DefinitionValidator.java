@@ -105,6 +105,25 @@ final class DefinitionValidator {
     return true;
   }
 
+
+  /** Returns whether the node is an object, and checks the names of its properties. */
+  boolean requireObject(DefinitionNode location, String subject, Set<String> allowed) {
+    boolean isObject = requireObject(location, subject);
+    allowOnly(location, subject, allowed);
+    return isObject;
+  }
+
+  /** Returns whether the call has an object under {@code with}, and checks its property names. */
+  boolean requireWith(DefinitionNode task, String subject, Set<String> allowed) {
+    DefinitionNode with = task.at("with");
+    if (!with.isPresent()) {
+      addError(task, subject + " needs 'with'");
+      return false;
+    }
+    allowOnly(with, subject, allowed);
+    return requireObject(with, "'with'");
+  }
+
   void allowOnly(DefinitionNode location, String subject, Set<String> allowed) {
     location
         .node()

@@ -25,10 +25,12 @@ final class DslAdditionsReader {
   private static final List<String> FAILURE_POLICIES = List.of("fail", "collect", "skip");
 
   private final DefinitionCompilation compilation;
+  private final DefinitionValidator validator;
   private boolean compensating;
 
   DslAdditionsReader(DefinitionCompilation compilation) {
     this.compilation = compilation;
+    this.validator = compilation.validator;
   }
 
   /** Returns whether the task calls one of these functions. */
@@ -42,11 +44,11 @@ final class DslAdditionsReader {
 
   private Optional<WorkflowTask> readCompensate(DefinitionNode task) {
     DefinitionNode with = task.at("with");
-    if (with.isPresent() && compilation.validator.requireObject(with, "'with'")) {
-      compilation.validator.allowOnly(with, "a call of compensate", Set.of());
+    if (with.isPresent() && validator.requireObject(with, "'with'")) {
+      validator.allowOnly(with, "a call of compensate", Set.of());
     }
     if (compensating) {
-      compilation.validator.addError(
+      validator.addError(
           task.at("call"), "a compensation cannot start other compensations");
     }
     return Optional.of(new WorkflowTask.Compensate());
@@ -56,28 +58,28 @@ final class DslAdditionsReader {
 
   private Optional<WorkflowTask> readMap(DefinitionNode task, TaskContext context) {
     DefinitionNode with = task.at("with");
-    if (!with.isPresent() || !compilation.validator.requireObject(with, "'with'")) {
-      compilation.validator.addError(
+    if (!with.isPresent() || !validator.requireObject(with, "'with'")) {
+      validator.addError(
           task, "a call of map needs 'with' containing the items ('in') and the tasks ('do')");
       return Optional.empty();
     }
-    compilation.validator.allowOnly(
+    validator.allowOnly(
         with,
         "a call of map",
         Set.of("in", "each", "at", "concurrency", "onFailure", "tolerate", "do"));
     String each = compilation.flowTasks.readVariableName(with.at("each"), "item");
     String at = compilation.flowTasks.readVariableName(with.at("at"), "index");
     if (each.equals(at)) {
-      compilation.validator.addError(
+      validator.addError(
           with.at("at"), "'each' and 'at' must name different variables");
     }
-    compilation.validator.requiredText(with, "in", "a call of map");
-    String items = compilation.validator.readExpression(with.at("in"), context.names()).orElse("");
+    validator.requiredText(with, "in", "a call of map");
+    String items = validator.readExpression(with.at("in"), context.names()).orElse("");
     Optional<Integer> concurrency = readConcurrency(with.at("concurrency"));
     OnFailure policy = readOnFailure(with.at("onFailure"));
     Optional<Double> tolerate = readTolerate(with.at("tolerate"), policy);
     if (!with.at("do").isPresent()) {
-      compilation.validator.addError(with, "a call of map needs 'do', the tasks for each item");
+      validator.addError(with, "a call of map needs 'do', the tasks for each item");
       return Optional.empty();
     }
     VariableScope names = context.names().plus(each).plus(at);
@@ -91,16 +93,16 @@ final class DslAdditionsReader {
       return Optional.empty();
     }
     if (!location.node().isInt() || location.node().intValue() < 1) {
-      compilation.validator.addError(location, "must be a whole number, 1 or more");
+      validator.addError(location, "must be a whole number, 1 or more");
       return Optional.empty();
     }
     return Optional.of(location.node().intValue());
   }
 
   private OnFailure readOnFailure(DefinitionNode location) {
-    String text = compilation.validator.optionalText(location).orElse("fail");
+    String text = validator.optionalText(location).orElse("fail");
     if (!FAILURE_POLICIES.contains(text)) {
-      compilation.validator.addError(location, "must be fail, collect or skip");
+      validator.addError(location, "must be fail, collect or skip");
       return OnFailure.FAIL;
     }
     return OnFailure.valueOf(text.toUpperCase(Locale.ROOT));
@@ -115,10 +117,10 @@ final class DslAdditionsReader {
     boolean fraction =
         node.isFloatingPointNumber() && node.doubleValue() > 0 && node.doubleValue() < 1;
     if (!count && !fraction) {
-      compilation.validator.addError(
+      validator.addError(
           location, "must be a fraction between 0 and 1, or a number of items");
     } else if (policy == OnFailure.FAIL) {
-      compilation.validator.addError(
+      validator.addError(
           location, "requires onFailure: collect or skip, because 'fail' tolerates no failures");
     }
     return Optional.of(node.doubleValue());
@@ -128,11 +130,9 @@ final class DslAdditionsReader {
 
   TaskMetadata readMetadata(DefinitionNode task, TaskContext context) {
     DefinitionNode signalbox = task.at("metadata").at("signalbox");
-    if (!signalbox.isPresent() || !compilation.validator.requireObject(signalbox, "'signalbox'")) {
+    if (!signalbox.isPresent() || !validator.requireObject(signalbox, "'signalbox'", Set.of("compensate", "labels", "onUnknownOutcome"))) {
       return TaskMetadata.EMPTY;
     }
-    compilation.validator.allowOnly(
-        signalbox, "'signalbox'", Set.of("compensate", "labels", "onUnknownOutcome"));
     return new TaskMetadata(
         readCompensation(signalbox.at("compensate"), context),
         readLabels(signalbox.at("labels"), context.names()));
@@ -143,7 +143,7 @@ final class DslAdditionsReader {
       return Optional.empty();
     }
     if (compensating) {
-      compilation.validator.addError(
+      validator.addError(
           location, "a compensation cannot have a compensation of its own");
       return Optional.empty();
     }
@@ -157,19 +157,18 @@ final class DslAdditionsReader {
 
   private Map<String, JsonNode> readLabels(DefinitionNode location, VariableScope names) {
     Map<String, JsonNode> labels = new LinkedHashMap<>();
-    if (location.isPresent() && compilation.validator.requireObject(location, "'labels'")) {
-      compilation
-          .validator
+    if (location.isPresent() && validator.requireObject(location, "'labels'")) {
+      validator
           .readTemplate(location, names.plus("output"))
           .orElseThrow()
           .properties()
           .forEach(
               label -> {
                 if (label.getKey().isBlank()) {
-                  compilation.validator.addError(location, "a label needs a name");
+                  validator.addError(location, "a label needs a name");
                 }
                 if (label.getValue().isContainerNode()) {
-                  compilation.validator.addError(
+                  validator.addError(
                       location.at(label.getKey()),
                       "must be a string, a number or an expression ${ }");
                 }

@@ -8,12 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reads a DSL endpoint: a URI, optionally with authentication. */
-final class EndpointReader {
-  private final DefinitionCompilation compilation;
-
-  EndpointReader(DefinitionCompilation compilation) {
-    this.compilation = compilation;
-  }
+record EndpointReader(DefinitionCompilation compilation, DefinitionValidator validator) {
 
   /**
    * Returns the parent's endpoint with its authentication resolved.
@@ -29,7 +24,7 @@ final class EndpointReader {
       String errorMessage) {
     DefinitionNode endpoint = parent.at("endpoint");
     if (!endpoint.isPresent()) {
-      compilation.validator.addError(parent, subject + " needs 'endpoint'");
+      validator.addError(parent, subject + " needs 'endpoint'");
       return Optional.empty();
     }
     return readEndpoint(endpoint, variables, addressPattern, errorMessage);
@@ -44,10 +39,10 @@ final class EndpointReader {
     if (!endpoint.node().isObject()) {
       return Optional.of(readUri(endpoint, variables, addressPattern, errorMessage));
     }
-    compilation.validator.allowOnly(endpoint, "an endpoint", Set.of("uri", "authentication"));
+    validator.allowOnly(endpoint, "an endpoint", Set.of("uri", "authentication"));
     ObjectNode resolved = endpoint.node().deepCopy();
     if (!endpoint.at("uri").isPresent()) {
-      compilation.validator.addError(endpoint, "an endpoint needs 'uri'");
+      validator.addError(endpoint, "an endpoint needs 'uri'");
     } else {
       resolved.set("uri", readUri(endpoint.at("uri"), variables, addressPattern, errorMessage));
     }
@@ -63,21 +58,21 @@ final class EndpointReader {
       VariableScope variables,
       String addressPattern,
       String errorMessage) {
-    String uri = compilation.validator.optionalText(location).orElse("");
+    String uri = validator.optionalText(location).orElse("");
     if (StringInterpolation.isInterpolated(uri)) {
-      compilation.validator.checkEmbedded(location, variables);
+      validator.checkEmbedded(location, variables);
       if (!StringInterpolation.split(uri).getFirst().isExpression()
           && !uri.matches(addressPattern)) {
-        compilation.validator.addError(location, errorMessage);
+        validator.addError(location, errorMessage);
       }
       return TextNode.valueOf(
           StringInterpolation.toExpression(
               uri, it -> DefinitionValidator.compiles(it, variables), "tostring | @uri"));
     }
     if (Expressions.isExpression(uri)) {
-      compilation.validator.readExpression(location, variables);
+      validator.readExpression(location, variables);
     } else if (!uri.isEmpty() && !uri.matches(addressPattern)) {
-      compilation.validator.addError(location, errorMessage);
+      validator.addError(location, errorMessage);
     }
     return location.node();
   }

@@ -30,6 +30,7 @@ final class FunctionCallReader {
   private static final Pattern CATALOG_REFERENCE = Pattern.compile(PART + ":" + PART + "@" + PART);
 
   private final DefinitionCompilation compilation;
+  private final DefinitionValidator validator;
   private final FunctionCatalogs catalogs;
   private final Map<String, JsonNode> pinned = new LinkedHashMap<>();
   private final Map<String, Boolean> validity = new HashMap<>();
@@ -37,6 +38,7 @@ final class FunctionCallReader {
 
   FunctionCallReader(DefinitionCompilation compilation, FunctionCatalogs catalogs) {
     this.compilation = compilation;
+    this.validator = compilation.validator;
     this.catalogs = catalogs;
   }
 
@@ -65,16 +67,16 @@ final class FunctionCallReader {
   Optional<WorkflowTask> readCall(DefinitionNode task, TaskContext context) {
     String name = task.at("call").text();
     DefinitionNode with = task.at("with");
-    if (with.isPresent() && !compilation.validator.requireObject(with, "'with'")) {
+    if (with.isPresent() && !validator.requireObject(with, "'with'")) {
       return Optional.empty();
     }
-    Optional<JsonNode> arguments = compilation.validator.readTemplate(with, context.names());
+    Optional<JsonNode> arguments = validator.readTemplate(with, context.names());
     Optional<DefinitionNode> function = resolve(task.at("call"), name);
     if (function.isEmpty() || !isValid(name, function.get())) {
       return Optional.empty();
     }
     if (callStack.contains(name)) {
-      compilation.validator.addError(task.at("call"), "function '" + name + "' calls itself");
+      validator.addError(task.at("call"), "function '" + name + "' calls itself");
       return Optional.empty();
     }
     callStack.push(name);
@@ -120,11 +122,11 @@ final class FunctionCallReader {
     // A declaration is validated at depth 1, so only the call stack limits a chain of functions.
     if (context.depth() >= compilation.limits.nesting()
         || callStack.size() > compilation.limits.nesting()) {
-      compilation.validator.addError(
+      validator.addError(
           body, "tasks are nested deeper than " + compilation.limits.nesting());
       return Optional.empty();
     }
-    if (!compilation.validator.admitExpansion(body)) {
+    if (!validator.admitExpansion(body)) {
       return Optional.empty();
     }
     compilation.taskCount++;
@@ -145,7 +147,7 @@ final class FunctionCallReader {
       // Recursion is reported at the call site.
       return true;
     }
-    int errorsBefore = compilation.validator.errors().size();
+    int errorsBefore = validator.errors().size();
     int tasks = compilation.taskCount;
     callStack.push(name);
     readBody(function, name, new TaskContext(VariableScope.EVERYWHERE, 1, Set.of()));
@@ -155,7 +157,7 @@ final class FunctionCallReader {
         .steps
         .keySet()
         .removeIf(pointer -> DefinitionValidator.isWithin(pointer, function.pointer()));
-    boolean valid = compilation.validator.errors().size() == errorsBefore;
+    boolean valid = validator.errors().size() == errorsBefore;
     validity.put(name, valid);
     return valid;
   }
@@ -175,7 +177,7 @@ final class FunctionCallReader {
     }
     Set<String> known = new TreeSet<>(Set.of("http", "agent", "tool", "approval"));
     compilation.components.section("functions").fieldNames().forEachRemaining(known::add);
-    compilation.validator.addError(
+    validator.addError(
         call,
         "there is no function '%s'; use one of %s, or a catalog function as name:version@catalog"
             .formatted(name, String.join(", ", known)));
@@ -190,7 +192,7 @@ final class FunctionCallReader {
     }
     DefinitionNode catalog = compilation.components.declaration("catalogs", parts.group(3));
     if (!catalog.isPresent() && !parts.group(3).equals("default")) {
-      compilation.validator.addError(
+      validator.addError(
           call, "there is no catalog '" + parts.group(3) + "' in use.catalogs");
       return Optional.empty();
     }
@@ -198,7 +200,7 @@ final class FunctionCallReader {
         catalog.isPresent() ? readCatalogEndpoint(catalog) : catalogs.defaultEndpoint();
     if (endpoint.isEmpty()) {
       if (!catalog.isPresent()) {
-        compilation.validator.addError(
+        validator.addError(
             call, "no default catalog is configured (signalbox.runtime.catalogs.default)");
       }
       return Optional.empty();
@@ -208,7 +210,7 @@ final class FunctionCallReader {
       pinned.put(name, function);
       return Optional.of(new DefinitionNode(call.pointer(), function));
     } catch (FunctionCatalogs.FunctionUnavailableException e) {
-      compilation.validator.addError(
+      validator.addError(
           call, "function '" + name + "' could not be loaded: " + e.getMessage());
       return Optional.empty();
     }
@@ -216,19 +218,18 @@ final class FunctionCallReader {
 
   /** Reads a catalog's endpoint: a URI, either plain or in an endpoint object. */
   private Optional<String> readCatalogEndpoint(DefinitionNode catalog) {
-    if (!compilation.validator.requireObject(catalog, "a catalog")) {
+    if (!validator.requireObject(catalog, "a catalog", Set.of("endpoint"))) {
       return Optional.empty();
     }
-    compilation.validator.allowOnly(catalog, "a catalog", Set.of("endpoint"));
     DefinitionNode endpoint = catalog.at("endpoint");
     if (endpoint.node().isObject()) {
-      compilation.validator.allowOnly(endpoint, "a catalog's endpoint", Set.of("uri"));
+      validator.allowOnly(endpoint, "a catalog's endpoint", Set.of("uri"));
       endpoint = endpoint.at("uri");
     }
     if (!endpoint.isPresent()) {
-      compilation.validator.addError(catalog, "a catalog needs 'endpoint', a URI");
+      validator.addError(catalog, "a catalog needs 'endpoint', a URI");
       return Optional.empty();
     }
-    return compilation.validator.optionalText(endpoint);
+    return validator.optionalText(endpoint);
   }
 }

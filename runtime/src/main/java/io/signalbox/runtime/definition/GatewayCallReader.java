@@ -20,12 +20,7 @@ import java.util.stream.Stream;
  * Reads calls of the gateway's built-in functions: agent, model, tool, approval, say, memory and
  * crew.
  */
-final class GatewayCallReader {
-  private final DefinitionCompilation compilation;
-
-  GatewayCallReader(DefinitionCompilation compilation) {
-    this.compilation = compilation;
-  }
+record GatewayCallReader(DefinitionValidator validator) {
 
   Optional<WorkflowTask> readAgent(DefinitionNode task, VariableScope variables) {
     return readCall(
@@ -48,9 +43,9 @@ final class GatewayCallReader {
             "mentions"),
         with -> {
           checkName(with, "agent", "a call of agent");
-          compilation.validator.requiredText(with, "message", "a call of agent");
-          compilation.validator.optionalText(with.at("session"));
-          compilation.validator.optionalText(with.at("conversation"));
+          validator.requiredText(with, "message", "a call of agent");
+          validator.optionalText(with.at("session"));
+          validator.optionalText(with.at("conversation"));
           Stream.of("reply", "finish")
               .forEach(it -> checkType(with.at(it), JsonNode::isObject, "a JSON Schema"));
           Stream.of("handoffs", "members", "hears", "mentions", "attachments")
@@ -72,7 +67,7 @@ final class GatewayCallReader {
           checkName(with, "tool", "a call of tool");
           DefinitionNode arguments = with.at("arguments");
           if (arguments.isPresent() && !arguments.node().isObject() && !isExpression(arguments)) {
-            compilation.validator.addError(arguments, "must be an object or an expression ${ }");
+            validator.addError(arguments, "must be an object or an expression ${ }");
           }
         });
   }
@@ -84,9 +79,9 @@ final class GatewayCallReader {
         CallKind.MODEL,
         Set.of("model", "request"),
         with -> {
-          compilation.validator.requiredText(with, "model", "a call of model");
+          validator.requiredText(with, "model", "a call of model");
           if (!with.at("request").isPresent()) {
-            compilation.validator.addError(with, "a call of model needs 'request'");
+            validator.addError(with, "a call of model needs 'request'");
           }
           checkType(
               with.at("request"),
@@ -117,19 +112,19 @@ final class GatewayCallReader {
             "delegable",
             "question"),
         with -> {
-          compilation.validator.requiredText(with, "title", "a call of approval");
+          validator.requiredText(with, "title", "a call of approval");
           if (!with.at("approvers").isPresent()) {
-            compilation.validator.addError(with, "a call of approval needs 'approvers'");
+            validator.addError(with, "a call of approval needs 'approvers'");
           } else {
             checkPrincipals(with.at("approvers"));
           }
           JsonNode quorum = with.at("quorum").node();
           if (!quorum.isMissingNode()
               && !(quorum.isInt() && quorum.intValue() >= 1 && quorum.intValue() <= 100)) {
-            compilation.validator.addError(
+            validator.addError(
                 with.at("quorum"), "must be a whole number from 1 to 100");
           }
-          compilation.validator.readDuration(with.at("expires"), variables);
+          validator.readDuration(with.at("expires"), variables);
           checkEscalations(with.at("escalate"), variables);
           checkChannels(with.at("notify"));
           if (with.at("neverBy").isPresent()) {
@@ -146,16 +141,16 @@ final class GatewayCallReader {
     String function = task.at("call").text();
     DefinitionNode with = task.at("with");
     if (!with.node().isObject()) {
-      compilation.validator.addError(task, "a call of " + function + " needs 'with'");
+      validator.addError(task, "a call of " + function + " needs 'with'");
       return Optional.empty();
     }
     String subject = "a call of " + function;
-    compilation.validator.readTemplate(with, variables);
+    validator.readTemplate(with, variables);
     if (function.equals("crew")) {
-      compilation.validator.allowOnly(
+      validator.allowOnly(
           with, subject, Set.of("crew", "topic", "data", "attachments"));
       checkName(with, "crew", subject);
-      compilation.validator.requiredText(with, "topic", subject);
+      validator.requiredText(with, "topic", subject);
       ObjectNode input = with.node().deepCopy();
       ObjectNode child =
           Json.object()
@@ -169,7 +164,7 @@ final class GatewayCallReader {
             ? InternalTools.SAY
             : with.at("text").isPresent() ? InternalTools.ADD : InternalTools.SEARCH;
     JsonNode schema = InternalTools.find(tool).orElseThrow().parameters();
-    compilation.validator.allowOnly(
+    validator.allowOnly(
         with,
         subject,
         schema
@@ -179,9 +174,9 @@ final class GatewayCallReader {
             .collect(Collectors.toSet()));
     schema
         .path("required")
-        .forEach(it -> compilation.validator.requiredText(with, it.asText(), subject));
+        .forEach(it -> validator.requiredText(with, it.asText(), subject));
     if (function.equals("memory")) {
-      compilation.validator.requiredText(with, "scope", subject);
+      validator.requiredText(with, "scope", subject);
     }
     return Optional.of(
         new WorkflowTask.Call(
@@ -190,7 +185,7 @@ final class GatewayCallReader {
 
   private void checkType(DefinitionNode location, Predicate<JsonNode> isValid, String subject) {
     if (location.isPresent() && !isExpression(location) && !isValid.test(location.node())) {
-      compilation.validator.addError(location, "must be " + subject + " or an expression ${ }");
+      validator.addError(location, "must be " + subject + " or an expression ${ }");
     }
   }
 
@@ -201,25 +196,20 @@ final class GatewayCallReader {
       Set<String> properties,
       Consumer<DefinitionNode> check) {
     DefinitionNode with = task.at("with");
-    if (!with.isPresent()) {
-      compilation.validator.addError(task, "a call of " + kind.text() + " needs 'with'");
-      return Optional.empty();
-    }
-    if (!compilation.validator.requireObject(with, "'with'")) {
-      return Optional.empty();
-    }
-    compilation.validator.allowOnly(with, "a call of " + kind.text(), properties);
+    if (!validator.requireWith(task, "a call of " + kind.text(), properties)) {
+return Optional.empty();
+}
     check.accept(with);
-    compilation.validator.readTemplate(with, variables);
+    validator.readTemplate(with, variables);
     return Optional.of(new WorkflowTask.Call(kind, with.node()));
   }
 
   private void checkName(DefinitionNode with, String property, String subject) {
-    String name = compilation.validator.requiredText(with, property, subject);
+    String name = validator.requiredText(with, property, subject);
     if (!name.isEmpty()
         && !Expressions.isExpression(name)
         && !name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,127}")) {
-      compilation.validator.addError(
+      validator.addError(
           with.at(property),
           "must be a name of letters, digits, '.', '_' and '-', or an expression ${ }");
     }
@@ -230,14 +220,14 @@ final class GatewayCallReader {
       return;
     }
     if (!location.node().isArray() || location.node().isEmpty()) {
-      compilation.validator.addError(location, "must be a list of role:NAME and user:ID");
+      validator.addError(location, "must be a list of role:NAME and user:ID");
       return;
     }
     for (int i = 0; i < location.node().size(); i++) {
       DefinitionNode entry = location.at(i);
       if (!isExpression(entry)
           && !(entry.node().isTextual() && entry.text().matches("(role|user):.+"))) {
-        compilation.validator.addError(entry, "must be role:NAME, user:ID or an expression ${ }");
+        validator.addError(entry, "must be role:NAME, user:ID or an expression ${ }");
       }
     }
   }
@@ -247,21 +237,20 @@ final class GatewayCallReader {
       return;
     }
     if (!location.node().isArray()) {
-      compilation.validator.addError(
+      validator.addError(
           location, "must be a list such as [{after: PT1H, to: [\"role:NAME\"]}]");
       return;
     }
     for (int i = 0; i < location.node().size(); i++) {
       DefinitionNode step = location.at(i);
-      if (!compilation.validator.requireObject(step, "an escalation")) {
+      if (!validator.requireObject(step, "an escalation", Set.of("after", "to", "notify"))) {
         continue;
       }
-      compilation.validator.allowOnly(step, "an escalation", Set.of("after", "to", "notify"));
       if (!step.at("after").isPresent() || !step.at("to").isPresent()) {
-        compilation.validator.addError(step, "an escalation needs 'after' and 'to'");
+        validator.addError(step, "an escalation needs 'after' and 'to'");
         continue;
       }
-      compilation.validator.readDuration(step.at("after"), variables);
+      validator.readDuration(step.at("after"), variables);
       checkPrincipals(step.at("to"));
       checkChannels(step.at("notify"));
     }
@@ -269,7 +258,7 @@ final class GatewayCallReader {
 
   private void checkBoolean(DefinitionNode location) {
     if (location.isPresent() && !location.node().isBoolean()) {
-      compilation.validator.addError(location, "must be true or false");
+      validator.addError(location, "must be true or false");
     }
   }
 
@@ -278,7 +267,7 @@ final class GatewayCallReader {
         && !isExpression(location)
         && !(location.node().isArray()
             && location.node().valueStream().allMatch(JsonNode::isTextual))) {
-      compilation.validator.addError(location, "must be a list of channel names");
+      validator.addError(location, "must be a list of channel names");
     }
   }
 

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reads {@code call: http}. */
-final class HttpCallReader {
+record HttpCallReader(DefinitionCompilation compilation, DefinitionValidator validator) {
   static final String URL_PATTERN = "(?is)https?://[^\\s/].*";
   static final String URL_EXPECTED =
       "must be a URI that begins with http:// or https://, or an expression ${ }";
@@ -19,11 +19,6 @@ final class HttpCallReader {
       Set.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS");
   private static final Set<String> UNKNOWN_OUTCOME_POLICIES = Set.of("idempotent", "ask", "fail");
 
-  private final DefinitionCompilation compilation;
-
-  HttpCallReader(DefinitionCompilation compilation) {
-    this.compilation = compilation;
-  }
 
   /**
    * Returns whether the task can authenticate and therefore has the variable {@code
@@ -36,22 +31,14 @@ final class HttpCallReader {
 
   Optional<WorkflowTask> read(DefinitionNode task, VariableScope variables) {
     DefinitionNode with = task.at("with");
-    if (!with.isPresent()) {
-      compilation.validator.addError(task, "a call of http needs 'with'");
-      return Optional.empty();
-    }
-    if (!compilation.validator.requireObject(with, "'with'")) {
-      return Optional.empty();
-    }
-    compilation.validator.allowOnly(
-        with,
-        "a call of http",
-        Set.of("method", "endpoint", "headers", "query", "body", "output", "redirect"));
+    if (!validator.requireWith(task, "a call of http", Set.of("method", "endpoint", "headers", "query", "body", "output", "redirect"))) {
+return Optional.empty();
+}
     checkMethod(with, variables);
     for (String property : List.of("headers", "query")) {
       checkStringMap(with.at(property), variables);
     }
-    compilation.validator.readTemplate(with.at("body"), variables);
+    validator.readTemplate(with.at("body"), variables);
     checkOutput(with);
     checkUnknownOutcome(task);
     return compilation
@@ -65,10 +52,10 @@ final class HttpCallReader {
   void checkOutput(DefinitionNode with) {
     DefinitionNode output = with.at("output");
     if (output.isPresent() && !Set.of("raw", "content", "response").contains(output.text())) {
-      compilation.validator.addError(output, "must be raw, content or response");
+      validator.addError(output, "must be raw, content or response");
     }
     if (with.at("redirect").isPresent() && !with.at("redirect").node().isBoolean()) {
-      compilation.validator.addError(with.at("redirect"), "must be true or false");
+      validator.addError(with.at("redirect"), "must be true or false");
     }
   }
 
@@ -79,17 +66,17 @@ final class HttpCallReader {
   void checkUnknownOutcome(DefinitionNode task) {
     DefinitionNode policy = task.at("metadata").at("signalbox").at("onUnknownOutcome");
     if (policy.isPresent() && !UNKNOWN_OUTCOME_POLICIES.contains(policy.text())) {
-      compilation.validator.addError(
+      validator.addError(
           policy, "must be idempotent (resend with the same key), ask (refer to a person) or fail");
     }
   }
 
   private void checkMethod(DefinitionNode with, VariableScope variables) {
-    String method = compilation.validator.requiredText(with, "method", "a call of http");
+    String method = validator.requiredText(with, "method", "a call of http");
     if (Expressions.isExpression(method)) {
-      compilation.validator.readExpression(with.at("method"), variables);
+      validator.readExpression(with.at("method"), variables);
     } else if (!method.isEmpty() && !METHODS.contains(method.toUpperCase(Locale.ROOT))) {
-      compilation.validator.addError(
+      validator.addError(
           with.at("method"), "must be an HTTP method such as get or post");
     }
   }
@@ -99,19 +86,19 @@ final class HttpCallReader {
       return;
     }
     if (location.node().isTextual()) {
-      compilation.validator.readExpression(location, variables);
-    } else if (compilation.validator.requireObject(location, "it")) {
+      validator.readExpression(location, variables);
+    } else if (validator.requireObject(location, "it")) {
       location
           .node()
           .fieldNames()
           .forEachRemaining(
               name -> {
                 if (!location.at(name).node().isTextual()) {
-                  compilation.validator.addError(
+                  validator.addError(
                       location.at(name), "must be a string; put it in quotes");
                 }
               });
-      compilation.validator.readTemplate(location, variables);
+      validator.readTemplate(location, variables);
     }
   }
 }

@@ -19,31 +19,25 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reads {@code listen} tasks and event consumption strategies. */
-final class ListenTaskReader {
+record ListenTaskReader(DefinitionCompilation compilation, DefinitionValidator validator) {
   private static final Set<String> STRATEGIES = Set.of("one", "any", "all", "until");
   private static final Set<String> READ_MODES = Set.of("data", "envelope", "raw");
   private static final int MAX_FILTERS = 100;
 
-  private final DefinitionCompilation compilation;
-
-  ListenTaskReader(DefinitionCompilation compilation) {
-    this.compilation = compilation;
-  }
 
   Optional<WorkflowTask> readListen(DefinitionNode task, TaskContext context) {
     DefinitionNode listen = task.at("listen");
     Optional<SubscriptionIterator> foreach = readForEach(task.at("foreach"), context);
-    if (!compilation.validator.requireObject(listen, "'listen'")) {
+    if (!validator.requireObject(listen, "'listen'", Set.of("to", "read"))) {
       return Optional.empty();
     }
-    compilation.validator.allowOnly(listen, "'listen'", Set.of("to", "read"));
     DefinitionNode read = listen.at("read");
     if (read.isPresent() && !READ_MODES.contains(read.text())) {
-      compilation.validator.addError(read, "must be data, envelope or raw");
+      validator.addError(read, "must be data, envelope or raw");
       return Optional.empty();
     }
     if (!listen.at("to").isPresent()) {
-      compilation.validator.addError(listen, "'listen' needs 'to'");
+      validator.addError(listen, "'listen' needs 'to'");
       return Optional.empty();
     }
     EventReadMode as =
@@ -55,15 +49,13 @@ final class ListenTaskReader {
   }
 
   private Optional<SubscriptionIterator> readForEach(DefinitionNode foreach, TaskContext context) {
-    if (!foreach.isPresent() || !compilation.validator.requireObject(foreach, "'foreach'")) {
+    if (!foreach.isPresent() || !validator.requireObject(foreach, "'foreach'", Set.of("item", "at", "do", "output", "export"))) {
       return Optional.empty();
     }
-    compilation.validator.allowOnly(
-        foreach, "'foreach'", Set.of("item", "at", "do", "output", "export"));
     String item = compilation.flowTasks.readVariableName(foreach.at("item"), "item");
     String at = compilation.flowTasks.readVariableName(foreach.at("at"), "index");
     if (item.equals(at)) {
-      compilation.validator.addError(
+      validator.addError(
           foreach.at("at"), "'item' and 'at' must name different variables");
     }
     VariableScope variables = context.names().plus(item, at);
@@ -84,18 +76,17 @@ final class ListenTaskReader {
 
   /** Reads the {@code one}, {@code any} or {@code all} of a listen task or a schedule. */
   Optional<EventConsumption> readConsumption(DefinitionNode to, VariableScope variables) {
-    if (!compilation.validator.requireObject(to, "an event consumption strategy")) {
+    if (!validator.requireObject(to, "an event consumption strategy", STRATEGIES)) {
       return Optional.empty();
     }
-    compilation.validator.allowOnly(to, "an event consumption strategy", STRATEGIES);
     List<String> modes = List.of("one", "any", "all").stream().filter(to.node()::has).toList();
     if (modes.size() != 1) {
-      compilation.validator.addError(to, "needs one of 'one', 'any' and 'all'");
+      validator.addError(to, "needs one of 'one', 'any' and 'all'");
       return Optional.empty();
     }
     DefinitionNode until = to.at("until");
     if (until.isPresent() && !to.node().has("any")) {
-      compilation.validator.addError(until, "'until' can only be used with 'any'");
+      validator.addError(until, "'until' can only be used with 'any'");
       return Optional.empty();
     }
     Mode mode = Mode.valueOf(modes.getFirst().toUpperCase(Locale.ROOT));
@@ -103,7 +94,7 @@ final class ListenTaskReader {
     Optional<String> untilCondition =
         until.node().isObject()
             ? Optional.empty()
-            : compilation.validator.readExpression(until, variables);
+            : validator.readExpression(until, variables);
     Optional<EventConsumption> untilEvents =
         until.node().isObject() ? readUntil(until, variables) : Optional.empty();
     return filters.isEmpty()
@@ -113,7 +104,7 @@ final class ListenTaskReader {
 
   private Optional<EventConsumption> readUntil(DefinitionNode until, VariableScope variables) {
     if (until.node().has("until")) {
-      compilation.validator.addError(
+      validator.addError(
           until.at("until"), "an 'until' cannot contain another 'until'");
       return Optional.empty();
     }
@@ -126,18 +117,18 @@ final class ListenTaskReader {
       return readFilter(location, variables).stream().toList();
     }
     if (!location.node().isArray()) {
-      compilation.validator.addError(location, "must be a list of event filters");
+      validator.addError(location, "must be a list of event filters");
       return List.of();
     }
     if (location.node().isEmpty()) {
       if (mode == Mode.ALL) {
-        compilation.validator.addError(location, "needs at least one event filter");
+        validator.addError(location, "needs at least one event filter");
         return List.of();
       }
       return List.of(EventFilter.MATCH_ALL);
     }
     if (location.node().size() > MAX_FILTERS) {
-      compilation.validator.addError(
+      validator.addError(
           location, "may have at most " + MAX_FILTERS + " event filters");
       return List.of();
     }
@@ -149,28 +140,26 @@ final class ListenTaskReader {
   }
 
   private Optional<EventFilter> readFilter(DefinitionNode filter, VariableScope variables) {
-    if (!compilation.validator.requireObject(filter, "an event filter")) {
+    if (!validator.requireObject(filter, "an event filter", Set.of("with", "correlate"))) {
       return Optional.empty();
     }
-    compilation.validator.allowOnly(filter, "an event filter", Set.of("with", "correlate"));
     DefinitionNode with = filter.at("with");
     if (!with.node().isObject() || with.node().isEmpty()) {
-      compilation.validator.addError(
+      validator.addError(
           with.isPresent() ? with : filter, "needs 'with' and at least one attribute");
       return Optional.empty();
     }
     Map<String, JsonNode> attributes = new HashMap<>();
     for (Map.Entry<String, JsonNode> it : with.node().properties()) {
-      compilation
-          .validator
+      validator
           .readTemplate(with.at(it.getKey()), variables)
           .ifPresent(value -> attributes.put(it.getKey(), value));
     }
-    compilation.validator.checkUri(with.at("source"));
+    validator.checkUri(with.at("source"));
     Map<String, EventCorrelation> correlate = new HashMap<>();
     DefinitionNode correlations = filter.at("correlate");
     if (correlations.isPresent()
-        && compilation.validator.requireObject(correlations, "'correlate'")) {
+        && validator.requireObject(correlations, "'correlate'")) {
       correlations
           .node()
           .fieldNames()
@@ -184,17 +173,16 @@ final class ListenTaskReader {
 
   private Optional<EventCorrelation> readCorrelation(
       DefinitionNode correlation, VariableScope variables) {
-    if (!compilation.validator.requireObject(correlation, "a correlation")) {
+    if (!validator.requireObject(correlation, "a correlation", Set.of("from", "expect"))) {
       return Optional.empty();
     }
-    compilation.validator.allowOnly(correlation, "a correlation", Set.of("from", "expect"));
-    compilation.validator.requiredText(correlation, "from", "a correlation");
+    validator.requiredText(correlation, "from", "a correlation");
     // This is evaluated when an event is published, where the run's variables are not available.
     Optional<String> from =
-        compilation.validator.readExpression(correlation.at("from"), new VariableScope(Set.of()));
+        validator.readExpression(correlation.at("from"), new VariableScope(Set.of()));
     return from.map(
         it ->
             new EventCorrelation(
-                it, compilation.validator.readTemplate(correlation.at("expect"), variables)));
+                it, validator.readTemplate(correlation.at("expect"), variables)));
   }
 }

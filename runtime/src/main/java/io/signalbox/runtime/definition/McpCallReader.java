@@ -18,61 +18,55 @@ final class McpCallReader {
       List.of("tools/list", "prompts/list", "resources/list", "resources/templates/list");
 
   static Optional<WorkflowTask> read(
-      DefinitionCompilation compilation, DefinitionNode task, VariableScope variables) {
+      DefinitionValidator validator, DefinitionNode task, VariableScope variables) {
     DefinitionNode with = task.at("with");
-    if (!with.isPresent()) {
-      compilation.validator.addError(task, "a call of mcp needs 'with'");
-      return Optional.empty();
-    }
-    if (!compilation.validator.requireObject(with, "'with'")) {
-      return Optional.empty();
-    }
-    compilation.validator.allowOnly(
-        with, "a call of mcp", Set.of("protocolVersion", "method", "parameters", "transport"));
-    String method = compilation.validator.requiredText(with, "method", "a call of mcp");
+    if (!validator.requireWith(task, "a call of mcp", Set.of("protocolVersion", "method", "parameters", "transport"))) {
+return Optional.empty();
+}
+    String method = validator.requiredText(with, "method", "a call of mcp");
     if (LIST_METHODS.contains(method)) {
-      compilation.validator.addUnsupported(with.at("method"), "calls of " + method + " are");
+      validator.addUnsupported(with.at("method"), "calls of " + method + " are");
     } else if (!method.isEmpty() && !METHODS.contains(method)) {
-      compilation.validator.addError(
+      validator.addError(
           with.at("method"), "must be one of " + String.join(", ", METHODS));
     }
-    checkTransport(compilation, with);
-    compilation.validator.readTemplate(with, variables);
+    checkTransport(validator, with);
+    validator.readTemplate(with, variables);
     return Optional.of(new WorkflowTask.Call(CallKind.TOOL, with.node()));
   }
 
-  private static void checkTransport(DefinitionCompilation compilation, DefinitionNode with) {
+  private static void checkTransport(DefinitionValidator validator, DefinitionNode with) {
     DefinitionNode transport = with.at("transport");
     if (!transport.isPresent() || !transport.node().isObject() || transport.node().size() != 1) {
-      compilation.validator.addError(
+      validator.addError(
           with, "a call of mcp needs a 'transport' that is either http or stdio");
       return;
     }
-    compilation.validator.allowOnly(transport, "a transport", Set.of("http", "stdio"));
+    validator.allowOnly(transport, "a transport", Set.of("http", "stdio"));
     DefinitionNode http = transport.at("http");
-    if (http.isPresent() && compilation.validator.requireObject(http, "'http'")) {
-      compilation.validator.allowOnly(
+    if (http.isPresent() && validator.requireObject(http, "'http'")) {
+      validator.allowOnly(
           http,
           "http, whose headers come from the federated server's registration,",
           Set.of("endpoint"));
       DefinitionNode endpoint = http.at("endpoint");
       if (endpoint.node().isObject()) {
-        compilation.validator.allowOnly(
+        validator.allowOnly(
             endpoint,
             "an endpoint, whose credential comes from the federated server's registration,",
             Set.of("uri"));
-        compilation.validator.requiredText(endpoint, "uri", "an endpoint");
+        validator.requiredText(endpoint, "uri", "an endpoint");
       } else {
-        compilation.validator.requiredText(http, "endpoint", "a transport over http");
+        validator.requiredText(http, "endpoint", "a transport over http");
       }
     }
     DefinitionNode stdio = transport.at("stdio");
-    if (stdio.isPresent() && compilation.validator.requireObject(stdio, "'stdio'")) {
-      compilation.validator.allowOnly(
+    if (stdio.isPresent() && validator.requireObject(stdio, "'stdio'")) {
+      validator.allowOnly(
           stdio,
           "stdio, whose environment comes from the federated server's registration,",
           Set.of("command", "arguments"));
-      compilation.validator.requiredText(stdio, "command", "a transport over stdio");
+      validator.requiredText(stdio, "command", "a transport over stdio");
     }
   }
 }

@@ -8,44 +8,31 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reads {@code call: openapi}. The OpenAPI document is not loaded until the call is made. */
-final class OpenApiCallReader {
+record OpenApiCallReader(DefinitionCompilation compilation, DefinitionValidator validator) {
   private static final String URL_PATTERN = "(?is)(https?://[^\\s/].*|file:///.+)";
   private static final String URL_EXPECTED =
       "must be a URI that begins with http://, https:// or file:///, or an expression ${ }";
 
-  private final DefinitionCompilation compilation;
-
-  OpenApiCallReader(DefinitionCompilation compilation) {
-    this.compilation = compilation;
-  }
 
   Optional<WorkflowTask> read(DefinitionNode task, VariableScope variables) {
     DefinitionNode with = task.at("with");
-    if (!with.isPresent()) {
-      compilation.validator.addError(task, "a call of openapi needs 'with'");
-      return Optional.empty();
-    }
-    if (!compilation.validator.requireObject(with, "'with'")) {
-      return Optional.empty();
-    }
-    compilation.validator.allowOnly(
-        with,
-        "a call of openapi",
-        Set.of("document", "operationId", "parameters", "authentication", "output", "redirect"));
-    String operation = compilation.validator.requiredText(with, "operationId", "a call of openapi");
+    if (!validator.requireWith(task, "a call of openapi", Set.of("document", "operationId", "parameters", "authentication", "output", "redirect"))) {
+return Optional.empty();
+}
+    String operation = validator.requiredText(with, "operationId", "a call of openapi");
     if (Expressions.isExpression(operation)) {
-      compilation.validator.readExpression(with.at("operationId"), variables);
+      validator.readExpression(with.at("operationId"), variables);
     }
     checkParameters(with.at("parameters"), variables);
     compilation.http.checkOutput(with);
     compilation.http.checkUnknownOutcome(task);
     DefinitionNode document = with.at("document");
-    if (!document.isPresent() || !compilation.validator.requireObject(document, "'document'")) {
-      compilation.validator.addError(
+    if (!document.isPresent() || !validator.requireObject(document, "'document'")) {
+      validator.addError(
           with, "a call of openapi needs 'document' with its 'endpoint'");
       return Optional.empty();
     }
-    compilation.validator.allowOnly(document, "a document", Set.of("name", "endpoint"));
+    validator.allowOnly(document, "a document", Set.of("name", "endpoint"));
     ObjectNode arguments = with.node().deepCopy();
     compilation
         .authentications
@@ -67,10 +54,10 @@ final class OpenApiCallReader {
     }
     boolean expression = location.node().isTextual() && Expressions.isExpression(location.text());
     if (!location.node().isObject() && !expression) {
-      compilation.validator.addError(
+      validator.addError(
           location, "must be an object of names and values, or an expression ${ }");
     } else {
-      compilation.validator.readTemplate(location, variables);
+      validator.readTemplate(location, variables);
     }
   }
 }

@@ -14,7 +14,7 @@ import java.util.Set;
  * Reads the shell commands, scripts and containers of {@code run}, and rejects kinds that the
  * operator has not allowed.
  */
-final class ProcessTaskReader {
+record ProcessTaskReader(DefinitionCompilation compilation, DefinitionValidator validator) {
   private static final Map<String, Set<String>> PROPERTIES =
       Map.of(
           "shell", Set.of("command", "arguments", "environment", "stdin"),
@@ -38,29 +38,22 @@ final class ProcessTaskReader {
    */
   private static final Set<String> PROGRAM_PROPERTIES = Set.of("command", "code");
 
-  private final DefinitionCompilation compilation;
-
-  ProcessTaskReader(DefinitionCompilation compilation) {
-    this.compilation = compilation;
-  }
 
   Optional<WorkflowTask> read(
       String kind, DefinitionNode process, ObjectNode with, VariableScope variables) {
-    if (!compilation.validator.requireObject(process, "'" + kind + "'")) {
+    if (!validator.requireObject(process, "'" + kind + "'", PROPERTIES.getOrDefault(kind, Set.of()))) {
       return Optional.empty();
     }
-    compilation.validator.allowOnly(
-        process, "'" + kind + "'", PROPERTIES.getOrDefault(kind, Set.of()));
     switch (kind) {
-      case "shell" -> compilation.validator.requiredText(process, "command", "'shell'");
+      case "shell" -> validator.requiredText(process, "command", "'shell'");
       case "script" -> checkScript(process);
       default -> checkContainer(process);
     }
     String processKind = kind.equals("script") ? "script:" + language(process) : kind;
     boolean allowed =
         compilation.permissions.processes().map(it -> it.contains(processKind)).orElse(true);
-    if (!allowed && !compilation.validator.hasErrorNear(process.pointer())) {
-      compilation.validator.addError(
+    if (!allowed && !validator.hasErrorNear(process.pointer())) {
+      validator.addError(
           process,
           "processes of kind '"
               + processKind
@@ -69,7 +62,7 @@ final class ProcessTaskReader {
     }
     for (String property : Set.of("environment", "volumes", "ports")) {
       if (process.at(property).isPresent() && !isExpression(process.at(property))) {
-        compilation.validator.requireObject(process.at(property), "'" + property + "'");
+        validator.requireObject(process.at(property), "'" + property + "'");
       }
     }
     checkTemplates(process, variables);
@@ -87,9 +80,9 @@ final class ProcessTaskReader {
       DefinitionNode part = process.at(name);
       boolean program = PROGRAM_PROPERTIES.contains(name) && part.node().isTextual();
       if (!program || !StringInterpolation.isInterpolated(part.text())) {
-        compilation.validator.readTemplate(part, variables);
-      } else if (name.equals("command") && !compilation.validator.alreadyValidated) {
-        compilation.validator.addError(
+        validator.readTemplate(part, variables);
+      } else if (name.equals("command") && !validator.alreadyValidated) {
+        validator.addError(
             part,
             "would make data part of the command; pass it in 'arguments', as $1, or in"
                 + " 'environment'");
@@ -103,26 +96,26 @@ final class ProcessTaskReader {
   }
 
   private void checkScript(DefinitionNode script) {
-    compilation.validator.requiredText(script, "language", "'script'");
+    validator.requiredText(script, "language", "'script'");
     if (script.at("source").isPresent()) {
-      compilation.validator.addError(
+      validator.addError(
           script.at("source"), "external scripts are not supported; use 'code'");
     } else {
-      compilation.validator.requiredText(script, "code", "'script'");
+      validator.requiredText(script, "code", "'script'");
     }
     String language = language(script);
     if (!language.isEmpty() && !Set.of("python", "js").contains(language)) {
-      compilation.validator.addError(script.at("language"), "must be python or js");
+      validator.addError(script.at("language"), "must be python or js");
     }
   }
 
   private void checkContainer(DefinitionNode container) {
-    compilation.validator.requiredText(container, "image", "'container'");
+    validator.requiredText(container, "image", "'container'");
     DefinitionNode lifetime = container.at("lifetime");
     if (lifetime.isPresent()
-        && compilation.validator.requireObject(lifetime, "'lifetime'")
+        && validator.requireObject(lifetime, "'lifetime'")
         && !Set.of("always", "never").contains(lifetime.at("cleanup").node().asText("always"))) {
-      compilation.validator.addError(
+      validator.addError(
           lifetime.at("cleanup"), "must be always or never: 'eventually' is not supported yet");
     }
   }

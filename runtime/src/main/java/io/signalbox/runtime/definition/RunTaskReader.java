@@ -16,33 +16,35 @@ final class RunTaskReader {
   private static final List<String> RETURNS = List.of("stdout", "stderr", "code", "all", "none");
 
   private final DefinitionCompilation compilation;
+  private final DefinitionValidator validator;
   private final ProcessTaskReader processes;
 
   RunTaskReader(DefinitionCompilation compilation) {
     this.compilation = compilation;
-    this.processes = new ProcessTaskReader(compilation);
+    this.validator = compilation.validator;
+    this.processes = new ProcessTaskReader(compilation, validator);
   }
 
   Optional<WorkflowTask> read(DefinitionNode task, VariableScope variables) {
     DefinitionNode run = task.at("run");
-    if (!compilation.validator.requireObject(run, "'run'")) {
+    if (!validator.requireObject(run, "'run'")) {
       return Optional.empty();
     }
     Set<String> allowed = new TreeSet<>(KINDS);
     allowed.addAll(List.of("await", "return"));
-    compilation.validator.allowOnly(run, "'run'", allowed);
+    validator.allowOnly(run, "'run'", allowed);
     List<String> kinds = KINDS.stream().filter(run.node()::has).toList();
     if (kinds.size() != 1) {
-      compilation.validator.addError(run, "'run' needs exactly one of " + String.join(", ", KINDS));
+      validator.addError(run, "'run' needs exactly one of " + String.join(", ", KINDS));
       return Optional.empty();
     }
     DefinitionNode await = run.at("await");
     if (await.isPresent() && !await.node().isBoolean()) {
-      compilation.validator.addError(await, "must be true or false");
+      validator.addError(await, "must be true or false");
     }
     DefinitionNode returns = run.at("return");
     if (returns.isPresent() && !RETURNS.contains(returns.text())) {
-      compilation.validator.addError(returns, "must be one of " + String.join(", ", RETURNS));
+      validator.addError(returns, "must be one of " + String.join(", ", RETURNS));
     }
     ObjectNode with = Json.object();
     with.put("await", await.node().asBoolean(true));
@@ -55,21 +57,19 @@ final class RunTaskReader {
   private Optional<WorkflowTask> readWorkflow(
       DefinitionNode run, ObjectNode with, VariableScope variables) {
     DefinitionNode workflow = run.at("workflow");
-    if (!compilation.validator.requireObject(workflow, "'workflow'")) {
+    if (!validator.requireObject(workflow, "'workflow'", Set.of("namespace", "name", "version", "input"))) {
       return Optional.empty();
     }
-    compilation.validator.allowOnly(
-        workflow, "'workflow'", Set.of("namespace", "name", "version", "input"));
     if (!Set.of("stdout", "none").contains(with.path("return").asText())) {
-      compilation.validator.addError(
+      validator.addError(
           run.at("return"), "a workflow returns only its output; use stdout or none");
     }
     for (String required : List.of("namespace", "name", "version")) {
-      compilation.validator.requiredText(workflow, required, "'workflow'");
-      compilation.validator.readTemplate(workflow.at(required), variables);
+      validator.requiredText(workflow, required, "'workflow'");
+      validator.readTemplate(workflow.at(required), variables);
       with.set(required, workflow.at(required).node());
     }
-    Optional<JsonNode> input = compilation.validator.readTemplate(workflow.at("input"), variables);
+    Optional<JsonNode> input = validator.readTemplate(workflow.at("input"), variables);
     input.ifPresent(it -> with.set("input", it));
     return Optional.of(new WorkflowTask.Call(CallKind.WORKFLOW, with));
   }

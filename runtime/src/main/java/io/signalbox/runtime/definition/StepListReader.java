@@ -8,14 +8,9 @@ import java.util.List;
 import java.util.Set;
 
 /** Reads lists of named tasks, and enforces the limits on their size and nesting. */
-final class StepListReader {
+record StepListReader(DefinitionCompilation compilation, DefinitionValidator validator) {
   private static final Set<String> DIRECTIVES = Set.of("continue", "exit", "end");
 
-  private final DefinitionCompilation compilation;
-
-  StepListReader(DefinitionCompilation compilation) {
-    this.compilation = compilation;
-  }
 
   /**
    * The context of a task: its variables, its nesting depth and the tasks that its {@code then} may
@@ -39,27 +34,27 @@ final class StepListReader {
   private List<WorkflowStep> readSteps(
       DefinitionNode location, VariableScope names, int depth, boolean sequence) {
     if (!location.node().isArray()) {
-      compilation.validator.addError(
+      validator.addError(
           location, "must be a list of named tasks, such as [{greet: {set: ...}}]");
       return List.of();
     }
     if (location.node().isEmpty()) {
-      compilation.validator.addError(location, "needs at least one task");
+      validator.addError(location, "needs at least one task");
       return List.of();
     }
     if (depth > compilation.limits.nesting()) {
-      compilation.validator.addError(
+      validator.addError(
           location, "tasks are nested deeper than " + compilation.limits.nesting());
       return List.of();
     }
     if (!sequence && location.node().size() > compilation.limits.branches()) {
-      compilation.validator.addError(
+      validator.addError(
           location, "the fork has more than " + compilation.limits.branches() + " branches");
       return List.of();
     }
     compilation.taskCount += location.node().size();
     if (compilation.taskCount > compilation.limits.tasks()) {
-      compilation.validator.addError(
+      validator.addError(
           "/do", "the definition has more than " + compilation.limits.tasks() + " tasks");
       return List.of();
     }
@@ -69,7 +64,7 @@ final class StepListReader {
     for (int i = 0; i < location.node().size(); i++) {
       DefinitionNode item = location.at(i);
       if (!item.node().isObject() || item.node().size() != 1) {
-        compilation.validator.addError(
+        validator.addError(
             item, "must be an object with one key, the task's name, such as {greet: {set: ...}}");
         continue;
       }
@@ -84,16 +79,16 @@ final class StepListReader {
 
   private boolean checkName(DefinitionNode task, String name, Set<String> seen) {
     if (name.isBlank() || name.length() > 200) {
-      compilation.validator.addError(task, "a task's name must have 1 to 200 characters");
+      validator.addError(task, "a task's name must have 1 to 200 characters");
       return false;
     }
     if (DIRECTIVES.contains(name)) {
-      compilation.validator.addError(
+      validator.addError(
           task, "a task cannot be named '" + name + "': 'then' reads it as a directive");
       return false;
     }
     if (!seen.add(name)) {
-      compilation.validator.addError(
+      validator.addError(
           task, "there is another task '" + name + "' in this list; rename one");
       return false;
     }

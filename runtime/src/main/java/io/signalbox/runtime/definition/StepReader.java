@@ -15,18 +15,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Reads one task: its kind and the properties that all kinds share. */
-final class StepReader {
+record StepReader(DefinitionCompilation compilation, DefinitionValidator validator) {
   private static final Set<String> COMMON_PROPERTIES =
       Set.of("if", "input", "output", "export", "timeout", "then", "metadata");
 
   /** The properties of each kind of task, by the property that identifies the kind. */
   private static final Map<String, Set<String>> KINDS = kinds();
 
-  private final DefinitionCompilation compilation;
-
-  StepReader(DefinitionCompilation compilation) {
-    this.compilation = compilation;
-  }
 
   private static Map<String, Set<String>> kinds() {
     Map<String, Set<String>> kinds = new LinkedHashMap<>();
@@ -47,12 +42,12 @@ final class StepReader {
   }
 
   Optional<WorkflowStep> read(DefinitionNode task, String name, TaskContext context) {
-    if (!compilation.validator.requireObject(task, "a task")) {
+    if (!validator.requireObject(task, "a task")) {
       return Optional.empty();
     }
     List<String> kinds = KINDS.keySet().stream().filter(task.node()::has).toList();
     if (kinds.isEmpty()) {
-      compilation.validator.addError(
+      validator.addError(
           task,
           "is not a task: it needs one of " + String.join(", ", new TreeSet<>(KINDS.keySet())));
       return Optional.empty();
@@ -62,17 +57,17 @@ final class StepReader {
     properties.addAll(KINDS.getOrDefault(kind, Set.of()));
     for (String other : kinds) {
       if (!properties.contains(other)) {
-        compilation.validator.addError(
+        validator.addError(
             task.at(other),
             "a task can have only one kind, and this one already has '" + kind + "'");
       }
     }
     Set<String> accepted = new TreeSet<>(properties);
     accepted.addAll(kinds);
-    compilation.validator.allowOnly(task, "a '" + kind + "' task", accepted);
+    validator.allowOnly(task, "a '" + kind + "' task", accepted);
     Optional<WorkflowStep> step =
         readTask(kind, task, context).map(parsed -> buildStep(task, name, parsed, context));
-    compilation.schema.ifPresent(schema -> schema.validateTask(task, kind, compilation.validator));
+    compilation.schema.ifPresent(schema -> schema.validateTask(task, kind, validator));
     step.ifPresent(parsed -> compilation.steps.put(parsed.pointer(), parsed));
     return step;
   }
@@ -87,7 +82,7 @@ final class StepReader {
         task.pointer(),
         name,
         parsed,
-        compilation.validator.readExpression(task.at("if"), variables),
+        validator.readExpression(task.at("if"), variables),
         compilation.data.read(task, "input", "from", variables),
         compilation.data.read(task, "output", "as", outputVariables),
         compilation.data.read(task, "export", "as", outputVariables),
@@ -120,7 +115,7 @@ final class StepReader {
               .read(task, context.names())
               .map(it -> toStrictCall(it, context.names()));
       default -> {
-        compilation.validator.addUnsupported(task.at(kind), "'" + kind + "' tasks are");
+        validator.addUnsupported(task.at(kind), "'" + kind + "' tasks are");
         yield Optional.empty();
       }
     };
@@ -130,8 +125,8 @@ final class StepReader {
     if (!(task instanceof WorkflowTask.Call call)) {
       return task;
     }
-    JsonNode with = compilation.validator.toStrictTemplate(call.with(), variables);
-    if (call.kind() == CallKind.PROCESS && !compilation.validator.loose) {
+    JsonNode with = validator.toStrictTemplate(call.with(), variables);
+    if (call.kind() == CallKind.PROCESS && !validator.loose) {
       ProcessTaskReader.restorePrograms(call.with(), (ObjectNode) with);
     }
     return new WorkflowTask.Call(call.kind(), with);
@@ -141,7 +136,7 @@ final class StepReader {
     VariableScope variables = context.names();
     JsonNode function = task.at("call").node();
     if (!function.isTextual()) {
-      compilation.validator.addError(task.at("call"), "must be the name of the function to call");
+      validator.addError(task.at("call"), "must be the name of the function to call");
       return Optional.empty();
     }
     return switch (function.textValue()) {
@@ -151,11 +146,11 @@ final class StepReader {
       case "tool" -> compilation.gatewayCalls.readTool(task, variables);
       case "approval" -> compilation.gatewayCalls.readApproval(task, variables);
       case "grpc", "asyncapi" -> {
-        compilation.validator.addError(
+        validator.addError(
             task.at("call"), UnsupportedCalls.explain(function.textValue()));
         yield Optional.empty();
       }
-      case "mcp" -> McpCallReader.read(compilation, task, variables);
+      case "mcp" -> McpCallReader.read(validator, task, variables);
       // A function of the same name in the definition takes precedence.
       case "say", "memory", "crew" ->
           compilation.components.declaration("functions", function.textValue()).isPresent()
@@ -176,14 +171,13 @@ final class StepReader {
 
   /** Reads a flow directive. A jump must name a task in the same list. */
   FlowDirective readFlowDirective(DefinitionNode location, Set<String> siblings) {
-    return compilation
-        .validator
+    return validator
         .optionalText(location)
         .map(FlowDirective::parse)
         .map(
             flow -> {
               if (flow instanceof FlowDirective.Goto(String name) && !siblings.contains(name)) {
-                compilation.validator.addError(
+                validator.addError(
                     location,
                     "there is no task '%s' in this list; 'then' may be continue, exit, end%s"
                         .formatted(

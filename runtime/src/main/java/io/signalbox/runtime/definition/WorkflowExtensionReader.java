@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Reads {@code use.extensions}, the tasks that run before and after other tasks. */
-final class WorkflowExtensionReader {
+record WorkflowExtensionReader(DefinitionCompilation compilation, DefinitionValidator validator) {
   private static final Set<String> TARGETS =
       Set.of(
           "call",
@@ -26,18 +26,13 @@ final class WorkflowExtensionReader {
           "wait",
           "all");
 
-  private final DefinitionCompilation compilation;
-
-  WorkflowExtensionReader(DefinitionCompilation compilation) {
-    this.compilation = compilation;
-  }
 
   List<WorkflowExtension> read(DefinitionNode location) {
     if (!location.isPresent()) {
       return List.of();
     }
     if (!location.node().isArray()) {
-      compilation.validator.addError(
+      validator.addError(
           location,
           "must be a list of named extensions, such as [{log: {extend: all, before: ...}}]");
       return List.of();
@@ -47,13 +42,13 @@ final class WorkflowExtensionReader {
     for (int i = 0; i < location.node().size(); i++) {
       DefinitionNode item = location.at(i);
       if (!item.node().isObject() || item.node().size() != 1) {
-        compilation.validator.addError(
+        validator.addError(
             item, "must be an object with one key, the extension's name");
         continue;
       }
       String name = item.node().fieldNames().next();
       if (!seen.add(name)) {
-        compilation.validator.addError(
+        validator.addError(
             item.at(name), "there is another extension '" + name + "'; rename one");
       }
       readExtension(item.at(name)).ifPresent(extensions::add);
@@ -62,24 +57,22 @@ final class WorkflowExtensionReader {
   }
 
   private Optional<WorkflowExtension> readExtension(DefinitionNode location) {
-    if (!compilation.validator.requireObject(location, "an extension")) {
+    if (!validator.requireObject(location, "an extension", Set.of("extend", "when", "before", "after"))) {
       return Optional.empty();
     }
-    compilation.validator.allowOnly(
-        location, "an extension", Set.of("extend", "when", "before", "after"));
-    String extend = compilation.validator.requiredText(location, "extend", "an extension");
+    String extend = validator.requiredText(location, "extend", "an extension");
     if (!extend.isEmpty() && !TARGETS.contains(extend)) {
-      compilation.validator.addError(
+      validator.addError(
           location.at("extend"), "must be one of " + String.join(", ", new TreeSet<>(TARGETS)));
     }
     if (!location.at("before").isPresent() && !location.at("after").isPresent()) {
-      compilation.validator.addError(location, "an extension needs 'before' or 'after'");
+      validator.addError(location, "an extension needs 'before' or 'after'");
     }
     return Optional.of(
         new WorkflowExtension(
             location.pointer(),
             extend,
-            compilation.validator.readExpression(location.at("when"), VariableScope.EVERYWHERE),
+            validator.readExpression(location.at("when"), VariableScope.EVERYWHERE),
             readSteps(location.at("before"), VariableScope.EVERYWHERE),
             readSteps(location.at("after"), VariableScope.EVERYWHERE.plus("output"))));
   }
