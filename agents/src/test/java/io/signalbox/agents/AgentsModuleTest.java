@@ -1,5 +1,7 @@
 package io.signalbox.agents;
 
+import java.util.concurrent.CompletableFuture;
+import io.signalbox.protocol.quota.ModelCallRules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
@@ -72,7 +74,7 @@ class AgentsModuleTest {
             kit.system(),
             AgentsSettings.from(CONFIG, Optional.empty(), List.of()),
             new InMemoryBlobStore(),
-            ModelCallRulesSource.none(),
+            _ -> CompletableFuture.completedFuture(ModelCallRules.NONE),
             new InMemoryPseudonymStore(),
             UnavailableAgentServices.ONE,
             TranscriptAnalyzer.NONE,

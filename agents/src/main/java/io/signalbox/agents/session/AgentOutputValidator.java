@@ -328,12 +328,7 @@ final class AgentOutputValidator {
     }
 
     private static Optional<JsonNode> parse(String text) {
-      try {
-        return Optional.of(UntrustedJson.STRICT_READER.readTree(text))
-            .filter(it -> !it.isMissingNode());
-      } catch (JsonProcessingException _) {
-        return Optional.empty();
-      }
+      return UntrustedJson.parseStrictly(text).filter(it -> !it.isMissingNode());
     }
   }
 

@@ -63,7 +63,7 @@ final class ChatStep {
     }
 
     boolean waitsForUser() {
-      return ownWaits().stream().anyMatch(it -> it.isOpen && isForUser(it.kind()));
+      return ownWaits().stream().anyMatch(it -> it.isOpen && it.kind().isForSender());
     }
 
     /**
@@ -72,7 +72,7 @@ final class ChatStep {
     private boolean isVisible() {
       return !request.client()
           || outcome.isPresent()
-          || ownWaits().stream().anyMatch(it -> isForUser(it.kind()));
+          || ownWaits().stream().anyMatch(it -> it.kind().isForSender());
     }
 
     /** The call of another agent has the ID of its first wait. */
@@ -169,7 +169,7 @@ final class ChatStep {
                                     .equals(SessionWait.subjectOf(event.waitId())))
                         .flatMap(it -> it.call.stream())
                         .findFirst());
-    if (isForUser(event.kind())) {
+    if (event.kind().isForSender()) {
       // The user gets the arguments with which the call will run, which a guardrail may have
       // changed.
       FeedEvent.Call held =
@@ -268,7 +268,7 @@ final class ChatStep {
 
   /** Returns the waits that the user cannot answer, including those that have ended. */
   List<Wait> waitsForOthers() {
-    return waits.stream().filter(it -> !isForUser(it.kind())).toList();
+    return waits.stream().filter(it -> !it.kind().isForSender()).toList();
   }
 
   /** Returns the files of the turn's reply. */
@@ -296,7 +296,5 @@ final class ChatStep {
     };
   }
 
-  private static boolean isForUser(Kind kind) {
-    return kind.isForSender();
-  }
+  
 }

@@ -479,13 +479,7 @@ record ModelComparisonRoutes(
     }
 
     private static JsonNode parse(String arguments) {
-      try {
-        return arguments.isBlank()
-            ? Json.object()
-            : UntrustedJson.STRICT_READER.readTree(arguments);
-      } catch (JsonProcessingException _) {
-        return TextNode.valueOf(arguments);
-      }
+      return arguments.isBlank() ? Json.object() : UntrustedJson.parseStrictly(arguments).orElseGet(() -> TextNode.valueOf(arguments));
     }
 
     /**

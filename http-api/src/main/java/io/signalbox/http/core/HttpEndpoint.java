@@ -120,9 +120,7 @@ public record HttpEndpoint(
     return new Draft("POST", pattern, urgency, handler);
   }
 
-  public static Draft putAsync(String pattern, Urgency urgency, Handler handler) {
-    return new Draft("PUT", pattern, urgency, handler);
-  }
+
 
   public static Draft deleteAsync(String pattern, Urgency urgency, Handler handler) {
     return new Draft("DELETE", pattern, urgency, handler);

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.approval;
 
+import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
@@ -53,16 +54,11 @@ public record NotificationChannel(String name, Kind kind, List<Person> people, J
   }
 
   /** The delivery medium. It is stored and sent in lower case. */
-  public enum Kind {
+  public enum Kind implements LowerCaseEnum {
     SLACK,
     TEAMS,
     EMAIL,
     WEBHOOK;
-
-    @JsonValue
-    public String text() {
-      return name().toLowerCase(Locale.ROOT);
-    }
 
     /** Returns the JSON pointers of the settings that name secrets. */
     public List<String> secretPointers() {

@@ -37,17 +37,6 @@ public record ProviderDefinition(
         Collections.unmodifiableMap(new TreeMap<>(Objects.requireNonNullElse(models, Map.of())));
   }
 
-  /** Creates a provider that has only an address and a key. */
-  public ProviderDefinition(
-      String name,
-      String kind,
-      Optional<String> baseUrl,
-      Optional<String> apiKeySecret,
-      List<String> apis,
-      Map<String, Price> prices) {
-    this(name, kind, baseUrl, apiKeySecret, apis, prices, Map.of(), CloudAccess.NONE);
-  }
-
   /** Returns the secrets that the provider uses, each as {@code NAME} or {@code NAME.FIELD}. */
   public List<String> secrets() {
     return Stream.concat(apiKeySecret.stream(), cloud.secrets()).toList();

@@ -1,11 +1,12 @@
 package io.signalbox.protocol.definition;
 
+import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
 /** The kind of target that a {@code call} task invokes. */
-public enum CallKind {
+public enum CallKind implements LowerCaseEnum {
   HTTP,
   OPENAPI,
   TOOL,
@@ -31,11 +32,6 @@ public enum CallKind {
    */
   public boolean durable() {
     return this == AGENT || this == WORKFLOW || this == JOB;
-  }
-
-  @JsonValue
-  public String text() {
-    return name().toLowerCase(Locale.ROOT);
   }
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)

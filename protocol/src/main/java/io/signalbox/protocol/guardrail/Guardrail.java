@@ -1,5 +1,6 @@
 package io.signalbox.protocol.guardrail;
 
+import io.signalbox.protocol.access.GlobPattern;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -155,7 +156,7 @@ public record Guardrail(
 
   private static boolean matches(List<String> patterns, String name) {
     return patterns.isEmpty()
-        || patterns.stream().anyMatch(it -> GuardrailNamePattern.matches(it, name));
+        || patterns.stream().anyMatch(it -> GlobPattern.matches(it, name));
   }
 
   /**
@@ -172,7 +173,7 @@ public record Guardrail(
 
     /** Returns whether the tool may receive original values of this kind. */
     public boolean allows(String tool, String kind) {
-      return tools.stream().anyMatch(it -> GuardrailNamePattern.matches(it, tool))
+      return tools.stream().anyMatch(it -> GlobPattern.matches(it, tool))
           && (kinds.isEmpty() || kinds.contains(kind));
     }
   }
@@ -201,38 +202,6 @@ public record Guardrail(
     /** Returns the namespace, followed by those of the ancestors. */
     public List<String> namespaces() {
       return Stream.concat(Stream.of(namespace), ancestors.stream().flatMap(List::stream)).toList();
-    }
-  }
-
-  /** Matches names against patterns in which {@code *} stands for any text. */
-  private static final class GuardrailNamePattern {
-    /**
-     * Scans the pattern and the name together and backtracks only to the last star, so no pattern
-     * takes exponential time.
-     */
-    static boolean matches(String pattern, String name) {
-      int p = 0;
-      int n = 0;
-      int star = -1;
-      int from = 0;
-      while (n < name.length()) {
-        if (p < pattern.length() && pattern.charAt(p) == '*') {
-          star = p++;
-          from = n;
-        } else if (p < pattern.length() && pattern.charAt(p) == name.charAt(n)) {
-          p++;
-          n++;
-        } else if (star >= 0) {
-          p = star + 1;
-          n = ++from;
-        } else {
-          return false;
-        }
-      }
-      while (p < pattern.length() && pattern.charAt(p) == '*') {
-        p++;
-      }
-      return p == pattern.length();
     }
   }
 }

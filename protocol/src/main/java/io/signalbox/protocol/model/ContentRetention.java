@@ -1,20 +1,16 @@
 package io.signalbox.protocol.model;
 
+import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
 /** What is stored of a model call. */
-public enum ContentRetention {
+public enum ContentRetention implements LowerCaseEnum {
   /** The prompt and the response are stored. */
   KEEP,
   /** Only metadata and digests are stored. */
   METADATA;
-
-  @JsonValue
-  public String text() {
-    return name().toLowerCase(Locale.ROOT);
-  }
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public static ContentRetention parse(String text) {

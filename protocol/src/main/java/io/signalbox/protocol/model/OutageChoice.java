@@ -1,20 +1,16 @@
 package io.signalbox.protocol.model;
 
+import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
 /** What a model call does while the database is unavailable. */
-public enum OutageChoice {
+public enum OutageChoice implements LowerCaseEnum {
   /** The call waits for the database, for a limited time. */
   WAIT,
   /** The call is sent under the last known keys and rules, and is recorded later. */
   CONTINUE;
-
-  @JsonValue
-  public String text() {
-    return name().toLowerCase(Locale.ROOT);
-  }
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public static OutageChoice parse(String text) {

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.policy;
 
+import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
@@ -32,15 +33,10 @@ public record Policy(String name, String description, String mode, List<Rule> ru
   }
 
   /** The effect of a rule that applies. */
-  public enum Effect {
+  public enum Effect implements LowerCaseEnum {
     ALLOW,
     DENY,
     ASK;
-
-    @JsonValue
-    public String text() {
-      return name().toLowerCase(Locale.ROOT);
-    }
 
     @JsonCreator
     public static Effect parse(String text) {

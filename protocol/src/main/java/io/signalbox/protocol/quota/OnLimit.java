@@ -1,20 +1,16 @@
 package io.signalbox.protocol.quota;
 
+import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
 /** How a run reacts when a call reaches a limit. */
-public enum OnLimit {
+public enum OnLimit implements LowerCaseEnum {
   /** The call fails with status 429; the run may catch that. */
   FAIL,
   /** The call waits for capacity. */
   WAIT;
-
-  @JsonValue
-  public String text() {
-    return name().toLowerCase(Locale.ROOT);
-  }
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public static OnLimit parse(String text) {

@@ -33,6 +33,12 @@ public record ResourceId(String kind, String name) {
         : new ResourceId(WORKFLOW, namespace + "/" + name);
   }
 
+
+  /** Identifies a resource of the catalog. Only a workflow's namespace is part of its id. */
+  public static ResourceId of(String kind, String namespace, String name) {
+    return kind.equals(WORKFLOW) ? workflow(namespace, name) : new ResourceId(kind, name);
+  }
+
   /** Returns the namespace of a workflow or crew. Other kinds have none. */
   public Optional<String> namespace() {
     return switch (kind) {

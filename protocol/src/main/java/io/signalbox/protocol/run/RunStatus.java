@@ -1,11 +1,12 @@
 package io.signalbox.protocol.run;
 
+import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
 /** The status phases of a run, as the DSL defines them. */
-public enum RunStatus {
+public enum RunStatus implements LowerCaseEnum {
   PENDING,
   RUNNING,
   WAITING,
@@ -17,11 +18,6 @@ public enum RunStatus {
   /** Returns whether the run has ended. A faulted run may still be retried. */
   public boolean ended() {
     return this == CANCELLED || this == FAULTED || this == COMPLETED;
-  }
-
-  @JsonValue
-  public String text() {
-    return name().toLowerCase(Locale.ROOT);
   }
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)

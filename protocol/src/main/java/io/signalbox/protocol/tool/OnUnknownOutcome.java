@@ -1,11 +1,12 @@
 package io.signalbox.protocol.tool;
 
+import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
 /** How to handle a call that was sent but may or may not have taken effect. */
-public enum OnUnknownOutcome {
+public enum OnUnknownOutcome implements LowerCaseEnum {
   /** Resends the call with the same idempotency key, so that the receiver acts once. */
   IDEMPOTENT,
   /** Searches the remote system for the call's marker and then decides. */
@@ -14,11 +15,6 @@ public enum OnUnknownOutcome {
   ASK,
   /** Faults the task. */
   FAIL;
-
-  @JsonValue
-  public String text() {
-    return name().toLowerCase(Locale.ROOT);
-  }
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public static OnUnknownOutcome parse(String text) {

@@ -1,19 +1,15 @@
 package io.signalbox.protocol.tool;
 
+import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
 /** The kind of effect that a tool can have. */
-public enum ToolRisk {
+public enum ToolRisk implements LowerCaseEnum {
   READ,
   WRITE,
   DESTRUCTIVE;
-
-  @JsonValue
-  public String text() {
-    return name().toLowerCase(Locale.ROOT);
-  }
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   public static ToolRisk parse(String text) {

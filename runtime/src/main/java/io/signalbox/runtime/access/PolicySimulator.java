@@ -120,7 +120,7 @@ record PolicySimulator(
       result.put("grant", grant.get().id());
       verdict = PolicyEngine.decide(question(candidateRules, call, granted, now));
     }
-    result.put("decision", decisionName(verdict)).put("rule", verdict.rule());
+    result.put("decision", verdict.effect()).put("rule", verdict.rule());
     if (verdict instanceof PolicyDecision.Refused refused) {
       result.put("reason", refused.reason());
     } else if (verdict instanceof PolicyDecision.Held held) {
@@ -151,13 +151,7 @@ record PolicySimulator(
         : grants.find(call.agent().orElse(""), held.tool(), call.arguments());
   }
 
-  private static String decisionName(PolicyDecision verdict) {
-    return switch (verdict) {
-      case PolicyDecision.Allowed _ -> "allow";
-      case PolicyDecision.Held _ -> "ask";
-      case PolicyDecision.Refused _ -> "deny";
-    };
-  }
+
 
   private static PolicyRequest question(
       TenantRules rules, PolicySimulation call, Set<String> granted, Instant now) {

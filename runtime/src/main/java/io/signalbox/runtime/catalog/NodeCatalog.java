@@ -455,7 +455,7 @@ public final class NodeCatalog {
           row ->
               new Entry(
                   row.getLong("ordinal"),
-                  idOf(row.getString("kind"), row.getString("namespace"), row.getString("name")),
+                  ResourceId.of(row.getString("kind"), row.getString("namespace"), row.getString("name")),
                   row.getString("version"),
                   new Content(row.getString("kind"), row.getString("digest"))),
           tenant);
@@ -470,13 +470,9 @@ public final class NodeCatalog {
     }
 
     private static ResourceId idOf(CatalogResource it) {
-      return idOf(it.kind(), it.namespace(), it.name());
+      return ResourceId.of(it.kind(), it.namespace(), it.name());
     }
 
-    private static ResourceId idOf(String kind, String namespace, String name) {
-      return kind.equals(ResourceId.WORKFLOW)
-          ? ResourceId.workflow(namespace, name)
-          : new ResourceId(kind, name);
-    }
+
   }
 }

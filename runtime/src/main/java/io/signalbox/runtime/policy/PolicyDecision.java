@@ -14,6 +14,16 @@ public sealed interface PolicyDecision {
   /** Returns what shadow rules would have decided. */
   List<PolicyCheckResult.Note> notes();
 
+
+  /** Returns the decision in the words of a policy's rule. */
+  default String effect() {
+    return switch (this) {
+      case Allowed _ -> "allow";
+      case Held _ -> "ask";
+      case Refused _ -> "deny";
+    };
+  }
+
   /** Returns the reason for each required approval, as approvers see it. */
   static ArrayNode reasons(List<PolicyCheckResult.RequireApproval> approvals) {
     ArrayNode all = JsonNodeFactory.instance.arrayNode();

@@ -182,7 +182,7 @@ public final class PolicyReplayer {
                   .map(it -> request.asLocal(target(call, it, rules)))
                   .or(() -> planned)
                   .orElse(request));
-      String newDecision = decisionName(verdict);
+      String newDecision = verdict.effect();
       if (newDecision.equals(call.decision())
           || ((hasNonPolicyRule(call, planned.isPresent()) || hasHistoryRule(call, rules))
               && isWeaker(newDecision, call.decision()))) {
@@ -238,12 +238,6 @@ public final class PolicyReplayer {
           : List.of(verdict.rule());
     }
 
-    private static String decisionName(PolicyDecision verdict) {
-      return switch (verdict) {
-        case PolicyDecision.Allowed _ -> "allow";
-        case PolicyDecision.Held _ -> "ask";
-        case PolicyDecision.Refused _ -> "deny";
-      };
-    }
+
   }
 }

@@ -159,13 +159,7 @@ final class TranscriptMessageReader {
 
   /** The gateway's own agents see the structure of a result, so it is restored. */
   private static JsonNode structured(String text) {
-    try {
-      return text.startsWith("{") || text.startsWith("[")
-          ? UntrustedJson.STRICT_READER.readTree(text)
-          : TextNode.valueOf(text);
-    } catch (JsonProcessingException _) {
-      return TextNode.valueOf(text);
-    }
+    return text.startsWith("{") || text.startsWith("[") ? UntrustedJson.parseStrictly(text).orElseGet(() -> TextNode.valueOf(text)) : TextNode.valueOf(text);
   }
 
   /** Reads a block that only its API defines. */

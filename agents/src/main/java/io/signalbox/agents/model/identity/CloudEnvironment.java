@@ -126,11 +126,7 @@ public record CloudEnvironment(
 
   /** Returns a missing node for malformed JSON, because a parser's message quotes its input. */
   static JsonNode parse(String body) {
-    try {
-      return UntrustedJson.READER.readTree(body);
-    } catch (JsonProcessingException _) {
-      return MissingNode.getInstance();
-    }
+    return UntrustedJson.parse(body).orElse(MissingNode.getInstance());
   }
 
   /** Requests an OAuth 2.0 access token. Azure may give its expiry as a time instead. */

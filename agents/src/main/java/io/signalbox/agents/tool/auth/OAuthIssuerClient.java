@@ -150,11 +150,7 @@ final class OAuthIssuerClient {
 
   /** Returns the JSON in a response, or an empty object if it has none. */
   static JsonNode bodyOf(OutboundResponse response) {
-    try {
-      return UntrustedJson.READER.readTree(response.text());
-    } catch (JsonProcessingException _) {
-      return Json.object();
-    }
+    return UntrustedJson.parse(response.text()).orElseGet(Json::object);
   }
 
   static boolean isSameIssuer(String one, String other) {

@@ -55,9 +55,7 @@ final class McpHttpException extends RuntimeException {
     return serverMessage;
   }
 
-  HttpHeaders headers() {
-    return headers;
-  }
+
 
   Optional<Duration> retryAfter() {
     return headers
@@ -107,10 +105,6 @@ final class McpHttpException extends RuntimeException {
   }
 
   private static JsonNode parseJson(String body) {
-    try {
-      return UntrustedJson.READER.readTree(body);
-    } catch (JsonProcessingException e) {
-      return MissingNode.getInstance();
-    }
+    return UntrustedJson.parse(body).orElse(MissingNode.getInstance());
   }
 }

@@ -13,8 +13,5 @@ public interface ModelCallRulesSource {
   /** Returns the tenant's limits and model routes. The result fails if they cannot be read. */
   CompletionStage<ModelCallRules> of(String tenant);
 
-  /** Returns a source that has no limits and no routes. */
-  static ModelCallRulesSource none() {
-    return _ -> CompletableFuture.completedFuture(ModelCallRules.NONE);
-  }
+
 }

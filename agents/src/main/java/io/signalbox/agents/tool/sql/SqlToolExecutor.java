@@ -239,7 +239,7 @@ public record SqlToolExecutor(SqlDatasourceRegistry datasources, InstantSource c
     private static JsonNode valueByTypeName(ResultSet result, int column, String name, String text)
         throws SQLException {
       return switch (name) {
-        case "json", "jsonb" -> json(text);
+        case "json", "jsonb" -> UntrustedJson.parse(text).orElseGet(() -> JSON.textNode(text));
         case "timestamptz" -> time(result, column, text);
         case "timestamp" ->
             text.endsWith("infinity")
@@ -287,12 +287,6 @@ public record SqlToolExecutor(SqlDatasourceRegistry datasources, InstantSource c
       };
     }
 
-    private static JsonNode json(String text) {
-      try {
-        return UntrustedJson.READER.readTree(text);
-      } catch (JsonProcessingException _) {
-        return JSON.textNode(text);
-      }
-    }
+
   }
 }

@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.pipeline;
 
+import io.signalbox.protocol.quota.ModelCallRules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -123,7 +124,7 @@ class ModelPipelineTest {
             clock);
     TracedCall call = new TracedCall(answer);
     new ModelPipeline(
-            ModelCallRulesSource.none(),
+            _ -> CompletableFuture.completedFuture(ModelCallRules.NONE),
             quotas,
             new ModelPriceTable(Map.of()),
             new ModelFallbackRouter(clock),

@@ -1,5 +1,6 @@
 package io.signalbox.agents.model.provider;
 
+import io.signalbox.protocol.connection.CloudAccess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -62,7 +63,7 @@ class StoredProvidersTest {
         Optional.of(server.at(path).toString()),
         Optional.of(secret).filter(it -> !it.isEmpty()),
         List.of(),
-        Map.of());
+        Map.of(), Map.of(), CloudAccess.NONE);
   }
 
   private void store(ProviderDefinition provider, String key) {
@@ -220,7 +221,7 @@ class StoredProvidersTest {
             directory(LOCAL)
                 .validate(
                     new ProviderDefinition(
-                        "p", kind, Optional.empty(), Optional.empty(), List.of(), Map.of()))
+                        "p", kind, Optional.empty(), Optional.empty(), List.of(), Map.of(), Map.of(), CloudAccess.NONE))
                 .stream()
                 .map(ValidationError::pointer)
                 .toList();

@@ -289,10 +289,6 @@ final class SensitiveValueFinder {
     if (nesting >= MAX_NESTING || !(start.startsWith("{") || start.startsWith("["))) {
       return Optional.empty();
     }
-    try {
-      return Optional.of(UntrustedJson.STRICT_READER.readTree(text));
-    } catch (JsonProcessingException _) {
-      return Optional.empty();
-    }
+    return UntrustedJson.parseStrictly(text);
   }
 }

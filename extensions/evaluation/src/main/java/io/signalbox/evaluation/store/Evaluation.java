@@ -1,5 +1,6 @@
 package io.signalbox.evaluation.store;
 
+import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.signalbox.runtime.publication.CandidateDefinition;
@@ -27,32 +28,22 @@ public record Evaluation(
     Optional<Instant> endedAt) {
 
   /** The phase of an evaluation. */
-  public enum Status {
+  public enum Status implements LowerCaseEnum {
     RUNNING,
     COMPLETED,
     CANCELLED,
     /** Nothing has worked on it for a while. It can be resumed. */
-    INTERRUPTED;
-
-    @JsonValue
-    public String text() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    INTERRUPTED
   }
 
   /** The kinds of subject. */
-  public enum Kind {
+  public enum Kind implements LowerCaseEnum {
     EXTERNAL,
     RECORDING,
     AGENT,
     CREW,
     /** The recorded requests of a thread, which are sent to another model. */
-    THREAD;
-
-    @JsonValue
-    public String text() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    THREAD
   }
 
   /**

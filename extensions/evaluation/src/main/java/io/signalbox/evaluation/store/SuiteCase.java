@@ -1,5 +1,6 @@
 package io.signalbox.evaluation.store;
 
+import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.time.Instant;
@@ -19,16 +20,11 @@ public record SuiteCase(
     int toolCalls,
     Instant createdAt) {
   /** Whether the case has content. */
-  public enum Status {
+  public enum Status implements LowerCaseEnum {
     READY,
     ERASED,
     /** An import named the case and has not brought its file. */
-    MISSING;
-
-    @JsonValue
-    public String text() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    MISSING
   }
 
   /** Where a case came from. */

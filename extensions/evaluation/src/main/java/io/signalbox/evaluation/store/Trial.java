@@ -1,5 +1,6 @@
 package io.signalbox.evaluation.store;
 
+import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
@@ -24,7 +25,7 @@ public record Trial(
   public static final String LEFT_OUT = "The client skipped this trial.";
 
   /** The phase or the outcome of a trial. */
-  public enum Status {
+  public enum Status implements LowerCaseEnum {
     PENDING,
     RUNNING,
     PASSED,
@@ -33,11 +34,6 @@ public record Trial(
     /** Only in a suite with {@code text: review}: no check failed, and a text needs a decision. */
     UNDECIDED,
     SKIPPED;
-
-    @JsonValue
-    public String text() {
-      return name().toLowerCase(Locale.ROOT);
-    }
 
     public boolean hasEnded() {
       return this != PENDING && this != RUNNING;

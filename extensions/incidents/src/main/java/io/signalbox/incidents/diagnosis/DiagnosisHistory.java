@@ -151,13 +151,7 @@ public final class DiagnosisHistory {
   }
 
   private TaskRecord execution(long id) {
-    TaskRecord existing = executions.get(id);
-    if (existing == null) {
-      existing =
-          new TaskRecord(id, Optional.empty(), "", lastBatchAt, NullNode.getInstance(), false);
-      executions.put(id, existing);
-    }
-    return existing;
+    return executions.computeIfAbsent(id, _ -> new TaskRecord(id, Optional.empty(), "", lastBatchAt, NullNode.getInstance(), false));
   }
 
   private JsonNode input(long id) {

@@ -185,20 +185,10 @@ public final class RunDiagnoser {
     private static Wait stopped(Recorded<RunEvent> event) {
       return switch (event.event()) {
         case RunEvent.RunFrozen it ->
-            stuck(
-                "",
-                event.seq(),
-                Kind.FROZEN,
-                it.scope() + " is frozen: " + it.reason(),
-                event.at());
+            stuck("", event, Kind.FROZEN, it.scope() + " is frozen: " + it.reason());
         case RunEvent.RunSuspended it ->
-            stuck(
-                "",
-                event.seq(),
-                Kind.SUSPENDED,
-                it.by() + " suspended it" + it.reason().map(reason -> ": " + reason).orElse(""),
-                event.at());
-        default -> stuck("", event.seq(), Kind.OTHER, "the run was stopped", event.at());
+            stuck("", event, Kind.SUSPENDED, it.by() + " suspended it" + it.reason().map(reason -> ": " + reason).orElse(""));
+        default -> stuck("", event, Kind.OTHER, "the run was stopped");
       };
     }
 
@@ -209,15 +199,10 @@ public final class RunDiagnoser {
       if (it.retry.isPresent()) {
         return it.retry.map(
             retry ->
-                waiting(
-                    it.task,
-                    retry.seq(),
-                    ErrorClassifier.classify(it, retry.event().error()),
-                    "it is tried again at "
+                waiting(it.task, retry, ErrorClassifier.classify(it, retry.event().error()), "it is tried again at "
                         + retry.event().at()
                         + " after: "
-                        + DiagnosisMessages.describe(retry.event().error()),
-                    retry.at()));
+                        + DiagnosisMessages.describe(retry.event().error())));
       }
       return it.waitingFor.map(event -> simpleWait(it, event));
     }
@@ -243,12 +228,7 @@ public final class RunDiagnoser {
             call.last(RunEvent.ChildPinned.class)
                 .map(
                     child ->
-                        waiting(
-                            it.task,
-                            child.seq(),
-                            Kind.CHILD_RUN,
-                            "it waits for run " + child.event().run(),
-                            child.at()))
+                        waiting(it.task, child, Kind.CHILD_RUN, "it waits for run " + child.event().run()))
                 .or(() -> findOverdue(it, now));
         case REQUESTED, SUCCEEDED, FAILED, DENIED, REJECTED, EXPIRED, WITHDRAWN -> Optional.empty();
       };
@@ -258,8 +238,7 @@ public final class RunDiagnoser {
       var unknown = it.last(RunEvent.CallUnknown.class).orElseThrow();
       String reason =
           "it is unknown whether " + it.name() + " took effect: " + unknown.event().why();
-      return stuck(
-          it.task, unknown.seq(), ErrorClassifier.classifyUnknownOutcome(it), reason, unknown.at());
+      return stuck(it.task, unknown, ErrorClassifier.classifyUnknownOutcome(it), reason);
     }
 
     private static Optional<Wait> findOverdue(TaskRecord it, Instant now) {
@@ -270,37 +249,27 @@ public final class RunDiagnoser {
                       && call.event().leaseUntil().plus(OVERDUE).isBefore(now))
           .map(
               call ->
-                  stuck(
-                      it.task,
-                      call.seq(),
-                      Kind.LOST_NODE,
-                      "the call to " + it.name() + " never reported an outcome",
-                      call.at()));
+                  stuck(it.task, call, Kind.LOST_NODE, "the call to " + it.name() + " never reported an outcome"));
     }
 
     private static Wait held(TaskRecord it, Recorded<RunEvent.CallHeld> held) {
       String rule = held.event().rule();
       if (rule.startsWith(RunEvent.CallHeld.JOB_RULE_PREFIX)
           || rule.startsWith(RunEvent.CallHeld.REPLAY_RULE_PREFIX)) {
-        return waiting(it.task, held.seq(), Kind.TIMER, held.event().why(), held.at());
+        return waiting(it.task, held, Kind.TIMER, held.event().why());
       }
       return switch (RunEvent.CallHeld.kind(rule, held.event().until())) {
-        case "freeze" -> stuck(it.task, held.seq(), Kind.FROZEN, held.event().why(), held.at());
+        case "freeze" -> stuck(it.task, held, Kind.FROZEN, held.event().why());
         case ConsentWait.KIND -> {
           ConsentWait wait = ConsentWait.parse(rule).orElseThrow();
           String reason = wait.principal() + " must connect an account of " + wait.server();
-          yield stuck(it.task, held.seq(), Kind.CONNECTION, reason, held.at());
+          yield stuck(it.task, held, Kind.CONNECTION, reason);
         }
         case RunEvent.CallHeld.CONFIRMATION_RULE, RunEvent.CallHeld.CLIENT_RULE ->
-            waiting(it.task, held.seq(), Kind.EVENT, held.event().why(), held.at());
-        case "quota" -> waiting(it.task, held.seq(), Kind.BUDGET, held.event().why(), held.at());
+            waiting(it.task, held, Kind.EVENT, held.event().why());
+        case "quota" -> waiting(it.task, held, Kind.BUDGET, held.event().why());
         default ->
-            waiting(
-                it.task,
-                held.seq(),
-                ErrorClassifier.classifyUnknownOutcome(it),
-                held.event().why(),
-                held.at());
+            waiting(it.task, held, ErrorClassifier.classifyUnknownOutcome(it), held.event().why());
       };
     }
 
@@ -312,19 +281,14 @@ public final class RunDiagnoser {
                   DiagnosisMessages.title(it),
                   String.join(" or ", approval.event().approvers()),
                   approval.event().expires().map(at -> " until " + toSeconds(at)).orElse(""));
-      return waiting(it.task, approval.seq(), Kind.APPROVAL, reason, approval.at());
+      return waiting(it.task, approval, Kind.APPROVAL, reason);
     }
 
     private static Wait simpleWait(TaskRecord it, Recorded<RunEvent> event) {
       return switch (event.event()) {
         case RunEvent.WaitStarted wait ->
-            waiting(
-                it.task,
-                event.seq(),
-                Kind.TIMER,
-                "it waits until " + toSeconds(wait.until()),
-                event.at());
-        default -> waiting(it.task, event.seq(), Kind.EVENT, "it waits for an event", event.at());
+            waiting(it.task, event, Kind.TIMER, "it waits until " + toSeconds(wait.until()));
+        default -> waiting(it.task, event, Kind.EVENT, "it waits for an event");
       };
     }
 
@@ -332,24 +296,17 @@ public final class RunDiagnoser {
       return at.truncatedTo(ChronoUnit.SECONDS);
     }
 
-    private static Wait stuck(String task, long seq, Kind kind, String reason, Instant since) {
-      return new Wait(
-          new Cause(
-              task,
-              seq,
-              kind,
-              DiagnosisMessages.truncate(reason) + " (since " + toSeconds(since) + ")"),
-          true);
+    private static Wait stuck(String task, Recorded<?> since, Kind kind, String reason) {
+      return new Wait(cause(task, since, kind, reason), true);
     }
 
-    private static Wait waiting(String task, long seq, Kind kind, String reason, Instant since) {
-      return new Wait(
-          new Cause(
-              task,
-              seq,
-              kind,
-              DiagnosisMessages.truncate(reason) + " (since " + toSeconds(since) + ")"),
-          false);
+    private static Wait waiting(String task, Recorded<?> since, Kind kind, String reason) {
+      return new Wait(cause(task, since, kind, reason), false);
+    }
+
+    private static Cause cause(String task, Recorded<?> since, Kind kind, String reason) {
+      String why = DiagnosisMessages.truncate(reason) + " (since " + toSeconds(since.at()) + ")";
+      return new Cause(task, since.seq(), kind, why);
     }
   }
 }

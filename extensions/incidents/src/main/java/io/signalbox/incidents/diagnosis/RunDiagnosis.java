@@ -1,5 +1,6 @@
 package io.signalbox.incidents.diagnosis;
 
+import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
 import java.util.Locale;
@@ -51,7 +52,7 @@ public record RunDiagnosis(
   }
 
   /** The condition of a run. */
-  public enum State {
+  public enum State implements LowerCaseEnum {
     FAILED,
     /** The run continues by itself after an external event. */
     WAITING,
@@ -59,12 +60,7 @@ public record RunDiagnosis(
     STUCK,
     /** The run has not failed, but one of its calls has. */
     DEGRADED,
-    WELL;
-
-    @JsonValue
-    public String text() {
-      return name().toLowerCase(Locale.ROOT);
-    }
+    WELL
   }
 
   /** The kind of failure or wait. */

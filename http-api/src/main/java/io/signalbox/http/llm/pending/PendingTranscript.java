@@ -445,19 +445,13 @@ public final class PendingTranscript {
       if (isAlone(text, matcher)) {
         return result.text();
       }
-      return parse(text)
+      return UntrustedJson.parse(text)
           .filter(it -> find(it).isPresent())
           .map(it -> replace(it, result).toString())
           // Other notations, such as Python's, cannot be rewritten reliably.
           .orElseGet(result::text);
     }
 
-    private static Optional<JsonNode> parse(String text) {
-      try {
-        return Optional.of(UntrustedJson.READER.readTree(text));
-      } catch (JsonProcessingException _) {
-        return Optional.empty();
-      }
-    }
+
   }
 }

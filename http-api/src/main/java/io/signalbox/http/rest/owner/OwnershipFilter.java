@@ -76,7 +76,7 @@ public record OwnershipFilter(ModuleClients modules) {
     OwnerRule rule = call.endpoint().owners();
     Optional<ResourceId> named =
         Optional.ofNullable(call.path().get("name"))
-            .map(it -> idOf(kind, call.path().getOrDefault("namespace", ""), it));
+            .map(it -> ResourceId.of(kind, call.path().getOrDefault("namespace", ""), it));
     named.filter(_ -> !call.visibility().overseesAll()).ifPresent(it -> check(call, it, rule));
     boolean saves = rule == OwnerRule.DEFINITION_SAVE || rule == OwnerRule.DEFINITION_DRAFT;
     ApiResponse response = saves ? save(call, kind, inner) : Blocking.await(inner.handle(call));
@@ -142,12 +142,8 @@ public record OwnershipFilter(ModuleClients modules) {
   }
 
   private static ResourceId idOf(String kind, JsonNode response) {
-    return idOf(kind, response.path("namespace").asText(), response.path("name").asText());
+    return ResourceId.of(kind, response.path("namespace").asText(), response.path("name").asText());
   }
 
-  private static ResourceId idOf(String kind, String namespace, String name) {
-    return kind.equals(ResourceId.WORKFLOW)
-        ? ResourceId.workflow(namespace, name)
-        : new ResourceId(kind, name);
-  }
+
 }

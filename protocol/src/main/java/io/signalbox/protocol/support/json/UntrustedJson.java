@@ -1,5 +1,6 @@
 package io.signalbox.protocol.support.json;
 
+import java.util.Optional;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
@@ -63,6 +64,25 @@ public final class UntrustedJson {
       } catch (NumberFormatException e) {
         throw new JsonParseException(parser, "The exponent of a number is too large", e);
       }
+    }
+  }
+
+
+  /** Returns the first value of a text, or nothing if it is malformed. */
+  public static Optional<JsonNode> parse(String text) {
+    return parse(READER, text);
+  }
+
+  /** Returns the value of a text, or nothing if it is malformed or followed by more text. */
+  public static Optional<JsonNode> parseStrictly(String text) {
+    return parse(STRICT_READER, text);
+  }
+
+  private static Optional<JsonNode> parse(ObjectReader reader, String text) {
+    try {
+      return Optional.of(reader.readTree(text));
+    } catch (JsonProcessingException _) {
+      return Optional.empty();
     }
   }
 

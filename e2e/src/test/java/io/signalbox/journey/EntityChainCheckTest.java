@@ -1,6 +1,7 @@
-package io.signalbox.runtime.view;
+package io.signalbox.journey;
 
-import static io.signalbox.runtime.view.RunEventBatchBuilder.started;
+
+import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.Sha256;
@@ -8,8 +9,8 @@ import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.runtime.view.EntityChainCheck.Result;
-import io.signalbox.runtime.view.EntityChainCheck.Row;
+import io.signalbox.journey.EntityChainCheck.Result;
+import io.signalbox.journey.EntityChainCheck.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,11 +22,11 @@ class EntityChainCheckTest {
 
   EntityChainCheckTest() {
     for (int i = 1; i <= 4; i++) {
-      RunEvent fact = i == 1 ? started() : new RunEvent.RunResumed("user:ada", Optional.empty());
+      RunEvent fact =  new RunEvent.RunResumed("user:ada", Optional.empty());
       RunEventBatch turn =
           new RunEventBatch(
               i,
-              RunEventBatchBuilder.BEGIN,
+              Instant.EPOCH,
               head,
               List.of(fact),
               RunStatus.RUNNING,
@@ -64,7 +65,7 @@ class EntityChainCheckTest {
     RunEventBatch turn =
         new RunEventBatch(
             5,
-            RunEventBatchBuilder.BEGIN,
+            Instant.EPOCH,
             previous,
             List.of(fact),
             RunStatus.COMPLETED,
@@ -76,7 +77,7 @@ class EntityChainCheckTest {
   void theLastRowOfADeletedRunExplainsTheMissingRows() {
     Result told =
         new Result.Deleted(
-            4, head, "user:ada", RunEventBatchBuilder.BEGIN.toString(), Optional.of("old"));
+            4, head, "user:ada", Instant.EPOCH.toString(), Optional.of("old"));
     Row last = deletion(head);
     assertThat(EntityChainCheck.check(List.of(last), Optional.empty())).isEqualTo(told);
     List<Row> partly = List.of(rows.get(2), rows.get(3), last);

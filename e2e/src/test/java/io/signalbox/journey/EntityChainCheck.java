@@ -1,4 +1,4 @@
-package io.signalbox.runtime.view;
+package io.signalbox.journey;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
@@ -11,15 +11,14 @@ import java.util.Optional;
  * Verifies one entity's rows from the stored bytes alone. Each row carries the hash of the previous
  * one, so a changed byte breaks the next row's link, or the head's digest if it is in the last row.
  */
-public final class EntityChainCheck {
-  private EntityChainCheck() {}
+final class EntityChainCheck {
 
   /** A stored row, whose array must not be modified. */
   @SuppressWarnings("ArrayRecordComponent")
-  public record Row(long sequenceNumber, byte[] bytes) {}
+  record Row(long sequenceNumber, byte[] bytes) {}
 
   /** The result of the verification. */
-  public sealed interface Result {
+  sealed interface Result {
     /**
      * All links are valid. The {@code head} is the digest of the last row, or empty if there are no
      * rows.
@@ -45,7 +44,7 @@ public final class EntityChainCheck {
    *
    * @param head the expected digest of the last row, if it was recorded elsewhere
    */
-  public static Result check(List<Row> rows, Optional<String> head) {
+  static Result check(List<Row> rows, Optional<String> head) {
     Optional<Result.Deleted> deleted =
         rows.isEmpty() ? Optional.empty() : asDeletion(rows.getLast());
     String previous = "";
