@@ -1,16 +1,15 @@
 package io.signalbox.journey;
 
-
-import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.journey.EntityChainCheck.Result;
+import io.signalbox.journey.EntityChainCheck.Row;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
-import io.signalbox.journey.EntityChainCheck.Result;
-import io.signalbox.journey.EntityChainCheck.Row;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,15 +21,10 @@ class EntityChainCheckTest {
 
   EntityChainCheckTest() {
     for (int i = 1; i <= 4; i++) {
-      RunEvent fact =  new RunEvent.RunResumed("user:ada", Optional.empty());
+      RunEvent fact = new RunEvent.RunResumed("user:ada", Optional.empty());
       RunEventBatch turn =
           new RunEventBatch(
-              i,
-              Instant.EPOCH,
-              head,
-              List.of(fact),
-              RunStatus.RUNNING,
-              Optional.empty());
+              i, Instant.EPOCH, head, List.of(fact), RunStatus.RUNNING, Optional.empty());
       JournalRow<RunEventBatch> row = JournalRow.of(turn);
       rows.add(new Row(i, row.bytes()));
       head = row.digest();
@@ -64,20 +58,14 @@ class EntityChainCheckTest {
     RunEvent fact = new RunEvent.RunDeleted("user:ada", Optional.of("old"), RunStatus.COMPLETED);
     RunEventBatch turn =
         new RunEventBatch(
-            5,
-            Instant.EPOCH,
-            previous,
-            List.of(fact),
-            RunStatus.COMPLETED,
-            Optional.empty());
+            5, Instant.EPOCH, previous, List.of(fact), RunStatus.COMPLETED, Optional.empty());
     return new Row(5, JournalRow.of(turn).bytes());
   }
 
   @Test
   void theLastRowOfADeletedRunExplainsTheMissingRows() {
     Result told =
-        new Result.Deleted(
-            4, head, "user:ada", Instant.EPOCH.toString(), Optional.of("old"));
+        new Result.Deleted(4, head, "user:ada", Instant.EPOCH.toString(), Optional.of("old"));
     Row last = deletion(head);
     assertThat(EntityChainCheck.check(List.of(last), Optional.empty())).isEqualTo(told);
     List<Row> partly = List.of(rows.get(2), rows.get(3), last);

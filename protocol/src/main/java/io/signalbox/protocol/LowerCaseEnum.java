@@ -1,6 +1,5 @@
 package io.signalbox.protocol;
 
-
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 

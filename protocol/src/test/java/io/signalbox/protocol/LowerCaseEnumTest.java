@@ -1,6 +1,5 @@
 package io.signalbox.protocol;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.signalbox.protocol.approval.NotificationChannel;
@@ -19,7 +18,8 @@ class LowerCaseEnumTest {
         new Sample(RunStatus.RUNNING, NotificationChannel.Kind.SLACK, Map.of(RunStatus.FAULTED, 1));
     String json = "{\"status\":\"running\",\"kind\":\"slack\",\"counts\":{\"faulted\":1}}";
     for (var mapper : List.of(Json.MAPPER, StorageJson.MAPPER)) {
-      assertThat(mapper.readTree(mapper.writeValueAsString(sample))).isEqualTo(mapper.readTree(json));
+      assertThat(mapper.readTree(mapper.writeValueAsString(sample)))
+          .isEqualTo(mapper.readTree(json));
       assertThat(mapper.readValue(json, Sample.class)).isEqualTo(sample);
     }
   }

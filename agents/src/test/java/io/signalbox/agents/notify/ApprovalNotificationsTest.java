@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.agents.TestGuardrails;
+import io.signalbox.agents.notify.NotificationChannels.SmtpCredentials;
 import io.signalbox.agents.notify.NotificationChannels.TeamsApprovalCard;
 import io.signalbox.agents.tool.ToolSettings;
 import io.signalbox.agents.tool.auth.OAuthTokenCache;

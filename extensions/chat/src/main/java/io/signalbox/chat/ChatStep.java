@@ -295,6 +295,4 @@ final class ChatStep {
       case Outcome.Absent _ -> Optional.of(Failure.of(ErrorCode.RUNTIME_ERROR, NO_RESULT));
     };
   }
-
-  
 }

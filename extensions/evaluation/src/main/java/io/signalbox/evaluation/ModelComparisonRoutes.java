@@ -1,7 +1,6 @@
 package io.signalbox.evaluation;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -479,7 +478,9 @@ record ModelComparisonRoutes(
     }
 
     private static JsonNode parse(String arguments) {
-      return arguments.isBlank() ? Json.object() : UntrustedJson.parseStrictly(arguments).orElseGet(() -> TextNode.valueOf(arguments));
+      return arguments.isBlank()
+          ? Json.object()
+          : UntrustedJson.parseStrictly(arguments).orElseGet(() -> TextNode.valueOf(arguments));
     }
 
     /**

@@ -120,8 +120,6 @@ public record HttpEndpoint(
     return new Draft("POST", pattern, urgency, handler);
   }
 
-
-
   public static Draft deleteAsync(String pattern, Urgency urgency, Handler handler) {
     return new Draft("DELETE", pattern, urgency, handler);
   }

@@ -1,10 +1,8 @@
 package io.signalbox.protocol.approval;
 
-import io.signalbox.protocol.LowerCaseEnum;
-import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.LowerCaseEnum;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 

@@ -1,8 +1,7 @@
 package io.signalbox.protocol.definition;
 
-import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonValue;
+import io.signalbox.protocol.LowerCaseEnum;
 import java.util.Locale;
 
 /** The kind of target that a {@code call} task invokes. */

@@ -1,10 +1,10 @@
 package io.signalbox.protocol.guardrail;
 
-import io.signalbox.protocol.access.GlobPattern;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Teams;
 import java.util.List;
@@ -155,8 +155,7 @@ public record Guardrail(
   }
 
   private static boolean matches(List<String> patterns, String name) {
-    return patterns.isEmpty()
-        || patterns.stream().anyMatch(it -> GlobPattern.matches(it, name));
+    return patterns.isEmpty() || patterns.stream().anyMatch(it -> GlobPattern.matches(it, name));
   }
 
   /**

@@ -1,8 +1,7 @@
 package io.signalbox.protocol.mcp;
 
-import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonValue;
+import io.signalbox.protocol.LowerCaseEnum;
 import java.util.Locale;
 
 /** Determines which calls share a session at an MCP server. */

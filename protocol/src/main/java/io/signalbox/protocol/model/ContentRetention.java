@@ -1,8 +1,7 @@
 package io.signalbox.protocol.model;
 
-import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonValue;
+import io.signalbox.protocol.LowerCaseEnum;
 import java.util.Locale;
 
 /** What is stored of a model call. */

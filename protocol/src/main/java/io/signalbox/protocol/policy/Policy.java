@@ -1,11 +1,10 @@
 package io.signalbox.protocol.policy;
 
-import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
-import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.signalbox.protocol.LowerCaseEnum;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import java.util.List;
 import java.util.Locale;

@@ -1,8 +1,7 @@
 package io.signalbox.protocol.quota;
 
-import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonValue;
+import io.signalbox.protocol.LowerCaseEnum;
 import java.util.Locale;
 
 /** How a run reacts when a call reaches a limit. */

@@ -33,7 +33,6 @@ public record ResourceId(String kind, String name) {
         : new ResourceId(WORKFLOW, namespace + "/" + name);
   }
 
-
   /** Identifies a resource of the catalog. Only a workflow's namespace is part of its id. */
   public static ResourceId of(String kind, String namespace, String name) {
     return kind.equals(WORKFLOW) ? workflow(namespace, name) : new ResourceId(kind, name);

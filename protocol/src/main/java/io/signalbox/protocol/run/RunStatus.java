@@ -1,8 +1,7 @@
 package io.signalbox.protocol.run;
 
-import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonValue;
+import io.signalbox.protocol.LowerCaseEnum;
 import java.util.Locale;
 
 /** The status phases of a run, as the DSL defines them. */

@@ -1,8 +1,7 @@
 package io.signalbox.protocol.tool;
 
-import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonValue;
+import io.signalbox.protocol.LowerCaseEnum;
 import java.util.Locale;
 
 /** How to handle a call that was sent but may or may not have taken effect. */

@@ -151,8 +151,6 @@ record PolicySimulator(
         : grants.find(call.agent().orElse(""), held.tool(), call.arguments());
   }
 
-
-
   private static PolicyRequest question(
       TenantRules rules, PolicySimulation call, Set<String> granted, Instant now) {
     Optional<Caller.Behalf> behalf =

@@ -455,7 +455,8 @@ public final class NodeCatalog {
           row ->
               new Entry(
                   row.getLong("ordinal"),
-                  ResourceId.of(row.getString("kind"), row.getString("namespace"), row.getString("name")),
+                  ResourceId.of(
+                      row.getString("kind"), row.getString("namespace"), row.getString("name")),
                   row.getString("version"),
                   new Content(row.getString("kind"), row.getString("digest"))),
           tenant);
@@ -472,7 +473,5 @@ public final class NodeCatalog {
     private static ResourceId idOf(CatalogResource it) {
       return ResourceId.of(it.kind(), it.namespace(), it.name());
     }
-
-
   }
 }

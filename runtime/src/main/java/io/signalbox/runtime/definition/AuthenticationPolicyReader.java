@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reads the authentication policies of a definition: basic, bearer, digest, oauth2 and oidc. */
-record AuthenticationPolicyReader(DefinitionCompilation compilation, DefinitionValidator validator) {
+record AuthenticationPolicyReader(
+    DefinitionCompilation compilation, DefinitionValidator validator) {
   static final String TOKEN_EXCHANGE = "urn:ietf:params:oauth:grant-type:token-exchange";
   private static final String SCHEME_REQUIRED =
       "must have one of basic, bearer, digest, oauth2 and oidc";
@@ -34,11 +35,9 @@ record AuthenticationPolicyReader(DefinitionCompilation compilation, DefinitionV
           "subject",
           "actor");
 
-
   /** Returns the policy, resolving it first if it is given by name. */
   Optional<JsonNode> read(DefinitionNode location, VariableScope names) {
-    if (!location.isPresent()
-        || !validator.requireObject(location, "'authentication'")) {
+    if (!location.isPresent() || !validator.requireObject(location, "'authentication'")) {
       return Optional.empty();
     }
     DefinitionNode policy = location;
@@ -89,9 +88,7 @@ record AuthenticationPolicyReader(DefinitionCompilation compilation, DefinitionV
       return;
     }
     validator.allowOnly(options, "it", required);
-    required.stream()
-        .sorted()
-        .forEach(name -> validator.requiredText(options, name, "it"));
+    required.stream().sorted().forEach(name -> validator.requiredText(options, name, "it"));
     validator.readTemplate(options, names);
   }
 
@@ -103,10 +100,7 @@ record AuthenticationPolicyReader(DefinitionCompilation compilation, DefinitionV
     validator.allowOnly(options, "authentication by a secret", Set.of("use"));
     validator
         .optionalText(options.at("use"))
-        .ifPresent(
-            name ->
-                validator.secrets.requireDeclared(
-                    options.at("use"), name, validator));
+        .ifPresent(name -> validator.secrets.requireDeclared(options.at("use"), name, validator));
     return true;
   }
 
@@ -133,8 +127,7 @@ record AuthenticationPolicyReader(DefinitionCompilation compilation, DefinitionV
               + " of "
               + String.join(", ", GRANTS));
     } else if (!grant.isEmpty() && !GRANTS.contains(grant)) {
-      validator.addError(
-          options.at("grant"), "must be one of " + String.join(", ", GRANTS));
+      validator.addError(options.at("grant"), "must be one of " + String.join(", ", GRANTS));
     }
     checkGrantFields(options, grant);
     checkClient(options);
@@ -163,8 +156,7 @@ record AuthenticationPolicyReader(DefinitionCompilation compilation, DefinitionV
     DefinitionNode client = options.at("client");
     DefinitionNode method = client.at("authentication");
     if (method.isPresent() && !CLIENT_AUTH_METHODS.contains(method.text())) {
-      validator.addError(
-          method, "must be one of " + String.join(", ", CLIENT_AUTH_METHODS));
+      validator.addError(method, "must be one of " + String.join(", ", CLIENT_AUTH_METHODS));
       return;
     }
     if (!client.isPresent()) {
@@ -180,8 +172,7 @@ record AuthenticationPolicyReader(DefinitionCompilation compilation, DefinitionV
           validator.requiredText(client, "assertion", "a client with private_key_jwt");
       default -> {
         validator.requiredText(client, "id", "a client");
-        validator.requiredText(
-            client, "secret", "a client that authenticates with a secret");
+        validator.requiredText(client, "secret", "a client that authenticates with a secret");
       }
     }
   }

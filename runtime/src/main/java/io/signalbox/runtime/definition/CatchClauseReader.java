@@ -5,8 +5,11 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CatchClause;
 import io.signalbox.protocol.definition.StepList;
 import io.signalbox.protocol.definition.WorkflowRetryPolicy;
+import io.signalbox.protocol.definition.WorkflowRetryPolicy.BackoffParameters;
 import io.signalbox.runtime.definition.StepListReader.TaskContext;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -23,7 +26,8 @@ final class CatchClauseReader {
   }
 
   Optional<CatchClause> read(DefinitionNode location, TaskContext context) {
-    if (!validator.requireObject(location, "'catch'", Set.of("errors", "as", "when", "exceptWhen", "retry", "do"))) {
+    if (!validator.requireObject(
+        location, "'catch'", Set.of("errors", "as", "when", "exceptWhen", "retry", "do"))) {
       return Optional.empty();
     }
     String as = compilation.flowTasks.readVariableName(location.at("as"), "error");
@@ -68,17 +72,20 @@ final class CatchClauseReader {
 
   /** Reads a retry policy that is inline or declared under {@code use.retries}. */
   Optional<WorkflowRetryPolicy> readRetryPolicy(DefinitionNode retry, VariableScope names) {
-    if (!validator.requireObject(retry, "a retry policy", Set.of("when", "exceptWhen", "delay", "backoff", "limit", "jitter"))) {
+    if (!validator.requireObject(
+        retry,
+        "a retry policy",
+        Set.of("when", "exceptWhen", "delay", "backoff", "limit", "jitter"))) {
       return Optional.empty();
     }
     DefinitionNode limit = retry.at("limit");
     DefinitionNode attempt = limit.at("attempt");
     if (limit.isPresent()) {
-validator.requireObject(limit, "'limit'", Set.of("attempt", "duration"));
-}
+      validator.requireObject(limit, "'limit'", Set.of("attempt", "duration"));
+    }
     if (attempt.isPresent()) {
-validator.requireObject(attempt, "'attempt'", Set.of("count", "duration"));
-}
+      validator.requireObject(attempt, "'attempt'", Set.of("count", "duration"));
+    }
     DefinitionNode jitter = retry.at("jitter");
     if (jitter.isPresent() && validator.requireObject(jitter, "'jitter'", Set.of("from", "to"))) {
       for (String bound : List.of("from", "to")) {
@@ -111,5 +118,81 @@ validator.requireObject(attempt, "'attempt'", Set.of("count", "duration"));
       return Optional.empty();
     }
     return Optional.of(location.node().intValue());
+  }
+
+  /**
+   * Reads the backoff of a retry policy. The DSL does not specify the objects under {@code
+   * constant}, {@code linear} and {@code exponential}, so their options are specific to Signalbox.
+   */
+  private record BackoffReader(DefinitionValidator validator) {
+    private static final Map<String, Set<String>> OPTIONS =
+        Map.of(
+            "constant", Set.of(),
+            "linear", Set.of("increment", "maxDelay"),
+            "exponential", Set.of("factor", "maxDelay"));
+
+    WorkflowRetryPolicy.Backoff readKind(DefinitionNode location) {
+      return switch (backoffName(location).orElse("constant")) {
+        case "linear" -> WorkflowRetryPolicy.Backoff.LINEAR;
+        case "exponential" -> WorkflowRetryPolicy.Backoff.EXPONENTIAL;
+        default -> WorkflowRetryPolicy.Backoff.CONSTANT;
+      };
+    }
+
+    BackoffParameters readParameters(DefinitionNode location, VariableScope names) {
+      if (!location.isPresent()) {
+        return BackoffParameters.STANDARD;
+      }
+      Optional<String> name = backoffName(location);
+      if (name.isEmpty()) {
+        validator.addError(
+            location, "must be one of {constant: {}}, {linear: {}} and {exponential: {}}");
+        return BackoffParameters.STANDARD;
+      }
+      DefinitionNode options = location.at(name.get());
+      if (!validator.requireObject(options, "'" + name.get() + "'")) {
+        return BackoffParameters.STANDARD;
+      }
+      validator.allowOnly(
+          options, "a " + name.get() + " backoff", OPTIONS.getOrDefault(name.get(), Set.of()));
+      return new BackoffParameters(
+          validator.readDuration(options.at("increment"), names),
+          readFactor(options.at("factor")),
+          validator.readDuration(options.at("maxDelay"), names));
+    }
+
+    private static Optional<String> backoffName(DefinitionNode location) {
+      return location.node().isObject()
+              && location.node().size() == 1
+              && OPTIONS.containsKey(location.node().fieldNames().next())
+          ? Optional.of(location.node().fieldNames().next())
+          : Optional.empty();
+    }
+
+    private Optional<Double> readFactor(DefinitionNode location) {
+      if (!location.isPresent()) {
+        return Optional.empty();
+      }
+      double factor = location.node().isNumber() ? location.node().doubleValue() : 0;
+      if (factor < 1 || factor > 100) {
+        validator.addError(location, "must be a number from 1 to 100");
+        return Optional.empty();
+      }
+      return Optional.of(factor);
+    }
+
+    /** Rejects a jitter range whose start exceeds its end, because it would produce no jitter. */
+    void checkJitterRange(DefinitionNode jitter) {
+      List<Optional<Duration>> bounds =
+          List.of(parseLiteral(jitter.at("from").node()), parseLiteral(jitter.at("to").node()));
+      if (bounds.stream().allMatch(Optional::isPresent)
+          && bounds.getFirst().get().compareTo(bounds.getLast().get()) > 0) {
+        validator.addError(jitter.at("to"), "must not be shorter than 'from'");
+      }
+    }
+
+    private static Optional<Duration> parseLiteral(JsonNode duration) {
+      return DslDurations.parse(duration);
+    }
   }
 }

@@ -25,14 +25,12 @@ record ControlFlowTaskReader(DefinitionCompilation compilation, DefinitionValida
     String each = readVariableName(loop.at("each"), "item");
     String at = readVariableName(loop.at("at"), "index");
     if (each.equals(at)) {
-      validator.addError(
-          loop.at("at"), "'each' and 'at' must name different variables");
+      validator.addError(loop.at("at"), "'each' and 'at' must name different variables");
     }
     validator.requiredText(loop, "in", "'for'");
     String items = validator.readExpression(loop.at("in"), context.names()).orElse("");
     VariableScope variables = context.names().plus(each).plus(at);
-    Optional<String> whileCondition =
-        validator.readExpression(task.at("while"), variables);
+    Optional<String> whileCondition = validator.readExpression(task.at("while"), variables);
     if (!task.at("do").isPresent()) {
       validator.addError(task, "a 'for' task needs 'do'");
       return Optional.empty();
@@ -109,8 +107,7 @@ record ControlFlowTaskReader(DefinitionCompilation compilation, DefinitionValida
     if (!validator.requireObject(location, "a case", Set.of("when", "then"))) {
       return Optional.empty();
     }
-    Optional<String> when =
-        validator.readExpression(location.at("when"), context.names());
+    Optional<String> when = validator.readExpression(location.at("when"), context.names());
     validator.requiredText(location, "then", "a case");
     FlowDirective then =
         compilation.stepReader.readFlowDirective(location.at("then"), context.siblings());
@@ -126,8 +123,7 @@ record ControlFlowTaskReader(DefinitionCompilation compilation, DefinitionValida
       return defaultName;
     }
     if (VariableScope.RESERVED.contains(name)) {
-      validator.addError(
-          location, "$" + name + " is a reserved variable; choose another name");
+      validator.addError(location, "$" + name + " is a reserved variable; choose another name");
     }
     return name;
   }

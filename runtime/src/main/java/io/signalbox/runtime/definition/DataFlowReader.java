@@ -10,7 +10,6 @@ import java.util.Set;
 record DataFlowReader(DefinitionValidator validator) {
   private static final String DIALECT = "https://json-schema.org/draft/2020-12/schema";
 
-
   /**
    * Returns the filter. The schema is only checked here; {@link DataSchemaValidator} later reads it
    * from the source.
@@ -55,8 +54,7 @@ record DataFlowReader(DefinitionValidator validator) {
 
   private void checkDocument(DefinitionNode document) {
     if (!document.node().isObject() && !document.node().isBoolean()) {
-      validator.addError(
-          document, "must be a JSON Schema: an object, or true or false");
+      validator.addError(document, "must be a JSON Schema: an object, or true or false");
       return;
     }
     String dialect = document.node().path("$schema").asText(DIALECT);
@@ -67,7 +65,6 @@ record DataFlowReader(DefinitionValidator validator) {
     }
     DataSchemaValidator.findSchemaError(document.node())
         .ifPresent(
-            reason ->
-                validator.addError(document, "is not a usable JSON Schema: " + reason));
+            reason -> validator.addError(document, "is not a usable JSON Schema: " + reason));
   }
 }

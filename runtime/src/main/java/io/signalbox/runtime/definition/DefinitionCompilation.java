@@ -30,7 +30,8 @@ final class DefinitionCompilation {
   final HttpCallReader http = new HttpCallReader(this, validator);
   final OpenApiCallReader openapi = new OpenApiCallReader(this, validator);
   final EndpointReader endpoints = new EndpointReader(this, validator);
-  final AuthenticationPolicyReader authentications = new AuthenticationPolicyReader(this, validator);
+  final AuthenticationPolicyReader authentications =
+      new AuthenticationPolicyReader(this, validator);
   final GatewayCallReader gatewayCalls = new GatewayCallReader(validator);
   final DslAdditionsReader additions = new DslAdditionsReader(this);
   final RunTaskReader runTasks = new RunTaskReader(this);

@@ -9,6 +9,8 @@ import io.signalbox.protocol.definition.StepList;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowExtension;
 import io.signalbox.runtime.definition.DefinitionSourceParser.UnreadableSourceException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,7 +95,8 @@ public final class DefinitionReader {
     DefinitionCompilation compilation = new DefinitionCompilation(root, limits, check, permissions);
     compilation.validator.alreadyValidated = check.isEmpty();
     compilation.validator.allowOnly(root, "a definition", TOP_LEVEL_PROPERTIES);
-    DefinitionHeaderReader head = new DefinitionHeaderReader(compilation, compilation.validator, root);
+    DefinitionHeaderReader head =
+        new DefinitionHeaderReader(compilation, compilation.validator, root);
     WorkflowRef ref = head.readDocument();
     head.readEvaluate();
     head.readSchedule();
@@ -151,5 +154,190 @@ public final class DefinitionReader {
             Optional.empty(),
             DefinitionPermissions.ALREADY_VALIDATED);
     return new DefinitionHeaderReader(compilation, compilation.validator, root).readSchedule();
+  }
+
+  /** Reads the parts of a definition other than its tasks: document, use and schedule. */
+  private record DefinitionHeaderReader(
+      DefinitionCompilation compilation, DefinitionValidator validator, DefinitionNode root) {
+    private static final String LABEL = "[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?";
+    private static final String SEMVER =
+        "(0|[1-9]\\d*)\\.(0|[1-9]\\d*)\\.(0|[1-9]\\d*)(-[0-9A-Za-z.-]+)?(\\+[0-9A-Za-z.-]+)?";
+
+    private static final List<String> TIME_SCHEDULE_KINDS = List.of("every", "cron", "after");
+
+    WorkflowRef readDocument() {
+      DefinitionNode document = root.at("document");
+      if (!document.isPresent()) {
+        validator.addError(root, "a definition needs 'document' (dsl, namespace, name, version)");
+        return new WorkflowRef("", "", "");
+      }
+      if (!validator.requireObject(
+          document,
+          "'document'",
+          Set.of("dsl", "namespace", "name", "version", "title", "summary", "tags", "metadata"))) {
+        return new WorkflowRef("", "", "");
+      }
+      requireMatch(
+          document,
+          "dsl",
+          "1\\.0\\.\\d+",
+          document.at("dsl").text().matches("1\\.0\\.\\d+-.*")
+              ? "is a pre-release of the DSL, which differs from the released version: write '1.0.3'"
+              : "must be a 1.0 version of the DSL, such as '1.0.3'");
+      validator.optionalText(document.at("title"));
+      validator.optionalText(document.at("summary"));
+      return new WorkflowRef(
+          requireMatch(document, "namespace", LABEL, LABEL_EXPECTED),
+          requireMatch(document, "name", LABEL, LABEL_EXPECTED),
+          requireMatch(
+              document,
+              "version",
+              SEMVER,
+              "must be a semantic version in quotes, such as '1.0.0'"));
+    }
+
+    private static final String LABEL_EXPECTED =
+        "must have 1 to 63 letters, digits and '-', and begin and end with a letter or digit";
+
+    private String requireMatch(
+        DefinitionNode document, String name, String pattern, String errorMessage) {
+      DefinitionNode location = document.at(name);
+      if (!location.isPresent()) {
+        validator.addError(document, "'document' needs '" + name + "'");
+        return "";
+      }
+      if (!location.node().isTextual()
+          || !location.text().matches(pattern)
+          || location.text().length() > 200) {
+        validator.addError(location, errorMessage);
+      }
+      return location.text();
+    }
+
+    Optional<EventConsumption> readSchedule() {
+      DefinitionNode schedule = root.at("schedule");
+      if (!schedule.isPresent() || !validator.requireObject(schedule, "'schedule'")) {
+        return Optional.empty();
+      }
+      checkTimeSchedule(schedule);
+      validator.allowOnly(schedule, "'schedule'", Set.of("every", "cron", "after", "on"));
+      return schedule.at("on").isPresent() ? readEventTrigger(schedule.at("on")) : Optional.empty();
+    }
+
+    /**
+     * Reads the events that start a run. No variables are available, because the run does not exist
+     * yet.
+     */
+    private Optional<EventConsumption> readEventTrigger(DefinitionNode on) {
+      if (on.at("until").isPresent()) {
+        validator.addUnsupported(
+            on.at("until"), "collecting events with 'until' before a run starts is");
+        return Optional.empty();
+      }
+      return compilation
+          .listenTasks
+          .readConsumption(on, new VariableScope(Set.of()))
+          .filter(
+              to -> {
+                boolean sameCorrelations =
+                    to.filters().stream().map(it -> it.correlations().keySet()).distinct().count()
+                        <= 1;
+                if (to.mode() == EventConsumption.Mode.ALL && !sameCorrelations) {
+                  validator.addError(
+                      on.at("all"), "every filter needs the same correlations, by name");
+                }
+                return true;
+              });
+    }
+
+    private void checkTimeSchedule(DefinitionNode schedule) {
+      List<String> kinds = TIME_SCHEDULE_KINDS.stream().filter(schedule.node()::has).toList();
+      if (kinds.size() > 1) {
+        validator.addError(
+            schedule, "may have only one of " + String.join(", ", TIME_SCHEDULE_KINDS));
+      }
+      DefinitionNode zone = root.at("document").at("metadata").at("signalbox").at("timeZone");
+      if (zone.isPresent()) {
+        validator
+            .optionalText(zone)
+            .flatMap(text -> TimeSchedule.validateCron("TZ=" + text + " 0 0 * * *", Instant.EPOCH))
+            .ifPresent(
+                reason ->
+                    validator.addError(zone, "must be a zone such as Europe/Zurich: " + reason));
+      }
+      for (String kind : kinds) {
+        DefinitionNode location = schedule.at(kind);
+        if (kind.equals("cron")) {
+          // Any start time will do to check that the expression ever fires.
+          validator
+              .optionalText(location)
+              .flatMap(text -> TimeSchedule.validateCron(text, Instant.EPOCH))
+              .ifPresent(
+                  reason ->
+                      validator.addError(
+                          location, "is not a valid Unix cron expression: " + reason));
+        } else {
+          Duration minimum = kind.equals("every") ? TimeSchedule.MIN_INTERVAL : Duration.ZERO;
+          boolean valid =
+              DslDurations.parse(location.node())
+                      .map(it -> it.compareTo(minimum) >= 0)
+                      .orElse(false)
+                  && DslDurations.hasFixedLength(location.node());
+          if (!valid) {
+            validator.addError(
+                location,
+                "must be a duration such as PT5M or {minutes: 5}"
+                    + (kind.equals("every") ? " of one second or more" : "")
+                    + ", without years and months; use cron for those");
+          }
+        }
+      }
+    }
+
+    /** Reads {@code evaluate}: the language, which must be jq, and the template mode. */
+    void readEvaluate() {
+      DefinitionNode evaluate = root.at("evaluate");
+      if (!evaluate.isPresent()
+          || !validator.requireObject(evaluate, "'evaluate'", Set.of("language", "mode"))) {
+        return;
+      }
+      DefinitionNode language = evaluate.at("language");
+      if (language.isPresent() && !language.text().equals("jq")) {
+        validator.addError(
+            language,
+            "must be jq; other languages, including JavaScript, are not supported because"
+                + " their step and size limits could not be enforced identically on every machine");
+      }
+      DefinitionNode mode = evaluate.at("mode");
+      if (mode.isPresent() && !Set.of("strict", "loose").contains(mode.text())) {
+        validator.addError(mode, "must be strict or loose");
+      }
+      validator.loose = mode.text().equals("loose");
+    }
+
+    /** Validates everything declared under {@code use}, even if nothing refers to it. */
+    void validateComponents() {
+      compilation.functions.validateDeclared();
+      VariableScope variables = VariableScope.EVERYWHERE.plus("error");
+      for (String section : List.of("errors", "retries", "timeouts", "authentications")) {
+        compilation
+            .components
+            .section(section)
+            .fieldNames()
+            .forEachRemaining(
+                name -> {
+                  DefinitionNode location = compilation.components.declaration(section, name);
+                  if (validator.hasErrorNear(location.pointer())) {
+                    return;
+                  }
+                  switch (section) {
+                    case "errors" -> compilation.simpleTasks.readError(location, variables);
+                    case "retries" -> compilation.catches.readRetryPolicy(location, variables);
+                    case "timeouts" -> compilation.readTimeout(location, variables);
+                    default -> compilation.authentications.readPolicy(location, variables);
+                  }
+                });
+      }
+    }
   }
 }

@@ -105,7 +105,6 @@ final class DefinitionValidator {
     return true;
   }
 
-
   /** Returns whether the node is an object, and checks the names of its properties. */
   boolean requireObject(DefinitionNode location, String subject, Set<String> allowed) {
     boolean isObject = requireObject(location, subject);

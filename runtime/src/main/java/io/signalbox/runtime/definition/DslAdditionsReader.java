@@ -48,8 +48,7 @@ final class DslAdditionsReader {
       validator.allowOnly(with, "a call of compensate", Set.of());
     }
     if (compensating) {
-      validator.addError(
-          task.at("call"), "a compensation cannot start other compensations");
+      validator.addError(task.at("call"), "a compensation cannot start other compensations");
     }
     return Optional.of(new WorkflowTask.Compensate());
   }
@@ -70,8 +69,7 @@ final class DslAdditionsReader {
     String each = compilation.flowTasks.readVariableName(with.at("each"), "item");
     String at = compilation.flowTasks.readVariableName(with.at("at"), "index");
     if (each.equals(at)) {
-      validator.addError(
-          with.at("at"), "'each' and 'at' must name different variables");
+      validator.addError(with.at("at"), "'each' and 'at' must name different variables");
     }
     validator.requiredText(with, "in", "a call of map");
     String items = validator.readExpression(with.at("in"), context.names()).orElse("");
@@ -117,8 +115,7 @@ final class DslAdditionsReader {
     boolean fraction =
         node.isFloatingPointNumber() && node.doubleValue() > 0 && node.doubleValue() < 1;
     if (!count && !fraction) {
-      validator.addError(
-          location, "must be a fraction between 0 and 1, or a number of items");
+      validator.addError(location, "must be a fraction between 0 and 1, or a number of items");
     } else if (policy == OnFailure.FAIL) {
       validator.addError(
           location, "requires onFailure: collect or skip, because 'fail' tolerates no failures");
@@ -130,7 +127,9 @@ final class DslAdditionsReader {
 
   TaskMetadata readMetadata(DefinitionNode task, TaskContext context) {
     DefinitionNode signalbox = task.at("metadata").at("signalbox");
-    if (!signalbox.isPresent() || !validator.requireObject(signalbox, "'signalbox'", Set.of("compensate", "labels", "onUnknownOutcome"))) {
+    if (!signalbox.isPresent()
+        || !validator.requireObject(
+            signalbox, "'signalbox'", Set.of("compensate", "labels", "onUnknownOutcome"))) {
       return TaskMetadata.EMPTY;
     }
     return new TaskMetadata(
@@ -143,8 +142,7 @@ final class DslAdditionsReader {
       return Optional.empty();
     }
     if (compensating) {
-      validator.addError(
-          location, "a compensation cannot have a compensation of its own");
+      validator.addError(location, "a compensation cannot have a compensation of its own");
       return Optional.empty();
     }
     compensating = true;

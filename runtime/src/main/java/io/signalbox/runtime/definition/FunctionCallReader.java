@@ -122,8 +122,7 @@ final class FunctionCallReader {
     // A declaration is validated at depth 1, so only the call stack limits a chain of functions.
     if (context.depth() >= compilation.limits.nesting()
         || callStack.size() > compilation.limits.nesting()) {
-      validator.addError(
-          body, "tasks are nested deeper than " + compilation.limits.nesting());
+      validator.addError(body, "tasks are nested deeper than " + compilation.limits.nesting());
       return Optional.empty();
     }
     if (!validator.admitExpansion(body)) {
@@ -192,8 +191,7 @@ final class FunctionCallReader {
     }
     DefinitionNode catalog = compilation.components.declaration("catalogs", parts.group(3));
     if (!catalog.isPresent() && !parts.group(3).equals("default")) {
-      validator.addError(
-          call, "there is no catalog '" + parts.group(3) + "' in use.catalogs");
+      validator.addError(call, "there is no catalog '" + parts.group(3) + "' in use.catalogs");
       return Optional.empty();
     }
     Optional<String> endpoint =
@@ -210,8 +208,7 @@ final class FunctionCallReader {
       pinned.put(name, function);
       return Optional.of(new DefinitionNode(call.pointer(), function));
     } catch (FunctionCatalogs.FunctionUnavailableException e) {
-      validator.addError(
-          call, "function '" + name + "' could not be loaded: " + e.getMessage());
+      validator.addError(call, "function '" + name + "' could not be loaded: " + e.getMessage());
       return Optional.empty();
     }
   }

@@ -121,8 +121,7 @@ record GatewayCallReader(DefinitionValidator validator) {
           JsonNode quorum = with.at("quorum").node();
           if (!quorum.isMissingNode()
               && !(quorum.isInt() && quorum.intValue() >= 1 && quorum.intValue() <= 100)) {
-            validator.addError(
-                with.at("quorum"), "must be a whole number from 1 to 100");
+            validator.addError(with.at("quorum"), "must be a whole number from 1 to 100");
           }
           validator.readDuration(with.at("expires"), variables);
           checkEscalations(with.at("escalate"), variables);
@@ -147,8 +146,7 @@ record GatewayCallReader(DefinitionValidator validator) {
     String subject = "a call of " + function;
     validator.readTemplate(with, variables);
     if (function.equals("crew")) {
-      validator.allowOnly(
-          with, subject, Set.of("crew", "topic", "data", "attachments"));
+      validator.allowOnly(with, subject, Set.of("crew", "topic", "data", "attachments"));
       checkName(with, "crew", subject);
       validator.requiredText(with, "topic", subject);
       ObjectNode input = with.node().deepCopy();
@@ -172,9 +170,7 @@ record GatewayCallReader(DefinitionValidator validator) {
             .propertyStream()
             .map(Map.Entry::getKey)
             .collect(Collectors.toSet()));
-    schema
-        .path("required")
-        .forEach(it -> validator.requiredText(with, it.asText(), subject));
+    schema.path("required").forEach(it -> validator.requiredText(with, it.asText(), subject));
     if (function.equals("memory")) {
       validator.requiredText(with, "scope", subject);
     }
@@ -197,8 +193,8 @@ record GatewayCallReader(DefinitionValidator validator) {
       Consumer<DefinitionNode> check) {
     DefinitionNode with = task.at("with");
     if (!validator.requireWith(task, "a call of " + kind.text(), properties)) {
-return Optional.empty();
-}
+      return Optional.empty();
+    }
     check.accept(with);
     validator.readTemplate(with, variables);
     return Optional.of(new WorkflowTask.Call(kind, with.node()));
@@ -237,8 +233,7 @@ return Optional.empty();
       return;
     }
     if (!location.node().isArray()) {
-      validator.addError(
-          location, "must be a list such as [{after: PT1H, to: [\"role:NAME\"]}]");
+      validator.addError(location, "must be a list such as [{after: PT1H, to: [\"role:NAME\"]}]");
       return;
     }
     for (int i = 0; i < location.node().size(); i++) {

@@ -19,7 +19,6 @@ record HttpCallReader(DefinitionCompilation compilation, DefinitionValidator val
       Set.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS");
   private static final Set<String> UNKNOWN_OUTCOME_POLICIES = Set.of("idempotent", "ask", "fail");
 
-
   /**
    * Returns whether the task can authenticate and therefore has the variable {@code
    * $authorization}.
@@ -31,9 +30,12 @@ record HttpCallReader(DefinitionCompilation compilation, DefinitionValidator val
 
   Optional<WorkflowTask> read(DefinitionNode task, VariableScope variables) {
     DefinitionNode with = task.at("with");
-    if (!validator.requireWith(task, "a call of http", Set.of("method", "endpoint", "headers", "query", "body", "output", "redirect"))) {
-return Optional.empty();
-}
+    if (!validator.requireWith(
+        task,
+        "a call of http",
+        Set.of("method", "endpoint", "headers", "query", "body", "output", "redirect"))) {
+      return Optional.empty();
+    }
     checkMethod(with, variables);
     for (String property : List.of("headers", "query")) {
       checkStringMap(with.at(property), variables);
@@ -76,8 +78,7 @@ return Optional.empty();
     if (Expressions.isExpression(method)) {
       validator.readExpression(with.at("method"), variables);
     } else if (!method.isEmpty() && !METHODS.contains(method.toUpperCase(Locale.ROOT))) {
-      validator.addError(
-          with.at("method"), "must be an HTTP method such as get or post");
+      validator.addError(with.at("method"), "must be an HTTP method such as get or post");
     }
   }
 
@@ -94,8 +95,7 @@ return Optional.empty();
           .forEachRemaining(
               name -> {
                 if (!location.at(name).node().isTextual()) {
-                  validator.addError(
-                      location.at(name), "must be a string; put it in quotes");
+                  validator.addError(location.at(name), "must be a string; put it in quotes");
                 }
               });
       validator.readTemplate(location, variables);

@@ -24,7 +24,6 @@ record ListenTaskReader(DefinitionCompilation compilation, DefinitionValidator v
   private static final Set<String> READ_MODES = Set.of("data", "envelope", "raw");
   private static final int MAX_FILTERS = 100;
 
-
   Optional<WorkflowTask> readListen(DefinitionNode task, TaskContext context) {
     DefinitionNode listen = task.at("listen");
     Optional<SubscriptionIterator> foreach = readForEach(task.at("foreach"), context);
@@ -49,14 +48,15 @@ record ListenTaskReader(DefinitionCompilation compilation, DefinitionValidator v
   }
 
   private Optional<SubscriptionIterator> readForEach(DefinitionNode foreach, TaskContext context) {
-    if (!foreach.isPresent() || !validator.requireObject(foreach, "'foreach'", Set.of("item", "at", "do", "output", "export"))) {
+    if (!foreach.isPresent()
+        || !validator.requireObject(
+            foreach, "'foreach'", Set.of("item", "at", "do", "output", "export"))) {
       return Optional.empty();
     }
     String item = compilation.flowTasks.readVariableName(foreach.at("item"), "item");
     String at = compilation.flowTasks.readVariableName(foreach.at("at"), "index");
     if (item.equals(at)) {
-      validator.addError(
-          foreach.at("at"), "'item' and 'at' must name different variables");
+      validator.addError(foreach.at("at"), "'item' and 'at' must name different variables");
     }
     VariableScope variables = context.names().plus(item, at);
     Optional<StepList> body =
@@ -92,9 +92,7 @@ record ListenTaskReader(DefinitionCompilation compilation, DefinitionValidator v
     Mode mode = Mode.valueOf(modes.getFirst().toUpperCase(Locale.ROOT));
     List<EventFilter> filters = readFilters(to.at(modes.getFirst()), mode, variables);
     Optional<String> untilCondition =
-        until.node().isObject()
-            ? Optional.empty()
-            : validator.readExpression(until, variables);
+        until.node().isObject() ? Optional.empty() : validator.readExpression(until, variables);
     Optional<EventConsumption> untilEvents =
         until.node().isObject() ? readUntil(until, variables) : Optional.empty();
     return filters.isEmpty()
@@ -104,8 +102,7 @@ record ListenTaskReader(DefinitionCompilation compilation, DefinitionValidator v
 
   private Optional<EventConsumption> readUntil(DefinitionNode until, VariableScope variables) {
     if (until.node().has("until")) {
-      validator.addError(
-          until.at("until"), "an 'until' cannot contain another 'until'");
+      validator.addError(until.at("until"), "an 'until' cannot contain another 'until'");
       return Optional.empty();
     }
     return readConsumption(until, variables);
@@ -128,8 +125,7 @@ record ListenTaskReader(DefinitionCompilation compilation, DefinitionValidator v
       return List.of(EventFilter.MATCH_ALL);
     }
     if (location.node().size() > MAX_FILTERS) {
-      validator.addError(
-          location, "may have at most " + MAX_FILTERS + " event filters");
+      validator.addError(location, "may have at most " + MAX_FILTERS + " event filters");
       return List.of();
     }
     List<EventFilter> filters = new ArrayList<>();
@@ -158,8 +154,7 @@ record ListenTaskReader(DefinitionCompilation compilation, DefinitionValidator v
     validator.checkUri(with.at("source"));
     Map<String, EventCorrelation> correlate = new HashMap<>();
     DefinitionNode correlations = filter.at("correlate");
-    if (correlations.isPresent()
-        && validator.requireObject(correlations, "'correlate'")) {
+    if (correlations.isPresent() && validator.requireObject(correlations, "'correlate'")) {
       correlations
           .node()
           .fieldNames()
@@ -182,7 +177,6 @@ record ListenTaskReader(DefinitionCompilation compilation, DefinitionValidator v
         validator.readExpression(correlation.at("from"), new VariableScope(Set.of()));
     return from.map(
         it ->
-            new EventCorrelation(
-                it, validator.readTemplate(correlation.at("expect"), variables)));
+            new EventCorrelation(it, validator.readTemplate(correlation.at("expect"), variables)));
   }
 }

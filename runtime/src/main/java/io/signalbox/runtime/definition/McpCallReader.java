@@ -20,15 +20,15 @@ final class McpCallReader {
   static Optional<WorkflowTask> read(
       DefinitionValidator validator, DefinitionNode task, VariableScope variables) {
     DefinitionNode with = task.at("with");
-    if (!validator.requireWith(task, "a call of mcp", Set.of("protocolVersion", "method", "parameters", "transport"))) {
-return Optional.empty();
-}
+    if (!validator.requireWith(
+        task, "a call of mcp", Set.of("protocolVersion", "method", "parameters", "transport"))) {
+      return Optional.empty();
+    }
     String method = validator.requiredText(with, "method", "a call of mcp");
     if (LIST_METHODS.contains(method)) {
       validator.addUnsupported(with.at("method"), "calls of " + method + " are");
     } else if (!method.isEmpty() && !METHODS.contains(method)) {
-      validator.addError(
-          with.at("method"), "must be one of " + String.join(", ", METHODS));
+      validator.addError(with.at("method"), "must be one of " + String.join(", ", METHODS));
     }
     checkTransport(validator, with);
     validator.readTemplate(with, variables);
@@ -38,8 +38,7 @@ return Optional.empty();
   private static void checkTransport(DefinitionValidator validator, DefinitionNode with) {
     DefinitionNode transport = with.at("transport");
     if (!transport.isPresent() || !transport.node().isObject() || transport.node().size() != 1) {
-      validator.addError(
-          with, "a call of mcp needs a 'transport' that is either http or stdio");
+      validator.addError(with, "a call of mcp needs a 'transport' that is either http or stdio");
       return;
     }
     validator.allowOnly(transport, "a transport", Set.of("http", "stdio"));

@@ -13,12 +13,14 @@ record OpenApiCallReader(DefinitionCompilation compilation, DefinitionValidator 
   private static final String URL_EXPECTED =
       "must be a URI that begins with http://, https:// or file:///, or an expression ${ }";
 
-
   Optional<WorkflowTask> read(DefinitionNode task, VariableScope variables) {
     DefinitionNode with = task.at("with");
-    if (!validator.requireWith(task, "a call of openapi", Set.of("document", "operationId", "parameters", "authentication", "output", "redirect"))) {
-return Optional.empty();
-}
+    if (!validator.requireWith(
+        task,
+        "a call of openapi",
+        Set.of("document", "operationId", "parameters", "authentication", "output", "redirect"))) {
+      return Optional.empty();
+    }
     String operation = validator.requiredText(with, "operationId", "a call of openapi");
     if (Expressions.isExpression(operation)) {
       validator.readExpression(with.at("operationId"), variables);
@@ -28,8 +30,7 @@ return Optional.empty();
     compilation.http.checkUnknownOutcome(task);
     DefinitionNode document = with.at("document");
     if (!document.isPresent() || !validator.requireObject(document, "'document'")) {
-      validator.addError(
-          with, "a call of openapi needs 'document' with its 'endpoint'");
+      validator.addError(with, "a call of openapi needs 'document' with its 'endpoint'");
       return Optional.empty();
     }
     validator.allowOnly(document, "a document", Set.of("name", "endpoint"));
@@ -54,8 +55,7 @@ return Optional.empty();
     }
     boolean expression = location.node().isTextual() && Expressions.isExpression(location.text());
     if (!location.node().isObject() && !expression) {
-      validator.addError(
-          location, "must be an object of names and values, or an expression ${ }");
+      validator.addError(location, "must be an object of names and values, or an expression ${ }");
     } else {
       validator.readTemplate(location, variables);
     }

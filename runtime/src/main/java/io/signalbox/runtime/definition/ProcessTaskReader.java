@@ -38,10 +38,10 @@ record ProcessTaskReader(DefinitionCompilation compilation, DefinitionValidator 
    */
   private static final Set<String> PROGRAM_PROPERTIES = Set.of("command", "code");
 
-
   Optional<WorkflowTask> read(
       String kind, DefinitionNode process, ObjectNode with, VariableScope variables) {
-    if (!validator.requireObject(process, "'" + kind + "'", PROPERTIES.getOrDefault(kind, Set.of()))) {
+    if (!validator.requireObject(
+        process, "'" + kind + "'", PROPERTIES.getOrDefault(kind, Set.of()))) {
       return Optional.empty();
     }
     switch (kind) {
@@ -98,8 +98,7 @@ record ProcessTaskReader(DefinitionCompilation compilation, DefinitionValidator 
   private void checkScript(DefinitionNode script) {
     validator.requiredText(script, "language", "'script'");
     if (script.at("source").isPresent()) {
-      validator.addError(
-          script.at("source"), "external scripts are not supported; use 'code'");
+      validator.addError(script.at("source"), "external scripts are not supported; use 'code'");
     } else {
       validator.requiredText(script, "code", "'script'");
     }

@@ -57,7 +57,8 @@ final class RunTaskReader {
   private Optional<WorkflowTask> readWorkflow(
       DefinitionNode run, ObjectNode with, VariableScope variables) {
     DefinitionNode workflow = run.at("workflow");
-    if (!validator.requireObject(workflow, "'workflow'", Set.of("namespace", "name", "version", "input"))) {
+    if (!validator.requireObject(
+        workflow, "'workflow'", Set.of("namespace", "name", "version", "input"))) {
       return Optional.empty();
     }
     if (!Set.of("stdout", "none").contains(with.path("return").asText())) {

@@ -13,7 +13,6 @@ record SimpleTaskReader(DefinitionCompilation compilation, DefinitionValidator v
   private static final Set<String> ERROR_PROPERTIES =
       Set.of("type", "status", "title", "detail", "instance");
 
-
   Optional<WorkflowTask> readSet(DefinitionNode task, VariableScope variables) {
     DefinitionNode set = task.at("set");
     boolean template = set.node().isObject() && !set.node().isEmpty();
@@ -64,9 +63,7 @@ record SimpleTaskReader(DefinitionCompilation compilation, DefinitionValidator v
   }
 
   Optional<WorkflowTask> readWait(DefinitionNode task, VariableScope variables) {
-    return validator
-        .readDuration(task.at("wait"), variables)
-        .map(WorkflowTask.Wait::new);
+    return validator.readDuration(task.at("wait"), variables).map(WorkflowTask.Wait::new);
   }
 
   Optional<WorkflowTask> readEmit(DefinitionNode task, VariableScope variables) {

@@ -11,7 +11,6 @@ import java.util.Set;
 record StepListReader(DefinitionCompilation compilation, DefinitionValidator validator) {
   private static final Set<String> DIRECTIVES = Set.of("continue", "exit", "end");
 
-
   /**
    * The context of a task: its variables, its nesting depth and the tasks that its {@code then} may
    * jump to.
@@ -34,8 +33,7 @@ record StepListReader(DefinitionCompilation compilation, DefinitionValidator val
   private List<WorkflowStep> readSteps(
       DefinitionNode location, VariableScope names, int depth, boolean sequence) {
     if (!location.node().isArray()) {
-      validator.addError(
-          location, "must be a list of named tasks, such as [{greet: {set: ...}}]");
+      validator.addError(location, "must be a list of named tasks, such as [{greet: {set: ...}}]");
       return List.of();
     }
     if (location.node().isEmpty()) {
@@ -43,8 +41,7 @@ record StepListReader(DefinitionCompilation compilation, DefinitionValidator val
       return List.of();
     }
     if (depth > compilation.limits.nesting()) {
-      validator.addError(
-          location, "tasks are nested deeper than " + compilation.limits.nesting());
+      validator.addError(location, "tasks are nested deeper than " + compilation.limits.nesting());
       return List.of();
     }
     if (!sequence && location.node().size() > compilation.limits.branches()) {
@@ -88,8 +85,7 @@ record StepListReader(DefinitionCompilation compilation, DefinitionValidator val
       return false;
     }
     if (!seen.add(name)) {
-      validator.addError(
-          task, "there is another task '" + name + "' in this list; rename one");
+      validator.addError(task, "there is another task '" + name + "' in this list; rename one");
       return false;
     }
     return true;

@@ -22,7 +22,6 @@ record StepReader(DefinitionCompilation compilation, DefinitionValidator validat
   /** The properties of each kind of task, by the property that identifies the kind. */
   private static final Map<String, Set<String>> KINDS = kinds();
 
-
   private static Map<String, Set<String>> kinds() {
     Map<String, Set<String>> kinds = new LinkedHashMap<>();
     // 'for' must precede 'do', because a for task has a 'do' as its body.
@@ -146,8 +145,7 @@ record StepReader(DefinitionCompilation compilation, DefinitionValidator validat
       case "tool" -> compilation.gatewayCalls.readTool(task, variables);
       case "approval" -> compilation.gatewayCalls.readApproval(task, variables);
       case "grpc", "asyncapi" -> {
-        validator.addError(
-            task.at("call"), UnsupportedCalls.explain(function.textValue()));
+        validator.addError(task.at("call"), UnsupportedCalls.explain(function.textValue()));
         yield Optional.empty();
       }
       case "mcp" -> McpCallReader.read(validator, task, variables);

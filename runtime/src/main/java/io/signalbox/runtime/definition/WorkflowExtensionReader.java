@@ -26,7 +26,6 @@ record WorkflowExtensionReader(DefinitionCompilation compilation, DefinitionVali
           "wait",
           "all");
 
-
   List<WorkflowExtension> read(DefinitionNode location) {
     if (!location.isPresent()) {
       return List.of();
@@ -42,14 +41,12 @@ record WorkflowExtensionReader(DefinitionCompilation compilation, DefinitionVali
     for (int i = 0; i < location.node().size(); i++) {
       DefinitionNode item = location.at(i);
       if (!item.node().isObject() || item.node().size() != 1) {
-        validator.addError(
-            item, "must be an object with one key, the extension's name");
+        validator.addError(item, "must be an object with one key, the extension's name");
         continue;
       }
       String name = item.node().fieldNames().next();
       if (!seen.add(name)) {
-        validator.addError(
-            item.at(name), "there is another extension '" + name + "'; rename one");
+        validator.addError(item.at(name), "there is another extension '" + name + "'; rename one");
       }
       readExtension(item.at(name)).ifPresent(extensions::add);
     }
@@ -57,7 +54,8 @@ record WorkflowExtensionReader(DefinitionCompilation compilation, DefinitionVali
   }
 
   private Optional<WorkflowExtension> readExtension(DefinitionNode location) {
-    if (!validator.requireObject(location, "an extension", Set.of("extend", "when", "before", "after"))) {
+    if (!validator.requireObject(
+        location, "an extension", Set.of("extend", "when", "before", "after"))) {
       return Optional.empty();
     }
     String extend = validator.requiredText(location, "extend", "an extension");

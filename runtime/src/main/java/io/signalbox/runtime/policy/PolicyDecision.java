@@ -14,7 +14,6 @@ public sealed interface PolicyDecision {
   /** Returns what shadow rules would have decided. */
   List<PolicyCheckResult.Note> notes();
 
-
   /** Returns the decision in the words of a policy's rule. */
   default String effect() {
     return switch (this) {

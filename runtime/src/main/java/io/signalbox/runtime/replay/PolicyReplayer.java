@@ -237,7 +237,5 @@ public final class PolicyReplayer {
           ? held.approvals().stream().map(it -> it.rule()).toList()
           : List.of(verdict.rule());
     }
-
-
   }
 }

@@ -1,6 +1,5 @@
 package io.signalbox.runtime.transcript;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -159,7 +158,9 @@ final class TranscriptMessageReader {
 
   /** The gateway's own agents see the structure of a result, so it is restored. */
   private static JsonNode structured(String text) {
-    return text.startsWith("{") || text.startsWith("[") ? UntrustedJson.parseStrictly(text).orElseGet(() -> TextNode.valueOf(text)) : TextNode.valueOf(text);
+    return text.startsWith("{") || text.startsWith("[")
+        ? UntrustedJson.parseStrictly(text).orElseGet(() -> TextNode.valueOf(text))
+        : TextNode.valueOf(text);
   }
 
   /** Reads a block that only its API defines. */

@@ -1,6 +1,5 @@
 package io.signalbox.agents.model.identity;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.protocol.outage.NodeClock;

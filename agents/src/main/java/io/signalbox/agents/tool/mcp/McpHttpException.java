@@ -1,6 +1,5 @@
 package io.signalbox.agents.tool.mcp;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.agents.tool.http.RetryAfterHeader;
@@ -54,8 +53,6 @@ final class McpHttpException extends RuntimeException {
   String serverMessage() {
     return serverMessage;
   }
-
-
 
   Optional<Duration> retryAfter() {
     return headers

@@ -1,7 +1,6 @@
 package io.signalbox.agents.tool.quota;
 
 import io.signalbox.protocol.quota.ModelCallRules;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -12,6 +11,4 @@ import java.util.concurrent.CompletionStage;
 public interface ModelCallRulesSource {
   /** Returns the tenant's limits and model routes. The result fails if they cannot be read. */
   CompletionStage<ModelCallRules> of(String tenant);
-
-
 }

@@ -1,6 +1,5 @@
 package io.signalbox.agents.tool.sql;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -286,7 +285,5 @@ public record SqlToolExecutor(SqlDatasourceRegistry datasources, InstantSource c
         default -> JSON.textNode(element.toString());
       };
     }
-
-
   }
 }

@@ -1,6 +1,5 @@
 package io.signalbox.agents.model.pipeline;
 
-import io.signalbox.protocol.quota.ModelCallRules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +10,6 @@ import io.signalbox.agents.model.routing.ModelFallbackRouter;
 import io.signalbox.agents.model.routing.ModelFallbackRouter.Attempt;
 import io.signalbox.agents.model.routing.ModelFallbackRouter.RoutingRequest;
 import io.signalbox.agents.model.routing.RoutedResult;
-import io.signalbox.agents.tool.quota.ModelCallRulesSource;
 import io.signalbox.agents.tool.quota.QuotaAccounting;
 import io.signalbox.agents.tool.quota.QuotaTimeouts;
 import io.signalbox.protocol.ErrorCode;
@@ -24,6 +22,7 @@ import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.BudgetBalance;
 import io.signalbox.protocol.quota.LimitExceeded;
+import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.quota.OnLimit;
 import io.signalbox.protocol.quota.QuotaAmounts;
 import io.signalbox.protocol.quota.QuotaCommand;

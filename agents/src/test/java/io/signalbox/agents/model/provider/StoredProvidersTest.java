@@ -1,6 +1,5 @@
 package io.signalbox.agents.model.provider;
 
-import io.signalbox.protocol.connection.CloudAccess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -12,6 +11,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.agent.ModelAnswer;
+import io.signalbox.protocol.connection.CloudAccess;
 import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.connection.ProviderDefinition;
 import io.signalbox.protocol.connection.SecretValue;
@@ -63,7 +63,9 @@ class StoredProvidersTest {
         Optional.of(server.at(path).toString()),
         Optional.of(secret).filter(it -> !it.isEmpty()),
         List.of(),
-        Map.of(), Map.of(), CloudAccess.NONE);
+        Map.of(),
+        Map.of(),
+        CloudAccess.NONE);
   }
 
   private void store(ProviderDefinition provider, String key) {
@@ -221,7 +223,14 @@ class StoredProvidersTest {
             directory(LOCAL)
                 .validate(
                     new ProviderDefinition(
-                        "p", kind, Optional.empty(), Optional.empty(), List.of(), Map.of(), Map.of(), CloudAccess.NONE))
+                        "p",
+                        kind,
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of(),
+                        Map.of(),
+                        Map.of(),
+                        CloudAccess.NONE))
                 .stream()
                 .map(ValidationError::pointer)
                 .toList();

@@ -2,6 +2,7 @@ package io.signalbox.agents.tool.connector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.agents.tool.connector.ConnectorExecutor.ConnectorOutcomeSanitizer;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Usage;

@@ -2,6 +2,7 @@ package io.signalbox.agents.tool.mcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.agents.tool.mcp.McpConnectionPool.McpPoolShares;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.IntStream;

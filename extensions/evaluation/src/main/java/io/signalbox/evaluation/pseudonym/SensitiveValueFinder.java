@@ -1,6 +1,5 @@
 package io.signalbox.evaluation.pseudonym;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.support.json.UntrustedJson;
 import io.signalbox.text.pii.DetectorMatch;

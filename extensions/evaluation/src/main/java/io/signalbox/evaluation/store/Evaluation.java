@@ -1,13 +1,11 @@
 package io.signalbox.evaluation.store;
 
-import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonValue;
+import io.signalbox.protocol.LowerCaseEnum;
 import io.signalbox.runtime.publication.CandidateDefinition;
 import io.signalbox.runtime.publication.DefinitionMembers;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Locale;
 import java.util.Optional;
 
 /**

@@ -1,10 +1,8 @@
 package io.signalbox.evaluation.store;
 
-import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonValue;
+import io.signalbox.protocol.LowerCaseEnum;
 import java.time.Instant;
-import java.util.Locale;
 
 /**
  * One case of a suite, without its content.

@@ -151,7 +151,9 @@ public final class DiagnosisHistory {
   }
 
   private TaskRecord execution(long id) {
-    return executions.computeIfAbsent(id, _ -> new TaskRecord(id, Optional.empty(), "", lastBatchAt, NullNode.getInstance(), false));
+    return executions.computeIfAbsent(
+        id,
+        _ -> new TaskRecord(id, Optional.empty(), "", lastBatchAt, NullNode.getInstance(), false));
   }
 
   private JsonNode input(long id) {

@@ -187,7 +187,11 @@ public final class RunDiagnoser {
         case RunEvent.RunFrozen it ->
             stuck("", event, Kind.FROZEN, it.scope() + " is frozen: " + it.reason());
         case RunEvent.RunSuspended it ->
-            stuck("", event, Kind.SUSPENDED, it.by() + " suspended it" + it.reason().map(reason -> ": " + reason).orElse(""));
+            stuck(
+                "",
+                event,
+                Kind.SUSPENDED,
+                it.by() + " suspended it" + it.reason().map(reason -> ": " + reason).orElse(""));
         default -> stuck("", event, Kind.OTHER, "the run was stopped");
       };
     }
@@ -199,7 +203,11 @@ public final class RunDiagnoser {
       if (it.retry.isPresent()) {
         return it.retry.map(
             retry ->
-                waiting(it.task, retry, ErrorClassifier.classify(it, retry.event().error()), "it is tried again at "
+                waiting(
+                    it.task,
+                    retry,
+                    ErrorClassifier.classify(it, retry.event().error()),
+                    "it is tried again at "
                         + retry.event().at()
                         + " after: "
                         + DiagnosisMessages.describe(retry.event().error())));
@@ -228,7 +236,11 @@ public final class RunDiagnoser {
             call.last(RunEvent.ChildPinned.class)
                 .map(
                     child ->
-                        waiting(it.task, child, Kind.CHILD_RUN, "it waits for run " + child.event().run()))
+                        waiting(
+                            it.task,
+                            child,
+                            Kind.CHILD_RUN,
+                            "it waits for run " + child.event().run()))
                 .or(() -> findOverdue(it, now));
         case REQUESTED, SUCCEEDED, FAILED, DENIED, REJECTED, EXPIRED, WITHDRAWN -> Optional.empty();
       };
@@ -249,7 +261,11 @@ public final class RunDiagnoser {
                       && call.event().leaseUntil().plus(OVERDUE).isBefore(now))
           .map(
               call ->
-                  stuck(it.task, call, Kind.LOST_NODE, "the call to " + it.name() + " never reported an outcome"));
+                  stuck(
+                      it.task,
+                      call,
+                      Kind.LOST_NODE,
+                      "the call to " + it.name() + " never reported an outcome"));
     }
 
     private static Wait held(TaskRecord it, Recorded<RunEvent.CallHeld> held) {

@@ -1,7 +1,7 @@
 package io.signalbox.incidents.diagnosis;
 
-import io.signalbox.protocol.LowerCaseEnum;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.signalbox.protocol.LowerCaseEnum;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;

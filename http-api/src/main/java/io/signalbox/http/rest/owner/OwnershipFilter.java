@@ -144,6 +144,4 @@ public record OwnershipFilter(ModuleClients modules) {
   private static ResourceId idOf(String kind, JsonNode response) {
     return ResourceId.of(kind, response.path("namespace").asText(), response.path("name").asText());
   }
-
-
 }

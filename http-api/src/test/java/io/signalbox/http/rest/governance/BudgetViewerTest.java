@@ -2,6 +2,7 @@ package io.signalbox.http.rest.governance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.http.rest.governance.BudgetRoutes.BudgetViewer;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.quota.Bill;

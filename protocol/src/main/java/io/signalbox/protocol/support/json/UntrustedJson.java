@@ -1,6 +1,5 @@
 package io.signalbox.protocol.support.json;
 
-import java.util.Optional;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
@@ -18,6 +17,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.JsonModule;
 import java.io.IOException;
+import java.util.Optional;
 
 /**
  * Parses JSON from callers, models and tools. Its depth and size are limited while it is read, so a
@@ -66,7 +66,6 @@ public final class UntrustedJson {
       }
     }
   }
-
 
   /** Returns the first value of a text, or nothing if it is malformed. */
   public static Optional<JsonNode> parse(String text) {
