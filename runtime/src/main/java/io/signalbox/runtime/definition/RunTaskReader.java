@@ -15,12 +15,11 @@ final class RunTaskReader {
   private static final List<String> KINDS = List.of("workflow", "shell", "script", "container");
   private static final List<String> RETURNS = List.of("stdout", "stderr", "code", "all", "none");
 
-  private final DefinitionCompilation compilation;
   private final DefinitionValidator validator;
   private final ProcessTaskReader processes;
 
   RunTaskReader(DefinitionCompilation compilation) {
-    this.compilation = compilation;
+
     this.validator = compilation.validator;
     this.processes = new ProcessTaskReader(compilation, validator);
   }
