@@ -228,10 +228,11 @@ spec:
               valueFrom: { secretKeyRef: { name: signalbox, key: database-password } }
             - name: SIGNALBOX_ADMIN_KEY
               valueFrom: { secretKeyRef: { name: signalbox, key: admin-key } }
+          # This port opens after the warm-up, and the liveness probe must not begin earlier.
           startupProbe:
-            httpGet: { path: /health/live, port: http }
+            tcpSocket: { port: discovery }
             periodSeconds: 2
-            failureThreshold: 60
+            failureThreshold: 90
           # This probe avoids HTTP so that a node at its connection limit is not restarted.
           livenessProbe:
             tcpSocket: { port: discovery }

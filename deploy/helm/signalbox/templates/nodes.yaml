@@ -136,10 +136,11 @@ spec:
           envFrom:
             - secretRef: { name: {{ . }} }
           {{- end }}
+          # This port opens after the warm-up, and the liveness probe must not begin earlier.
           startupProbe:
-            httpGet: { path: /health/live, port: http }
+            tcpSocket: { port: discovery }
             periodSeconds: 2
-            failureThreshold: 60
+            failureThreshold: 90
           # This probe avoids HTTP so that a node at its connection limit is not restarted.
           livenessProbe:
             tcpSocket: { port: discovery }

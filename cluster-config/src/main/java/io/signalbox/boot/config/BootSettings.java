@@ -18,9 +18,18 @@ public record BootSettings(
     DatabaseSettings database,
     ClusterSettings cluster,
     LogSettings log,
+    WarmUpSettings warmUp,
     Duration shutdownDelay,
     Duration stopTimeout) {
   private static final int MIN_KEY_LENGTH = 20;
+
+  /** The settings of the warm-up, from {@code signalbox.warm-up}. */
+  public record WarmUpSettings(boolean enabled, Duration timeLimit) {
+    public WarmUpSettings {
+      SettingCheck.require(
+          timeLimit.toSeconds() >= 1, "signalbox.warm-up.time-limit", "must be at least 1s");
+    }
+  }
 
   public BootSettings {
     SettingCheck.require(

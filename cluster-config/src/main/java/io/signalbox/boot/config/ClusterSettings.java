@@ -53,6 +53,11 @@ public record ClusterSettings(
         "must be given where nodes find each other over a network");
   }
 
+  /** Returns whether this node forms a cluster of its own. */
+  public boolean isAlone() {
+    return seeds.isEmpty() && discovery.method() == DiscoverySettings.Method.NONE;
+  }
+
   static void requireHostPort(String path, String text) {
     SettingCheck.require(
         HOST_PORT.matcher(text).matches(), path, "'" + text + "' is not of the form HOST:PORT");

@@ -62,6 +62,20 @@ public final class EmbeddedPostgres {
         new ConnectionInfo(url(existing.get().port(), DATABASE), USER, layout.password()));
   }
 
+  /** Stops the data folder's database if it is running, and deletes it with the data folder. */
+  public static void delete(Path data) throws IOException {
+    try {
+      PostgresLayout layout = PostgresLayout.of(data, Map.of());
+      Optional<Postmaster> running = Postmaster.find(layout.cluster());
+      if (running.isPresent()) {
+        new RunningPostgres(layout, running.get(), true).close();
+      }
+      DataFolders.delete(layout.folder());
+    } finally {
+      DataFolders.delete(data);
+    }
+  }
+
   /** The connection details of a database that another node on this machine supervises. */
   public record ConnectionInfo(String url, String user, String password) {}
 

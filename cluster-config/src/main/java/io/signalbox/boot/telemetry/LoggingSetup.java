@@ -12,6 +12,7 @@ import ch.qos.logback.core.encoder.EncoderBase;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
+import ch.qos.logback.core.spi.AppenderAttachable;
 import ch.qos.logback.core.util.FileSize;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
@@ -125,6 +126,28 @@ public final class LoggingSetup {
   public static void limitRepetitions(DatabaseOutage outage) {
     ((LoggerContext) LoggerFactory.getILoggerFactory())
         .addTurboFilter(new OutageLogFilter(outage::isAway));
+  }
+
+  /** Silences the other loggers, unless the level is DEBUG, until the returned action is run. */
+  public static Runnable muteAllBut(Logger kept) {
+    LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+    if (kept.isDebugEnabled()) {
+      return () -> {};
+    }
+    var own = context.getLogger(kept.getName());
+    var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
+    moveAppenders(root, own);
+    return () -> moveAppenders(own, root);
+  }
+
+  private static void moveAppenders(
+      AppenderAttachable<ILoggingEvent> from, AppenderAttachable<ILoggingEvent> to) {
+    from.iteratorForAppenders()
+        .forEachRemaining(
+            appender -> {
+              to.addAppender(appender);
+              from.detachAppender(appender);
+            });
   }
 
   /** Logs only to standard error, for a program without a data folder. */

@@ -4,11 +4,18 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import kamon.Kamon;
+import kamon.Kamon$;
+import kamon.metric.Metric;
+import kamon.metric.MetricRegistry;
+import kamon.metric.MetricSnapshot;
 import kamon.metric.PeriodSnapshot;
 import kamon.module.MetricReporter;
 import kamon.prometheus.PrometheusReporter;
+import scala.collection.immutable.Seq;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Starts metrics collection. All metrics are recorded by explicit calls, without bytecode
@@ -39,6 +46,34 @@ public final class MetricsSetup {
     var registration = Kamon.addReporter("prometheus-" + UUID.randomUUID(), reporter);
     var _ = end.thenRun(registration::cancel);
     return reporter::scrapeData;
+  }
+
+  /**
+   * Sets every series to zero, and removes those with a tag that contains the name. The others must
+   * stay registered, because classes keep them in constants.
+   */
+  public static void discardRecorded(String name) {
+    MetricRegistry registry = Kamon$.MODULE$.registry();
+    PeriodSnapshot recorded = registry.snapshot(true);
+    for (var gauge : CollectionConverters.asJava(recorded.gauges())) {
+      CollectionConverters.asJava(gauge.instruments())
+          .forEach(it -> Kamon.gauge(gauge.name()).withTags(it.tags()).update(0));
+    }
+    removeSeries(recorded.gauges(), Kamon::gauge, name);
+    removeSeries(recorded.counters(), Kamon::counter, name);
+    removeSeries(recorded.timers(), Kamon::timer, name);
+    var _ = registry.snapshot(true); // A removed series appears in one more snapshot.
+  }
+
+  private static void removeSeries(
+      Seq<? extends MetricSnapshot<?, ?>> metrics,
+      Function<String, Metric<?, ?>> find,
+      String name) {
+    for (MetricSnapshot<?, ?> metric : CollectionConverters.asJava(metrics)) {
+      CollectionConverters.asJava(metric.instruments()).stream()
+          .filter(it -> it.tags().toString().contains(name))
+          .forEach(it -> find.apply(metric.name()).remove(it.tags()));
+    }
   }
 
   /** Keeps the totals, and writes them as text only when they are scraped. */

@@ -39,6 +39,7 @@ class ConfigLoaderTest {
                     Duration.ofSeconds(60)),
                 ClusterSettings.alone("127.0.0.1", 0),
                 new LogSettings("INFO", "text", 20L * 1024 * 1024, 5),
+                new BootSettings.WarmUpSettings(false, Duration.ofSeconds(25)),
                 Duration.ZERO,
                 Duration.ofSeconds(150)));
   }
@@ -56,6 +57,7 @@ class ConfigLoaderTest {
                          journal-connections = 7, connection-timeout = 2s, socket-timeout = 9s }
               cluster { host = "10.0.0.1", port = 25520, seeds = ["10.0.0.1:25520"] }
               log { level = "DEBUG", file-size = 1 MiB, files = 3 }
+              warm-up { enabled = true, time-limit = 4s }
               shutdown-delay = 2s
               stop-timeout = 7s
             }
@@ -78,6 +80,7 @@ class ConfigLoaderTest {
                     Duration.ofSeconds(9)),
                 ClusterSettings.seeded("10.0.0.1", 25_520, List.of("10.0.0.1:25520")),
                 new LogSettings("DEBUG", "text", 1024L * 1024, 3),
+                new BootSettings.WarmUpSettings(true, Duration.ofSeconds(4)),
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(7)));
     assertThat(config.getString("pekko.remote.artery.canonical.hostname")).isEqualTo("10.0.0.1");

@@ -135,7 +135,9 @@ class DeploymentTest {
             settings.cluster().port(),
             config.getInt("signalbox.cluster.discovery.port"));
     assertThat(container.at("/readinessProbe/httpGet/path").asText()).isEqualTo("/health/ready");
-    assertThat(container.at("/startupProbe/httpGet/path").asText()).isEqualTo("/health/live");
+    assertThat(container.at("/startupProbe/tcpSocket/port").asText())
+        .isEqualTo(container.at("/livenessProbe/tcpSocket/port").asText())
+        .isEqualTo("discovery");
   }
 
   @Test

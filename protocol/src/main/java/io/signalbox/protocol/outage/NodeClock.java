@@ -79,6 +79,12 @@ public final class NodeClock implements InstantSource {
         Optional.of(new Anchor(origin, step.compareTo(TOLERANCE) < 0 ? instant() : Instant.MIN));
   }
 
+  /** Shows the machine's time again, so that another database's time does not count as a jump. */
+  public synchronized void forgetDatabase() {
+    anchor = Optional.empty();
+    distrustUntil = Instant.MIN;
+  }
+
   /** Returns how far the machine's clock is ahead of the database's. */
   public Duration machineOffset() {
     return Duration.between(instant(), machine.instant());
