@@ -119,7 +119,8 @@ public final class BenchCluster implements AutoCloseable {
     return node;
   }
 
-  private static int findFreePorts(int size) throws IOException {
+  /** Returns the first of consecutive free HTTP ports whose cluster ports are also free. */
+  public static int findFreePorts(int size) throws IOException {
     for (int tries = 0; tries < 100; tries++) {
       // Even with the offset, the ports stay below 32768, where the ephemeral range starts.
       int port = 20_000 + ThreadLocalRandom.current().nextInt(2_700);

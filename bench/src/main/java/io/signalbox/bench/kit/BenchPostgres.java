@@ -44,6 +44,10 @@ public final class BenchPostgres implements AutoCloseable {
     return postgres;
   }
 
+  public long pid() {
+    return running.pid();
+  }
+
   /** Kills the server with SIGKILL. It restarts immediately at the same address. */
   public void kill() {
     ProcessHandle.of(running.pid()).ifPresent(ProcessHandle::destroyForcibly);

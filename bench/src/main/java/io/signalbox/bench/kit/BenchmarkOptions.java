@@ -56,6 +56,27 @@ public record BenchmarkOptions(boolean quick, boolean json, Map<String, String> 
     return Optional.ofNullable(values.get(name));
   }
 
+  /** Returns the comma-separated values of an option, or all known values if it is absent. */
+  public List<String> someOf(String name, List<String> known) {
+    List<String> chosen = text(name).map(it -> List.of(it.split(",", -1))).orElse(known);
+    if (!known.containsAll(chosen)) {
+      throw new BenchmarkUsageException(
+          "--%s takes some of %s, not '%s'."
+              .formatted(name, String.join(",", known), String.join(",", chosen)));
+    }
+    return chosen;
+  }
+
+  /** Returns an integer option that has a minimum, or the default if it is absent. */
+  public int atLeast(int minimum, String name, int defaultValue) {
+    int value = number(name, defaultValue);
+    if (value < minimum) {
+      throw new BenchmarkUsageException(
+          "--" + name + " must be at least " + minimum + ", but is " + value + ".");
+    }
+    return value;
+  }
+
   /** Returns an integer option, or the default if it is absent. */
   public int number(String name, int defaultValue) {
     try {

@@ -30,7 +30,7 @@ public final class GatewayProcess implements AutoCloseable {
 
   private static final String LAUNCHER = System.getProperty("signalbox.launcher", "");
 
-  private static final int START_SECONDS = 300;
+  private static final String MAIN_CLASS = "io.signalbox.boot.Main";
 
   // This exceeds the gateway's default stop timeout.
   private static final int STOP_SECONDS = 180;
@@ -74,7 +74,7 @@ public final class GatewayProcess implements AutoCloseable {
       List<String> flags,
       String... arguments)
       throws IOException {
-    List<String> command = javaCommand(classPath, flags);
+    List<String> command = javaCommand(classPath, flags, MAIN_CLASS);
     command.addAll(
         List.of(
             "--db-url",
@@ -89,7 +89,8 @@ public final class GatewayProcess implements AutoCloseable {
     return launch(new ProcessBuilder(command), data, arguments);
   }
 
-  private static List<String> javaCommand(String classPath, List<String> flags) {
+  /** Returns a modifiable command that runs a class with the JVM options of a gateway. */
+  public static List<String> javaCommand(String classPath, List<String> flags, String mainClass) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home", ""), "bin", "java").toString());
     command.addAll(
@@ -111,7 +112,7 @@ public final class GatewayProcess implements AutoCloseable {
     if (flags.contains("-XX:+UseG1GC")) { // G1 sizes its young generation itself.
       command.removeAll(List.of("-XX:+UseSerialGC", "-Xmn640m"));
     }
-    command.addAll(List.of("-cp", classPath, "io.signalbox.boot.Main"));
+    command.addAll(List.of("-cp", classPath, mainClass));
     return command;
   }
 
@@ -125,7 +126,7 @@ public final class GatewayProcess implements AutoCloseable {
   public static GatewayProcess startAsUser(Path data, List<String> flags, String... arguments)
       throws IOException {
     if (LAUNCHER.isEmpty()) {
-      return launch(new ProcessBuilder(javaCommand(CURRENT_CLASS_PATH, flags)), data, arguments);
+      return launch(new ProcessBuilder(javaCommand(CURRENT_CLASS_PATH, flags, MAIN_CLASS)), data, arguments);
     }
     ProcessBuilder builder = new ProcessBuilder(LAUNCHER, "start", "--foreground");
     if (!flags.isEmpty()) {
@@ -154,28 +155,14 @@ public final class GatewayProcess implements AutoCloseable {
             .command(command)
             .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
             .start();
-    // Stop the process even if the benchmark is aborted.
-    Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(process::destroyForcibly));
-    // A node that finds no cluster would wait forever.
-    CompletableFuture<Boolean> ready = new CompletableFuture<>();
-    var _ =
-        ready
-            .completeOnTimeout(false, START_SECONDS, TimeUnit.SECONDS)
-            .thenAccept(
-                started -> {
-                  if (!started) {
-                    process.destroyForcibly();
-                  }
-                });
-    BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
-    for (String line = output.readLine(); line != null; line = output.readLine()) {
-      if (line.startsWith("ready ")) {
-        ready.complete(true);
-        String key = Files.readString(data.resolve("admin.key")).strip();
-        return new GatewayProcess(process, URI.create(line.substring("ready ".length())), key);
-      }
+    String address;
+    try {
+      address = ServerProcess.awaitReady(process);
+    } catch (IOException e) {
+      throw new IOException("The server did not start: " + Files.readString(errors), e);
     }
-    throw new IOException("The server did not start: " + Files.readString(errors));
+    String key = Files.readString(data.resolve("admin.key")).strip();
+    return new GatewayProcess(process, URI.create(address), key);
   }
 
   /** Returns the JVM flags for a flight recording to the file, if one is given. */

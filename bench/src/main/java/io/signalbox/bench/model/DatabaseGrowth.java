@@ -73,7 +73,7 @@ record DatabaseGrowth(
       ProgressLog.print("signalbox: unrelated calls");
       traffic.fill(4, 500, 1_000); // A cold node would refuse some of the measured calls.
       Map<String, Long> before = readSettledSizes(gateway);
-      CallTally.Totals calls = traffic.unrelated(150, 1_000, plan.duration().multipliedBy(2));
+      CallTally.Totals calls = traffic.unrelated(150, 1_000, plan.round().multipliedBy(8));
       growths.add(since(before, gateway, calls.answered() + calls.failed(), calls, 0));
     }
     return growths;

@@ -11,9 +11,9 @@ interface MeasuredGateway extends AutoCloseable {
   /** Returns what the gateway's process has used so far. */
   ProcessUsage usage() throws IOException;
 
-  /** Returns what its database has used so far, if it has one. */
-  default Optional<ProcessUsage> databaseUsage() throws IOException {
-    return Optional.empty();
+  /** Returns the CPU time that its database has used so far, or 0 if it has none. */
+  default double databaseCpuMs() {
+    return 0;
   }
 
   /** Waits for the work that the gateway does after it has answered. */

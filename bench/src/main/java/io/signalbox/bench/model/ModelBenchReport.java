@@ -1,8 +1,17 @@
 package io.signalbox.bench.model;
 
+import static io.signalbox.bench.model.ModelBenchPlan.DIRECT;
+import static io.signalbox.bench.model.ModelBenchPlan.SIGNALBOX;
+
+import io.signalbox.bench.kit.AlternatingRounds;
+import io.signalbox.bench.kit.JudgedTarget;
 import io.signalbox.bench.traffic.CallTally;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
 
 /**
  * The results of a run. Its components are the fields of the JSON report.
@@ -10,38 +19,78 @@ import java.util.Locale;
  * @param notes the conditions of the run, and every gateway that was skipped or stopped early
  */
 record ModelBenchReport(
-    List<WorkloadResult> results,
+    List<WorkloadTable> results,
     List<DatabaseGrowth> conversations,
-    List<ModelTarget> targets,
+    List<JudgedTarget> targets,
     List<String> notes) {
+
+  /** One of Signalbox's figures, divided by that of another gateway. */
+  record GatewayRatio(String figure, String other, AlternatingRounds.MedianRange times) {}
+
+  /** The rounds of one workload, and the ratios between Signalbox and the other gateways. */
+  record WorkloadTable(
+      String workload,
+      String title,
+      AlternatingRounds<WorkloadResult> rounds,
+      List<GatewayRatio> ratios) {
+    private static final List<Map.Entry<String, ToDoubleFunction<WorkloadResult>>> FIGURES =
+        List.of(
+            Map.entry("p50", WorkloadResult::p50Ms),
+            Map.entry("p99", WorkloadResult::p99Ms),
+            Map.entry("CPU time with the database", WorkloadResult::totalCpuMs));
+
+    static WorkloadTable of(ModelWorkload workload, AlternatingRounds<WorkloadResult> rounds) {
+      List<GatewayRatio> ratios = new ArrayList<>();
+      for (String other : rounds.bySystem().keySet()) {
+        if (!other.equals(SIGNALBOX) && !other.equals(DIRECT)) {
+          for (Map.Entry<String, ToDoubleFunction<WorkloadResult>> figure : FIGURES) {
+            rounds
+                .ratio(SIGNALBOX, other, figure.getValue())
+                .ifPresent(it -> ratios.add(new GatewayRatio(figure.getKey(), other, it)));
+          }
+        }
+      }
+      return new WorkloadTable(workload.id(), workload.title(), rounds, ratios);
+    }
+
+    /** Formats the sums of the calls and the medians of the other figures. */
+    String toText() {
+      StringBuilder text = new StringBuilder(workload + ": " + title + " (times in ms)\n");
+      text.append(
+          "           answered failed      p50      p99 CPU/call database RSS MiB generator\n");
+      rounds.bySystem().keySet().forEach(it -> text.append(row(it)));
+      for (GatewayRatio it : ratios) {
+        text.append(
+            "  signalbox / %s, %s: %s\n".formatted(it.other(), it.figure(), it.times().describe()));
+      }
+      return text.toString();
+    }
+
+    private String row(String gateway) {
+      List<CallTally.Totals> calls = rounds.of(gateway).stream().map(WorkloadResult::calls).toList();
+      boolean failed =
+          rounds.of(gateway).stream().anyMatch(WorkloadResult::hasFailed)
+              && !workload.equals(ModelWorkload.OVERLOAD.id());
+      return String.format(
+          Locale.ROOT,
+          "%-10s %8d %6d %8.1f %8.1f %8.2f %8.2f %7.0f %4.2f CPUs%s%n%s",
+          gateway,
+          calls.stream().mapToInt(CallTally.Totals::answered).sum(),
+          calls.stream().mapToInt(CallTally.Totals::failed).sum(),
+          rounds.median(gateway, WorkloadResult::p50Ms),
+          rounds.median(gateway, WorkloadResult::p99Ms),
+          rounds.median(gateway, it -> it.cost().cpuMs()),
+          rounds.median(gateway, it -> it.cost().databaseCpuMs()),
+          rounds.median(gateway, it -> it.cost().residentMiB()),
+          rounds.median(gateway, WorkloadResult::generatorCores),
+          failed ? "  FAILED" : "",
+          failures(calls));
+    }
+  }
 
   String toText() {
     StringBuilder text = new StringBuilder();
-    for (ModelWorkload workload : ModelWorkload.values()) {
-      List<WorkloadResult> rows =
-          results.stream().filter(it -> it.workload().equals(workload.id())).toList();
-      if (!rows.isEmpty()) {
-        text.append(
-            String.format(
-                Locale.ROOT,
-                "%s: %s (times in ms)%n%-10s %8s %6s %8s %8s %9s %9s %8s %8s %7s %9s%n",
-                workload.id(),
-                workload.title(),
-                "",
-                "answered",
-                "failed",
-                "p50",
-                "p99",
-                "added p50",
-                "added p99",
-                "CPU/call",
-                "database",
-                "RSS MiB",
-                "generator"));
-        rows.forEach(it -> text.append(row(it)).append(failures(it.calls())));
-        text.append('\n');
-      }
-    }
+    results.forEach(it -> text.append(it.toText()).append('\n'));
     for (DatabaseGrowth it : conversations) {
       text.append(
           String.format(
@@ -61,55 +110,19 @@ record ModelBenchReport(
                           table,
                           bytes / 1000,
                           bytes / it.turns())));
-      text.append(failures(it.calls())).append('\n');
+      text.append(failures(List.of(it.calls()))).append('\n');
     }
-    targets.forEach(
-        it ->
-            text.append(
-                String.format(
-                    Locale.ROOT, "%-9s %s (%s)%n", it.verdict(), it.target(), it.figures())));
+    targets.forEach(it -> text.append(it.describe()).append('\n'));
     notes.forEach(it -> text.append('\n').append(it));
     return text.append('\n').toString();
   }
 
-  private static String row(WorkloadResult result) {
-    CallTally.Totals calls = result.calls();
-    String counts =
-        String.format(
-            Locale.ROOT, "%-10s %8d %6d", result.gateway(), calls.answered(), calls.failed());
-    if (calls.answered() == 0) {
-      return counts + "  FAILED\n";
-    }
-    WorkloadResult.CallCost cost = result.cost();
-    return String.format(
-        Locale.ROOT,
-        "%s %8.1f %8.1f %45s %4.2f CPUs%s%n",
-        counts,
-        calls.p50Ms(),
-        calls.p99Ms(),
-        cost == null
-            ? ""
-            : String.format(
-                Locale.ROOT,
-                "%9.1f %9.1f %8.2f %8.2f %7.0f",
-                result.addedP50Ms(),
-                result.addedP99Ms(),
-                cost.cpuMs(),
-                cost.databaseCpuMs(),
-                cost.residentMiB()),
-        result.generatorCores(),
-        result.hasFailed() && !result.workload().equals(ModelWorkload.OVERLOAD.id())
-            ? "  FAILED"
-            : "");
-  }
-
-  private static String failures(CallTally.Totals calls) {
+  private static String failures(List<CallTally.Totals> calls) {
+    Map<String, Integer> counts = new TreeMap<>();
+    calls.forEach(it -> it.failures().forEach((why, n) -> counts.merge(why, n, Integer::sum)));
     StringBuilder text = new StringBuilder();
-    calls
-        .failures()
-        .forEach(
-            (reason, count) ->
-                text.append(String.format(Locale.ROOT, "    %d x %s%n", count, reason)));
+    counts.forEach(
+        (reason, count) -> text.append(String.format(Locale.ROOT, "    %d x %s%n", count, reason)));
     return text.toString();
   }
 }

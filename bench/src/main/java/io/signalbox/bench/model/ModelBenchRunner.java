@@ -1,40 +1,43 @@
 package io.signalbox.bench.model;
 
+import static io.signalbox.bench.model.ModelBenchPlan.DIRECT;
+import static io.signalbox.bench.model.ModelBenchPlan.REFERENCE;
+import static io.signalbox.bench.model.ModelBenchPlan.SIGNALBOX;
+
+import io.signalbox.bench.kit.AlternatingRounds;
+import io.signalbox.bench.kit.BenchCluster;
+import io.signalbox.bench.kit.GatewayProcess;
+import io.signalbox.bench.kit.JudgedTarget;
 import io.signalbox.bench.kit.ProgressLog;
-import io.signalbox.bench.traffic.CallTally;
 import io.signalbox.bench.traffic.ChatTrafficClient;
 import io.signalbox.bench.traffic.StandInModelServer;
-import io.signalbox.bench.traffic.TokenPace;
 import io.signalbox.bench.traffic.TrafficGenerator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
-/** Measures the direct calls and then one gateway at a time, each with the same traffic. */
+/**
+ * Starts and warms up each gateway once, and measures the planned workloads. The gateways take
+ * turns in those that are compared. Every figure is printed as soon as it is known.
+ */
 final class ModelBenchRunner {
-  private static final int SMALL_BYTES = 1_000;
-  private static final int LARGE_BYTES = 100_000;
-  private static final int SMALL_RATE = 350;
-  private static final int LARGE_RATE = 50;
-  private static final int COLD_RATE = 150;
-  private static final int SUSTAINED_RATE = 1_000;
-  private static final int SATURATING_CALLERS = 64;
-  private static final long SEED = 1;
-  private static final Duration REST = Duration.ofSeconds(1);
-  private static final TokenPace WARM_UP_PACE =
-      new TokenPace(Duration.ofMillis(100), 100, Duration.ofMillis(5));
+  private static final String WARM_UP = "signalbox.warm-up.enabled = true";
 
   private final ModelBenchPlan plan;
   private final StandInModelServer model;
   private final Path scratch;
-  private final List<WorkloadResult> results = new ArrayList<>();
+  private final List<ModelBenchReport.WorkloadTable> results = new ArrayList<>();
   private final List<DatabaseGrowth> growths = new ArrayList<>();
+  private final List<JudgedTarget> targets = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
-  private int capacity;
 
   ModelBenchRunner(ModelBenchPlan plan, StandInModelServer model, Path scratch) {
     this.plan = plan;
@@ -42,196 +45,237 @@ final class ModelBenchRunner {
     this.scratch = scratch;
   }
 
-  ModelBenchReport run() throws IOException, InterruptedException {
-    measureDirect();
-    List<ModelTarget> targets = new ArrayList<>();
-    if (plan.gateways().contains(ModelBenchPlan.SIGNALBOX)) {
-      try {
-        measureSignalbox();
-      } catch (IOException e) {
-        targets.add(
-            new ModelTarget(
-                "Signalbox completes the benchmark", ModelTarget.Verdict.MISSED, e.toString()));
+  ModelBenchReport run() throws InterruptedException {
+    List<ModelWorkload> own =
+        plan.workloads().stream().filter(it -> plan.includes(SIGNALBOX, it)).toList();
+    boolean loaded = own.stream().anyMatch(it -> !it.measuresGrowth());
+    try {
+      // This warms up the clients and the stand-in model.
+      warmUp(DIRECT, new DirectCalls(model), shortWarmUp());
+      if (loaded) {
+        measureSignalbox(own);
+      } else {
+        compare(Map.of());
       }
-    }
-    for (PeerGateway peer : plan.peers()) {
-      try (MeasuredGateway gateway = peer.start(model.address(), scratch)) {
-        measure(peer.id(), gateway, plan.comparedWorkloads());
-      } catch (IOException e) {
-        notes.add(peer.id() + " was not measured. " + e.getMessage());
+      if (own.stream().anyMatch(ModelWorkload::measuresGrowth)) {
+        measureGrowth(plan.recording().filter(_ -> !loaded));
       }
+    } catch (IOException e) {
+      judge(JudgedTarget.of("The benchmark completes", false, e.toString()));
     }
-    targets.addAll(ModelTarget.judge(results, growths));
     return new ModelBenchReport(results, growths, targets, notes);
   }
 
-  private void measureDirect() throws IOException, InterruptedException {
-    if (plan.comparedWorkloads().isEmpty()) {
-      return;
-    }
-    TrafficGenerator traffic =
-        new TrafficGenerator(new ChatTrafficClient.Target(model.address(), ""), model, SEED);
-    // This warms up the clients and the stand-in model.
-    warmUp(ModelBenchPlan.DIRECT, traffic, plan.warmUp().dividedBy(3));
-    for (ModelWorkload workload : plan.comparedWorkloads()) {
-      TimedLoad load = send(ModelBenchPlan.DIRECT, workload, traffic);
-      results.add(
-          new WorkloadResult(
-              workload.id(), ModelBenchPlan.DIRECT, load.calls(), 0, 0, null, load.cores()));
-    }
-  }
-
-  private void measureSignalbox() throws IOException, InterruptedException {
-    List<ModelWorkload> loads =
-        plan.workloads().stream().filter(it -> !it.measuresGrowth()).toList();
-    if (loads.contains(ModelWorkload.COLD)) {
+  private void measureSignalbox(List<ModelWorkload> workloads)
+      throws IOException, InterruptedException {
+    Path folder = scratch.resolve("load");
+    boolean cold = workloads.contains(ModelWorkload.COLD);
+    boolean joins = workloads.contains(ModelWorkload.JOIN);
+    if (cold) {
       // This start creates the key, so that the next one is measured from its first request.
-      SignalboxUnderTest.start(scratch.resolve("load"), model.address(), Optional.empty()).close();
+      SignalboxUnderTest.start(folder, model.address(), Optional.empty()).close();
     }
-    if (!loads.isEmpty()) {
-      try (SignalboxUnderTest gateway =
-          SignalboxUnderTest.start(scratch.resolve("load"), model.address(), plan.recording())) {
-        notes.add("signalbox ran with " + gateway.jvmOptions() + ".");
-        measure(ModelBenchPlan.SIGNALBOX, gateway, loads);
-        double spent = gateway.spent();
-        if (spent <= 0) {
-          throw new IOException("The budget counted no money, so it did not apply to the calls.");
+    SignalboxUnderTest.configure(folder, model.address(), cold ? WARM_UP : "");
+    int port = BenchCluster.findFreePorts(2);
+    ProgressLog.print("signalbox: starting");
+    try (SignalboxUnderTest node =
+        SignalboxUnderTest.startNode(
+            folder, plan.recording(), joins ? clusterArguments(port, 1) : List.of())) {
+      if (cold) {
+        measureStart(ModelWorkload.COLD, node, 1);
+      }
+      note("signalbox ran with " + node.jvmOptions() + ".");
+      if (workloads.contains(ModelWorkload.IDLE)) {
+        measureIdle(node);
+      }
+      if (workloads.stream().anyMatch(ModelWorkload::needsWarmNode)) {
+        measureWarm(warmUp(SIGNALBOX, node, plan.warmUp()), workloads);
+      }
+      if (joins) {
+        ProgressLog.print("signalbox: a second node joins");
+        SignalboxUnderTest.configure(folder, model.address(), WARM_UP);
+        SignalboxUnderTest second =
+            SignalboxUnderTest.startNode(folder, Optional.empty(), clusterArguments(port, 2));
+        // Only the node is stopped here, because the database belongs to the first one.
+        try (GatewayProcess _ = second.server()) {
+          measureStart(ModelWorkload.JOIN, second, 2);
         }
-        notes.add(String.format(Locale.ROOT, "signalbox counted $%.2f against the budget.", spent));
       }
-    }
-    if (plan.workloads().stream().anyMatch(ModelWorkload::measuresGrowth)) {
-      // A new database has no free space from earlier load that could hide growth.
-      try (SignalboxUnderTest gateway =
-          SignalboxUnderTest.start(
-              scratch.resolve("turns"),
-              model.address(),
-              plan.recording().filter(_ -> loads.isEmpty()))) {
-        TrafficGenerator traffic = new TrafficGenerator(gateway.target(), model, SEED);
-        growths.addAll(DatabaseGrowth.measure(gateway, traffic, plan));
-      }
+      checkBudget(node);
     }
   }
 
-  private void measure(String name, MeasuredGateway gateway, List<ModelWorkload> workloads)
+  private static List<String> clusterArguments(int port, int index) {
+    return List.of(
+        "--port", Integer.toString(port), "--nodes", "2", "--node-index", Integer.toString(index));
+  }
+
+  private void measureStart(ModelWorkload workload, SignalboxUnderTest node, int index)
       throws IOException, InterruptedException {
-    TrafficGenerator traffic = new TrafficGenerator(gateway.target(), model, SEED + 1);
-    if (workloads.contains(ModelWorkload.COLD)) {
-      measure(name, gateway, ModelWorkload.COLD, traffic);
-    }
-    warmUp(name, traffic, plan.warmUp());
-    gateway.settle();
-    // The number of warm-up rounds may differ, and the measured traffic must not.
-    traffic = new TrafficGenerator(gateway.target(), model, SEED + 2);
-    for (ModelWorkload workload : workloads) {
-      if (workload == ModelWorkload.OVERLOAD) {
-        capacity = traffic.capacity(SATURATING_CALLERS, SMALL_BYTES, plan.duration().dividedBy(2));
-        notes.add(
-            "%s answered %d calls/s for %d callers.".formatted(name, capacity, SATURATING_CALLERS));
-      }
-      if (workload != ModelWorkload.COLD) {
-        measure(name, gateway, workload, traffic);
-      }
-    }
+    measureAlone(workload, new WorkloadDriver(SIGNALBOX, node, model, plan));
+    judge(ModelTargets.ofWarmUp(workload, node.findWarmUp(index), node.startup()));
   }
 
-  private void measure(
-      String name, MeasuredGateway gateway, ModelWorkload workload, TrafficGenerator traffic)
+  private void measureIdle(MeasuredGateway node) throws IOException, InterruptedException {
+    ProgressLog.print("signalbox: idle");
+    // The compiler finishes its queue first.
+    Thread.sleep(plan.round().multipliedBy(2));
+    double nodeBefore = node.usage().cpuMs();
+    double databaseBefore = node.databaseCpuMs();
+    Duration duration = plan.round().multipliedBy(3);
+    Thread.sleep(duration);
+    ProcessUsage after = node.usage();
+    double onePercentMs = duration.toMillis() / 100.0;
+    judge(
+        ModelTargets.ofIdleNode(
+            (after.cpuMs() - nodeBefore) / onePercentMs,
+            (node.databaseCpuMs() - databaseBefore) / onePercentMs));
+    note(String.format(Locale.ROOT, "signalbox held %.0f MiB when idle.", after.residentMiB()));
+  }
+
+  private void measureWarm(WorkloadDriver signalbox, List<ModelWorkload> workloads)
       throws IOException, InterruptedException {
-    ProcessUsage before = gateway.usage();
-    double databaseBefore = databaseCpuMs(gateway);
-    TimedLoad load = send(name, workload, traffic);
-    double residentMiB = gateway.usage().residentMiB();
-    // Work that a gateway postpones until after its answers belongs to their cost.
-    Thread.sleep(REST);
-    gateway.settle();
-    CallTally.Totals calls = load.calls();
-    int answered = Math.max(1, calls.answered());
-    Optional<CallTally.Totals> direct =
-        results.stream()
-            .filter(it -> it.workload().equals(workload.id()))
-            .filter(it -> it.gateway().equals(ModelBenchPlan.DIRECT))
-            .map(WorkloadResult::calls)
-            .findFirst();
-    // The open streams have no direct calls, so the model's own delay is subtracted.
-    double delayMs =
-        workload == ModelWorkload.OPEN ? (double) TokenPace.AGENT.firstToken().toMillis() : 0;
-    results.add(
-        new WorkloadResult(
-            workload.id(),
-            name,
-            calls,
-            calls.p50Ms() - direct.map(CallTally.Totals::p50Ms).orElse(delayMs),
-            calls.p99Ms() - direct.map(CallTally.Totals::p99Ms).orElse(delayMs),
-            new WorkloadResult.CallCost(
-                (gateway.usage().cpuMs() - before.cpuMs()) / answered,
-                (databaseCpuMs(gateway) - databaseBefore) / answered,
-                residentMiB),
-            load.cores()));
-  }
-
-  private static double databaseCpuMs(MeasuredGateway gateway) throws IOException {
-    return gateway.databaseUsage().map(ProcessUsage::cpuMs).orElse(0.0);
-  }
-
-  /** Sends rounds of about ten seconds with every kind of call, and notes the failures. */
-  private void warmUp(String name, TrafficGenerator traffic, Duration duration)
-      throws IOException, InterruptedException {
-    ProgressLog.print(name + ": warming up for " + duration.toSeconds() + " s");
-    List<CallTally.Totals> rounds = new ArrayList<>();
-    long end = System.nanoTime() + duration.toNanos();
-    for (int round = 0; round * 10L < duration.toSeconds() && System.nanoTime() < end; round++) {
-      int share = round == 0 ? 4 : 1;
-      rounds.add(traffic.fixedRate(SMALL_RATE / share, SMALL_BYTES, Duration.ofSeconds(4)));
-      rounds.add(traffic.fixedRate(LARGE_RATE / share, LARGE_BYTES, Duration.ofSeconds(2)));
-      rounds.add(traffic.agents(80 / share, LARGE_BYTES, WARM_UP_PACE, Duration.ofSeconds(2)));
-      // A JIT compiler shares the processors with the load, and catches up in the break.
-      Thread.sleep(REST);
+    compare(Map.of(SIGNALBOX, signalbox));
+    for (ModelWorkload workload : List.of(ModelWorkload.SUSTAINED, ModelWorkload.OPEN)) {
+      if (workloads.contains(workload)) {
+        measureAlone(workload, signalbox);
+      }
     }
-    int failed = rounds.stream().mapToInt(CallTally.Totals::failed).sum();
+    if (workloads.contains(ModelWorkload.OVERLOAD)) {
+      int capacity = signalbox.measureCapacity();
+      note(
+          "signalbox answered %d calls/s for %d callers."
+              .formatted(capacity, WorkloadDriver.SATURATING_CALLERS));
+      WorkloadResult result = measureAlone(ModelWorkload.OVERLOAD, signalbox);
+      judge(ModelTargets.ofOverloadedRate(result, capacity));
+    }
+    results.stream()
+        .flatMap(it -> it.rounds().of(SIGNALBOX).stream())
+        .mapToDouble(it -> it.cost().residentMiB())
+        .max()
+        .ifPresent(
+            it -> note(String.format(Locale.ROOT, "signalbox held up to %.0f MiB under load.", it)));
+  }
+
+  private void checkBudget(SignalboxUnderTest node) throws IOException {
+    double spent = node.spent();
+    if (spent <= 0 && !results.isEmpty()) {
+      throw new IOException("The budget counted no money, so it did not apply to the calls.");
+    }
+    note(String.format(Locale.ROOT, "signalbox counted $%.2f against the budget.", spent));
+  }
+
+  /** Starts the other gateways, and lets them take turns with those that run already. */
+  private void compare(Map<String, WorkloadDriver> running)
+      throws IOException, InterruptedException {
+    Map<String, WorkloadDriver> drivers = new LinkedHashMap<>(running);
+    Map<String, MeasuredGateway> others = new LinkedHashMap<>();
+    try {
+      startOthers(others);
+      for (Map.Entry<String, MeasuredGateway> it : others.entrySet()) {
+        boolean compiled = List.of(DIRECT, PeerGateway.FERRO.id()).contains(it.getKey());
+        drivers.put(
+            it.getKey(),
+            warmUp(it.getKey(), it.getValue(), compiled ? shortWarmUp() : plan.warmUp()));
+      }
+      for (ModelWorkload workload : plan.workloads()) {
+        List<String> names =
+            drivers.keySet().stream().filter(it -> plan.includes(it, workload)).toList();
+        if (workload.isCompared() && !names.isEmpty()) {
+          report(
+              workload,
+              AlternatingRounds.run(
+                  names,
+                  plan.roundsOf(workload),
+                  (name, round) ->
+                      Objects.requireNonNull(drivers.get(name)).measure(workload, round)));
+        }
+      }
+    } finally {
+      for (MeasuredGateway gateway : others.values()) {
+        gateway.close();
+      }
+    }
+  }
+
+  private void startOthers(Map<String, MeasuredGateway> started)
+      throws IOException, InterruptedException {
+    if (plan.includes(REFERENCE)) {
+      started.put(REFERENCE, ReferenceGateway.start(model.address(), scratch));
+    }
+    for (PeerGateway peer : plan.peers()) {
+      try {
+        started.put(peer.id(), peer.start(model.address(), scratch));
+      } catch (IOException e) {
+        note(peer.id() + " was not measured. " + e.getMessage());
+      }
+    }
+    if (plan.includes(DIRECT)) {
+      started.put(DIRECT, new DirectCalls(model));
+    }
+  }
+
+  /** Returns the warm-up of a system whose code is compiled already. */
+  private Duration shortWarmUp() {
+    return Collections.min(List.of(plan.warmUp(), WorkloadDriver.WARM_UP_PASS.dividedBy(2)));
+  }
+
+  private WorkloadDriver warmUp(String name, MeasuredGateway gateway, Duration duration)
+      throws IOException, InterruptedException {
+    WorkloadDriver driver = new WorkloadDriver(name, gateway, model, plan);
+    int failed = driver.warmUp(duration);
     if (failed > 0) {
-      int answered = rounds.stream().mapToInt(CallTally.Totals::answered).sum();
-      notes.add(
-          "%s failed %d of %d calls of the warm-up.".formatted(name, failed, failed + answered));
+      note("%s failed %d calls of the benchmark's warm-up.".formatted(name, failed));
     }
+    return driver;
   }
 
-  private record TimedLoad(CallTally.Totals calls, double cores) {}
-
-  private TimedLoad send(String name, ModelWorkload workload, TrafficGenerator traffic)
+  private WorkloadResult measureAlone(ModelWorkload workload, WorkloadDriver signalbox)
       throws IOException, InterruptedException {
-    ProgressLog.print(name + ": " + workload.id());
-    long begin = System.nanoTime();
-    Duration cpuBefore = ownCpuTime();
-    int rampSeconds = plan.quick() ? 4 : 20;
-    CallTally.Totals calls =
-        switch (workload) {
-          case COLD -> traffic.fixedRate(COLD_RATE, SMALL_BYTES, plan.duration());
-          case SUSTAINED ->
-              traffic.fixedRate(SUSTAINED_RATE, SMALL_BYTES, plan.duration().multipliedBy(3));
-          case OVERLOAD -> traffic.fixedRate(2 * capacity, SMALL_BYTES, plan.duration());
-          case SMALL -> traffic.fixedRate(SMALL_RATE, SMALL_BYTES, plan.duration());
-          case LARGE -> traffic.fixedRate(LARGE_RATE, LARGE_BYTES, plan.duration());
-          case AGENTS ->
-              traffic.agents(
-                  plan.agents(),
-                  LARGE_BYTES,
-                  TokenPace.AGENT,
-                  plan.duration().plus(TokenPace.AGENT.total()));
-          case OPEN ->
-              traffic.openStreams(
-                  plan.openStreams(),
-                  LARGE_BYTES,
-                  TokenPace.slow(plan.quick() ? 10 : 30),
-                  Duration.ofSeconds(rampSeconds));
-          case STORAGE, TURNS ->
-              throw new IllegalArgumentException(workload.id() + " is not a timed load.");
-        };
-    double cpuNanos = (double) ownCpuTime().minus(cpuBefore).toNanos();
-    return new TimedLoad(calls, cpuNanos / (System.nanoTime() - begin));
+    WorkloadResult result = signalbox.measure(workload, 1);
+    report(workload, new AlternatingRounds<>(Map.of(SIGNALBOX, List.of(result))));
+    return result;
   }
 
-  private static Duration ownCpuTime() {
-    return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+  private void measureGrowth(Optional<Path> recording) throws IOException, InterruptedException {
+    // A new database has no free space from earlier load that could hide growth.
+    try (SignalboxUnderTest gateway =
+        SignalboxUnderTest.start(scratch.resolve("turns"), model.address(), recording)) {
+      TrafficGenerator traffic = new TrafficGenerator(gateway.target(), model, 1);
+      growths.addAll(DatabaseGrowth.measure(gateway, traffic, plan));
+    }
+    growths.forEach(it -> judge(ModelTargets.ofGrowth(it)));
+  }
+
+  private void report(ModelWorkload workload, AlternatingRounds<WorkloadResult> rounds) {
+    results.add(ModelBenchReport.WorkloadTable.of(workload, rounds));
+    results.getLast().toText().lines().forEach(ProgressLog::print);
+    ModelTargets.ofCalls(workload, rounds).forEach(this::judge);
+  }
+
+  private void judge(JudgedTarget target) {
+    targets.add(target);
+    ProgressLog.print(target.describe());
+  }
+
+  private void note(String text) {
+    notes.add(text);
+    ProgressLog.print(text);
+  }
+
+  /** Calls that go straight to the model show the share of the clients and the stand-in. */
+  private record DirectCalls(StandInModelServer model) implements MeasuredGateway {
+    @Override
+    public ChatTrafficClient.Target target() {
+      return new ChatTrafficClient.Target(model.address(), "");
+    }
+
+    @Override
+    public ProcessUsage usage() {
+      return new ProcessUsage(0, 0);
+    }
+
+    @Override
+    public void close() {}
   }
 }

@@ -1,5 +1,8 @@
 package io.signalbox.bench.model;
 
+import java.util.OptionalInt;
+import io.signalbox.bench.kit.JudgedTarget;
+import io.signalbox.bench.kit.LoopbackNamespace;
 import io.signalbox.bench.Benchmark;
 import io.signalbox.bench.kit.BenchmarkOptions;
 import io.signalbox.bench.kit.ProgressLog;
@@ -13,36 +16,29 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Sends agent traffic to a stand-in model: directly, through Signalbox and through two other
- * gateways. Exits with 1 if Signalbox misses a target.
+ * Sends agent traffic to a stand-in model: directly, through Signalbox, through a reference server
+ * and through two other gateways. Exits with 1 if Signalbox misses a target.
  */
 public final class ModelBenchmark implements Benchmark {
-  private static final String MAIN_CLASS = "io.signalbox.bench.Main";
+  
 
   @Override
   public Set<String> options() {
-    return Set.of("workloads", "only", "seconds", "warmup", "agents", "streams", "record");
+    return Set.of("workloads", "only", "rounds", "seconds", "warmup", "agents", "streams", "record");
   }
 
   @Override
   public int run(BenchmarkOptions options) throws IOException, InterruptedException {
     ModelBenchPlan plan = ModelBenchPlan.of(options);
-    if (!LoopbackNamespace.isEntered()) {
-      Optional<String> obstacle = LoopbackNamespace.findObstacle();
-      if (obstacle.isEmpty()) {
-        install(plan.peers());
-        return LoopbackNamespace.run(MAIN_CLASS, arguments(options));
-      }
-      ProgressLog.print(
-          "Network namespaces are not available, so the other gateways are skipped. Install"
-              + " util-linux and iproute2, and run as root or allow user namespaces. "
-              + obstacle.get());
+    OptionalInt exitCode =
+        LoopbackNamespace.rerunInside(
+            "model", options, plan.peers().stream().map(PeerGateway::installation).toList());
+    if (exitCode.isPresent()) {
+      return exitCode.getAsInt();
     }
     ModelBenchReport report = measure(plan);
     System.out.print(options.json() ? Json.tree(report) + "\n" : report.toText());
-    return report.targets().stream().anyMatch(it -> it.verdict() == ModelTarget.Verdict.MISSED)
-        ? 1
-        : 0;
+    return JudgedTarget.exitCode(report.targets());
   }
 
   static ModelBenchReport measure(ModelBenchPlan plan) throws IOException, InterruptedException {
@@ -52,25 +48,4 @@ public final class ModelBenchmark implements Benchmark {
     }
   }
 
-  private static void install(List<PeerGateway> peers) throws InterruptedException {
-    for (PeerGateway peer : peers) {
-      try {
-        peer.install();
-      } catch (IOException e) {
-        ProgressLog.print(peer.id() + " cannot be installed and is skipped: " + e.getMessage());
-      }
-    }
-  }
-
-  private static List<String> arguments(BenchmarkOptions options) {
-    List<String> arguments = new ArrayList<>(List.of("model"));
-    if (options.quick()) {
-      arguments.add("--quick");
-    }
-    if (options.json()) {
-      arguments.add("--json");
-    }
-    options.values().forEach((name, value) -> arguments.addAll(List.of("--" + name, value)));
-    return arguments;
-  }
 }

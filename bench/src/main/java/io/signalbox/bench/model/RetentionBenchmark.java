@@ -65,11 +65,11 @@ public final class RetentionBenchmark implements Benchmark {
     long calls = made * (copies + 1);
     results.count("calls", calls);
     double stored = report("stored", empty, sizesAfter("vacuum analyze", gateway), calls, results);
-    double cpuMs = gateway.databaseUsage().orElseThrow().cpuMs();
+    double cpuMs = gateway.databaseCpuMs();
     double seconds = deleteCalls(gateway);
     results.put(
         "processor seconds of the database to delete them",
-        (gateway.databaseUsage().orElseThrow().cpuMs() - cpuMs) / 1000.0);
+        (gateway.databaseCpuMs() - cpuMs) / 1000.0);
     results.put("seconds to delete them", seconds);
     results.put(
         "bytes per call that the files keep for reuse",

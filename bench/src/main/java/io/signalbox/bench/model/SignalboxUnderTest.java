@@ -1,5 +1,6 @@
 package io.signalbox.bench.model;
 
+import java.util.regex.Pattern;
 import io.signalbox.bench.kit.BenchPostgres;
 import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.bench.kit.RetryingClusterClient;
@@ -20,14 +21,16 @@ import java.util.stream.Stream;
 /**
  * Signalbox as a user starts it, with default settings and the embedded database. The model has a
  * price, and the calls use a restricted key of a team that has a budget.
+ *
+ * @param startup the time from the start of the process until the node was ready
  */
-record SignalboxUnderTest(
-    GatewayProcess server,
+record SignalboxUnderTest(Path folder, Duration startup, GatewayProcess server,
     ProcessHandle postgres,
     BenchPostgres.DatabaseHandle database,
     ChatTrafficClient.Target target)
     implements MeasuredGateway {
   private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(60);
+  private static final Pattern WARM_UP_LINE = Pattern.compile("(?i)warm-up.* took ([0-9]+) ms");
   private static final String CHECKPOINTER =
       "select pid from pg_stat_activity where backend_type = 'checkpointer'";
   private static final String UNREAD_ROWS =
@@ -38,13 +41,27 @@ record SignalboxUnderTest(
 
   static SignalboxUnderTest start(
       Path folder, URI model, Optional<Path> recording, String... settings) throws IOException {
-    Path config =
-        Files.writeString(
-            Path.of(folder + ".conf"),
-            BudgetedModelAccess.configuration(model) + String.join("\n", settings));
+    configure(folder, model, settings);
+    return startNode(folder, recording, List.of());
+  }
+
+  /** Writes the settings for the nodes that start in the folder from now on. */
+  static void configure(Path folder, URI model, String... settings) throws IOException {
+    Files.writeString(
+        Path.of(folder + ".conf"),
+        BudgetedModelAccess.configuration(model) + String.join("\n", settings));
+  }
+
+  /** Starts a node in a folder that is configured already. */
+  static SignalboxUnderTest startNode(Path folder, Optional<Path> recording, List<String> arguments)
+      throws IOException {
+    String[] all =
+        Stream.concat(Stream.of("--config", folder + ".conf"), arguments.stream())
+            .toArray(String[]::new);
+    long begin = System.nanoTime();
     GatewayProcess server =
-        GatewayProcess.startAsUser(
-            folder, GatewayProcess.flightRecorderFlags(recording), "--config", config.toString());
+        GatewayProcess.startAsUser(folder, GatewayProcess.flightRecorderFlags(recording), all);
+    Duration startup = Duration.ofNanos(System.nanoTime() - begin);
     EmbeddedPostgres.ConnectionInfo info = EmbeddedPostgres.find(folder).orElseThrow();
     BenchPostgres.DatabaseHandle database =
         new BenchPostgres.DatabaseHandle(info.url(), info.user(), info.password());
@@ -62,7 +79,17 @@ record SignalboxUnderTest(
     }
     String headers = Files.readString(key);
     return new SignalboxUnderTest(
-        server, postgres, database, new ChatTrafficClient.Target(server.address(), headers));
+        folder, startup, server, postgres, database, new ChatTrafficClient.Target(server.address(), headers));
+  }
+
+  /** Returns the duration of the last warm-up in the log of the node with this index. */
+  Optional<Duration> findWarmUp(int index) throws IOException {
+    String name = index == 1 ? "signalbox.log" : "signalbox-" + index + ".log";
+    return WARM_UP_LINE
+        .matcher(Files.readString(folder.resolve("logs").resolve(name)))
+        .results()
+        .map(it -> Duration.ofMillis(Long.parseLong(it.group(1))))
+        .reduce((_, later) -> later);
   }
 
   /** Returns the JVM's options for the heap, the collector and the startup cache. */
@@ -85,8 +112,8 @@ record SignalboxUnderTest(
   }
 
   @Override
-  public Optional<ProcessUsage> databaseUsage() {
-    return Optional.of(ProcessUsage.of(postgres.pid()));
+  public double databaseCpuMs() {
+ return ProcessUsage.of(postgres.pid()).cpuMs();
   }
 
   /** Waits until the views have read the whole journal. */

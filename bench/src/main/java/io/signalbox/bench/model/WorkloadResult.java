@@ -1,26 +1,35 @@
 package io.signalbox.bench.model;
 
 import io.signalbox.bench.traffic.CallTally;
-import org.jspecify.annotations.Nullable;
 
 /**
- * What one gateway did under one workload.
+ * What one gateway did under one workload in one round.
  *
- * @param addedP50Ms the median minus that of the direct calls
- * @param cost the resources per answered call, which direct calls do not have
+ * @param seconds the time from the first call to the last answer
+ * @param modelDelayMs the time for which the stand-in model holds back each answer
  * @param generatorCores the processors that the clients and the stand-in model kept busy
  */
 record WorkloadResult(
-    String workload,
-    String gateway,
     CallTally.Totals calls,
-    double addedP50Ms,
-    double addedP99Ms,
-    @Nullable CallCost cost,
+    double seconds,
+    double modelDelayMs,
+    CallCost cost,
     double generatorCores) {
 
   /** The CPU time per answered call, and the gateway's resident memory when the load ended. */
   record CallCost(double cpuMs, double databaseCpuMs, double residentMiB) {}
+
+  double p50Ms() {
+    return calls.p50Ms() - modelDelayMs;
+  }
+
+  double p99Ms() {
+    return calls.p99Ms() - modelDelayMs;
+  }
+
+  double totalCpuMs() {
+    return cost.cpuMs() + cost.databaseCpuMs();
+  }
 
   /** Whether more than 1 % of the calls failed, so that the figures say nothing about speed. */
   boolean hasFailed() {

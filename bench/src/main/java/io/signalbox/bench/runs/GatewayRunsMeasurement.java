@@ -1,5 +1,7 @@
 package io.signalbox.bench.runs;
 
+import io.signalbox.bench.kit.RetryingClusterClient;
+import io.signalbox.bench.traffic.BudgetedModelAccess;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.bench.kit.BenchHttpConnection;
 import io.signalbox.bench.kit.BenchPostgres;
@@ -23,9 +25,9 @@ import java.util.stream.Stream;
 
 /**
  * Measures the gateway. Each step is an authorized, journalled call of the built-in tool {@code
- * echo}.
+ * echo}. The callers use a restricted key of a team that has a budget.
  */
-final class GatewayRunsMeasurement {
+final class GatewayRunsMeasurement implements MeasuredEngine {
   private static final int THOUSAND = 1000;
   private static final String RUN =
       """
@@ -37,84 +39,117 @@ final class GatewayRunsMeasurement {
       "select coalesce(ceil(max(gap)), 0) from (select 1000 * extract(epoch from at - lag(at) over"
           + " (order by number)) as gap from audit_checkpoint where number > ";
 
-  private final Map<Integer, ObjectNode> levels = new LinkedHashMap<>();
-
+  private final GatewayProcess server;
+  private final String keyHeader;
   private final BenchPostgres postgres;
+  private final BenchPostgres.DatabaseHandle database;
   private final boolean profiled;
   private final List<LevelInterval> intervals = new ArrayList<>();
+  private Duration serverCpu = Duration.ZERO;
+  private Duration databaseCpu = Duration.ZERO;
+  private long checkpointGapMs;
+
+  /** All rounds of one concurrency level. */
+  interface LevelRounds {
+    void run() throws IOException, InterruptedException;
+  }
 
   /**
    * The interval of one concurrency level, its number of runs, and the database and system counters
    * for it.
    */
   private record LevelInterval(
-      int callers, Instant from, Instant to, double runs, Map<String, Long> externalCounts) {}
+      ObjectNode figures, Instant from, Instant to, double runs, Map<String, Long> externalCounts) {}
 
-  private GatewayRunsMeasurement(BenchPostgres postgres, boolean profiled) {
+  private GatewayRunsMeasurement(
+      GatewayProcess server,
+      BenchPostgres postgres,
+      BenchPostgres.DatabaseHandle database,
+      boolean profiled)
+      throws IOException {
+    this.server = server;
+    this.keyHeader =
+        BudgetedModelAccess.createTeamKeyForRuns(new RetryingClusterClient(() -> List.of(server)));
     this.postgres = postgres;
+    this.database = database;
     this.profiled = profiled;
   }
 
-  /** Adds the results for each number of callers, and for the first runs after startup. */
-  static void measure(
-      Path folder,
-      BenchPostgres postgres,
-      RunsBench.MeasurementPlan plan,
-      Optional<Path> record,
-      ObjectNode result)
-      throws IOException, InterruptedException {
-    GatewayRunsMeasurement measurement = new GatewayRunsMeasurement(postgres, record.isPresent());
+  static GatewayRunsMeasurement start(Path folder, BenchPostgres postgres, Optional<Path> recording)
+      throws IOException {
     BenchPostgres.DatabaseHandle database = postgres.createDatabase("ours");
-    List<String> flags = GatewayProcess.flightRecorderFlags(record, MethodCallCounter.SETTINGS);
-    try (GatewayProcess server = GatewayProcess.start(folder.resolve("ours"), database, flags)) {
-      deploy(server);
-      ObjectNode thousands = result.putObject("thousand");
-      thousands.set("first", measureThousand(server, "first"));
-      ProgressLog.print("signalbox: warming up");
-      // A cold server is too slow for the highest number of callers.
-      load(server, 32, Duration.ZERO, Duration.ofSeconds(5));
-      load(server, plan.highest(), Duration.ZERO, plan.firstWarmUp());
-      for (int callers : plan.levels()) {
-        measurement.measureLevel(server, database, callers, plan);
-      }
-      thousands.set("last", measureThousand(server, "last"));
-    }
-    if (record.isPresent()) {
-      measurement.addPerRunCounts(record.get());
-    }
-    measurement.levels.forEach(
-        (callers, figures) -> result.withObject("/ours").set(callers.toString(), figures));
+    List<String> flags = GatewayProcess.flightRecorderFlags(recording, MethodCallCounter.SETTINGS);
+    GatewayProcess server = GatewayProcess.start(folder, database, flags);
+    deploy(server);
+    return new GatewayRunsMeasurement(server, postgres, database, recording.isPresent());
   }
 
   /** Measures a thousand sequential runs. */
-  private static ObjectNode measureThousand(GatewayProcess server, String which)
-      throws IOException {
+  ConcurrencyLevelResult measureThousand() throws IOException {
     LatencyRecorder latencies = new LatencyRecorder();
     long startedAt = System.nanoTime();
-    try (Caller caller = new Caller(server.connect())) {
+    try (Caller caller = openCaller()) {
       while (latencies.count() < THOUSAND) {
         long from = System.nanoTime();
         caller.call();
         latencies.add(System.nanoTime() - from);
       }
     }
-    ConcurrencyLevelResult level =
-        ConcurrencyLevelResult.of(
-            new ClosedLoopLoad.Measurement(
-                1, THOUSAND, (System.nanoTime() - startedAt) / 1e9, latencies));
+    double seconds = (System.nanoTime() - startedAt) / 1e9;
     ProgressLog.print(
-        String.format(
-            Locale.ROOT,
-            "signalbox, the %s thousand: %.1f ms a run, p50 %.1f ms",
-            which,
-            1000 / level.runsPerSecond(),
-            level.p50Ms()));
-    return level.json();
+        String.format(Locale.ROOT, "ours: a thousand runs took %.1f s", seconds));
+    return ConcurrencyLevelResult.of(new ClosedLoopLoad.Measurement(1, THOUSAND, seconds, latencies));
   }
 
-  private void addPerRunCounts(Path recording) throws IOException {
+  @Override
+  public ConcurrencyLevelResult measure(int callers, Duration ramp, Duration duration)
+      throws IOException, InterruptedException {
+    long checkpoint = database.queryLongs("select coalesce(max(number), 0) from audit_checkpoint")[0];
+ Duration serverBefore = server.cpuTime();
+    Duration databaseBefore = postgres.cpuTime();
+    ClosedLoopLoad.Measurement figures = ClosedLoopLoad.run(callers, ramp, duration, _ -> openCaller());
+    serverCpu = serverCpu.plus(server.cpuTime().minus(serverBefore));
+    databaseCpu = databaseCpu.plus(postgres.cpuTime().minus(databaseBefore));
+ checkpointGapMs = Math.max(checkpointGapMs, database.queryLongs(GAP + checkpoint + ") made")[0]);
+    return ConcurrencyLevelResult.of(figures);
+  }
+
+  /** Runs the rounds of a level, and adds what one of the gateway's runs cost to the figures. */
+  void countCosts(int callers, ObjectNode figures, LevelRounds rounds)
+      throws IOException, InterruptedException {
+    long[] before = journalTotals(database);
+    Map<String, Long> earlier = profiled ? RunCostProfiler.ofDatabase(database) : Map.of();
+    LinuxPerfCounters perf =
+        profiled ? LinuxPerfCounters.start(server.pid()) : LinuxPerfCounters.NONE;
+    Instant from = Instant.now();
+    serverCpu = Duration.ZERO;
+    databaseCpu = Duration.ZERO;
+    checkpointGapMs = 0;
+ rounds.run();
+    long[] after = journalTotals(database);
+    double runs = Math.max(1, after[2] - before[2]);
+    if (profiled) {
+      Map<String, Long> more = RunCostProfiler.ofDatabase(database);
+      more.replaceAll((name, now) -> now - earlier.getOrDefault(name, 0L));
+      more.putAll(perf.counts());
+      intervals.add(new LevelInterval(figures, from, Instant.now(), runs, more));
+    }
+    double serverMs = hundredth(serverCpu.toNanos() / 1e6 / runs);
+    double databaseMs = hundredth(databaseCpu.toNanos() / 1e6 / runs);
+    ProgressLog.print(
+        "%d at a time, ours: a run took %s ms of CPU time, and %s ms in the database"
+            .formatted(callers, serverMs, databaseMs));
+    figures
+        .put("serverCpuMsPerRun", serverMs)
+        .put("databaseCpuMsPerRun", databaseMs)
+        .put("checkpointGapMs", checkpointGapMs).put("rowsPerRun", ConcurrencyLevelResult.tenth((after[0] - before[0]) / runs))
+        .put("bytesPerRun", Math.round((after[1] - before[1]) / runs));
+  }
+
+  /** Adds the counts per run to each level's figures. The gateway must have stopped. */
+  void addProfile(Path recording) throws IOException {
     for (LevelInterval it : intervals) {
-      ObjectNode each = Objects.requireNonNull(levels.get(it.callers())).putObject("perRun");
+      ObjectNode each = it.figures().putObject("perRun");
       Stream.of(RunCostProfiler.ofServer(recording, it.from(), it.to()), it.externalCounts())
           .flatMap(all -> new TreeMap<>(all).entrySet().stream())
           .filter(count -> count.getValue() / it.runs() >= 0.005)
@@ -122,63 +157,13 @@ final class GatewayRunsMeasurement {
     }
   }
 
-  private void measureLevel(
-      GatewayProcess server,
-      BenchPostgres.DatabaseHandle database,
-      int callers,
-      RunsBench.MeasurementPlan plan)
-      throws IOException, InterruptedException {
-    long[] before = journalTotals(database);
-    Map<String, Long> earlier = profiled ? RunCostProfiler.ofDatabase(database) : Map.of();
-    LinuxPerfCounters perf =
-        profiled ? LinuxPerfCounters.start(server.pid()) : LinuxPerfCounters.NONE;
-    Instant from = Instant.now();
-    Duration serverBefore = server.cpuTime();
-    Duration databaseBefore = postgres.cpuTime();
-    long checkpoint =
-        database.queryLongs("select coalesce(max(number), 0) from audit_checkpoint")[0];
-    long startedAt = System.nanoTime();
-    ClosedLoopLoad.Measurement figures = load(server, callers, plan.warmUp(), plan.measure());
-    Duration serverCpu = server.cpuTime().minus(serverBefore);
-    Duration databaseCpu = postgres.cpuTime().minus(databaseBefore);
-    long[] after = journalTotals(database);
-    long gap = database.queryLongs(GAP + checkpoint + ") made")[0];
-    double runs = Math.max(1, after[2] - before[2]);
-    if (profiled) {
-      Map<String, Long> more = RunCostProfiler.ofDatabase(database);
-      more.replaceAll((name, now) -> now - earlier.getOrDefault(name, 0L));
-      more.putAll(perf.counts());
-      intervals.add(new LevelInterval(callers, from, Instant.now(), runs, more));
-    }
-    ConcurrencyLevelResult level = ConcurrencyLevelResult.of(figures);
-    ProgressLog.print(
-        String.format(
-            "signalbox, %d at a time: %.0f runs/s, p50 %.1f ms, p99 %.1f ms; a run took %.2f ms of"
-                + " processor time here, %.2f ms in the database; checkpoints at most %d ms apart"
-                + " (%.0f s)",
-            callers,
-            level.runsPerSecond(),
-            level.p50Ms(),
-            level.p99Ms(),
-            serverCpu.toNanos() / 1e6 / runs,
-            databaseCpu.toNanos() / 1e6 / runs,
-            gap,
-            (System.nanoTime() - startedAt) / 1e9));
-    levels.put(
-        callers,
-        level
-            .json()
-            .put("serverCpuMsPerRun", hundredth(serverCpu.toNanos() / 1e6 / runs))
-            .put("databaseCpuMsPerRun", hundredth(databaseCpu.toNanos() / 1e6 / runs))
-            .put("checkpointGapMs", gap)
-            .put("rowsPerRun", ConcurrencyLevelResult.tenth((after[0] - before[0]) / runs))
-            .put("bytesPerRun", Math.round((after[1] - before[1]) / runs)));
+  @Override
+  public void close() throws IOException {
+    server.close();
   }
 
-  private static ClosedLoopLoad.Measurement load(
-      GatewayProcess server, int callers, Duration warmUp, Duration measure)
-      throws IOException, InterruptedException {
-    return ClosedLoopLoad.run(callers, warmUp, measure, _ -> new Caller(server.connect()));
+  private Caller openCaller() throws IOException {
+    return new Caller(BenchHttpConnection.open(server.address(), keyHeader));
   }
 
   private record Caller(BenchHttpConnection connection) implements ClosedLoopLoad.Caller {

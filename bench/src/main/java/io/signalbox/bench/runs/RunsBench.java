@@ -1,108 +1,257 @@
 package io.signalbox.bench.runs;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.bench.Benchmark;
+import io.signalbox.bench.kit.AlternatingRounds;
 import io.signalbox.bench.kit.BenchPostgres;
 import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.BenchmarkUsageException;
+import io.signalbox.bench.kit.JudgedTarget;
+import io.signalbox.bench.kit.LoopbackNamespace;
+import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.kit.ScratchDirectory;
+import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * Measures runs of five sequential tool calls with 1, 32 and 256 concurrent callers. For comparison
- * it measures the database's commit rate and two other engines in the same session and on the same
- * database.
+ * Measures runs of five sequential tool calls with 1, 32 and 256 concurrent callers. Two other
+ * engines take turns with Signalbox, and the database's commit rate is measured at the end. Exits
+ * with 1 if Signalbox misses a target.
  */
 public final class RunsBench implements Benchmark {
   static final int STEPS = 5;
+  static final String OURS = "ours";
+
+  private static final String LIMIT = "limit";
 
   /**
-   * The durations and concurrency levels. Each engine first runs {@code rounds} unmeasured levels
-   * at the highest concurrency, so that all compilers get the same warm-up time.
+   * What one run of the benchmark measures.
+   *
+   * @param warmUp how long each engine on a JVM gets unmeasured runs
+   * @param round how long an engine is measured in a round
    */
-  record MeasurementPlan(List<Integer> levels, int rounds, Duration warmUp, Duration measure) {
-    MeasurementPlan {
-      levels = List.copyOf(levels);
+  private record MeasurementPlan(
+      List<Integer> levels,
+      List<String> parts,
+      Duration warmUp,
+      int rounds,
+      Duration round,
+      Optional<Path> recording) {
+    static MeasurementPlan of(BenchmarkOptions options) {
+      String levels = options.text("levels").orElse("1,32,256");
+      if (!levels.matches("[1-9][0-9]{0,4}(,[1-9][0-9]{0,4})*")) {
+        throw new BenchmarkUsageException(
+            "--levels takes numbers of callers, such as 1,256, not '" + levels + "'.");
+      }
+      return new MeasurementPlan(
+          Stream.of(levels.split(",")).map(Integer::valueOf).toList(),
+          options.someOf(
+              "only", List.of(OURS, PeerEngine.DBOS.id(), PeerEngine.RESTATE.id(), LIMIT)),
+          Duration.ofSeconds(options.atLeast(0, "warmup", options.quick() ? 20 : 60)),
+          options.atLeast(1, "rounds", options.quick() ? 3 : 5),
+          Duration.ofSeconds(options.atLeast(1, "seconds", options.quick() ? 2 : 3)),
+          options.text("record").map(it -> Path.of(it).toAbsolutePath()));
     }
 
-    int highest() {
-      return Collections.max(levels);
-    }
-
-    Duration firstWarmUp() {
-      return oneLevel().multipliedBy(rounds);
-    }
-
-    Duration oneLevel() {
-      return warmUp.plus(measure);
+    List<PeerEngine> peers() {
+      return Stream.of(PeerEngine.values()).filter(it -> parts.contains(it.id())).toList();
     }
   }
 
   @Override
   public Set<String> options() {
-    return Set.of("seconds", "levels", "rounds", "only", "record");
+    return Set.of("seconds", "levels", "rounds", "warmup", "only", "record");
   }
 
   @Override
   public int run(BenchmarkOptions options) throws IOException, InterruptedException {
-    MeasurementPlan plan =
-        new MeasurementPlan(
-            Arrays.stream(options.text("levels").orElse("1,32,256").split(","))
-                .map(Integer::valueOf)
-                .toList(),
-            options.number("rounds", options.quick() ? 3 : 2),
-            Duration.ofSeconds(options.quick() ? 8 : 15),
-            Duration.ofSeconds(options.number("seconds", options.quick() ? 12 : 30)));
-    Set<String> parts =
-        Set.of(options.text("only").orElse("limit,ours,dbos-java,restate").split(","));
-    ObjectNode result = JsonNodeFactory.instance.objectNode();
-    Optional<Path> record = options.text("record").map(Path::of).map(Path::toAbsolutePath);
+    MeasurementPlan plan = MeasurementPlan.of(options);
+    OptionalInt exitCode =
+        LoopbackNamespace.rerunInside(
+            "runs", options, plan.peers().stream().map(PeerEngine::installation).toList());
+    if (exitCode.isPresent()) {
+      return exitCode.getAsInt();
+    }
     try (ScratchDirectory scratch = ScratchDirectory.create();
         BenchPostgres postgres =
             BenchPostgres.start(
                 scratch.folder().resolve("postgres"),
-                record.isPresent() ? RunCostProfiler.SETTINGS : Map.of())) {
-      result.putObject("ours");
-      if (parts.contains("ours")) {
-        GatewayRunsMeasurement.measure(scratch.folder(), postgres, plan, record, result);
-      }
-      ObjectNode peers = result.putObject("peers");
-      PeerEngineMeasurement.measure(scratch.folder(), postgres, plan, parts, peers);
-      limit(scratch.folder(), postgres, plan, parts, result);
+                plan.recording().isPresent() ? RunCostProfiler.SETTINGS : Map.of())) {
+      EngineComparison comparison = new EngineComparison(plan, scratch.folder(), postgres);
+      ObjectNode result = comparison.run();
+      System.out.print(
+          options.json() ? result + "\n" : RunsResultTable.of(result, comparison.targets));
+      return JudgedTarget.exitCode(comparison.targets);
     }
-    PeerRatios.add(result);
-    if (options.json()) {
-      System.out.println(result);
-    } else {
-      System.out.print(RunsResultTable.of(result));
-    }
-    return 0;
   }
 
-  private static void limit(
-      Path folder,
-      BenchPostgres postgres,
-      MeasurementPlan plan,
-      Set<String> parts,
-      ObjectNode result)
-      throws IOException, InterruptedException {
-    ObjectNode limit = result.putObject("limit");
-    if (!parts.contains("limit")) {
-      return;
+  /** Starts and warms up each engine once, and lets the engines take turns at each level. */
+  private static final class EngineComparison {
+    /** All callers start at the same moment, and need this time to spread out. */
+    private static final Duration RAMP = Duration.ofSeconds(1);
+
+    /** An engine finishes its postponed work in this time, before the next one is measured. */
+    private static final Duration REST = Duration.ofMillis(500);
+
+    /** A cold engine is too slow for more callers. */
+    private static final int COLD_CALLERS = 32;
+
+    private final MeasurementPlan plan;
+    private final Path scratch;
+    private final BenchPostgres postgres;
+    private final Map<String, MeasuredEngine> engines = new LinkedHashMap<>();
+    private final List<JudgedTarget> targets = new ArrayList<>();
+    private final ObjectNode result = Json.object();
+
+    EngineComparison(MeasurementPlan plan, Path scratch, BenchPostgres postgres) {
+      this.plan = plan;
+      this.scratch = scratch;
+      this.postgres = postgres;
     }
-    CommitRateProbe commits =
-        new CommitRateProbe(postgres.createDatabase("commits"), plan.measure().dividedBy(2));
-    result.put("limitTool", commits.tool());
-    for (int clients : plan.levels()) {
-      limit.put(Integer.toString(clients), Math.round(commits.rowsPerSecond(folder, clients)));
+
+    ObjectNode run() throws IOException, InterruptedException {
+      Optional<GatewayRunsMeasurement> ours = Optional.empty();
+      try {
+        if (plan.parts().contains(OURS)) {
+          ours = Optional.of(startSignalbox());
+        }
+        startPeers();
+        for (int callers : plan.levels()) {
+          if (ours.isPresent()) {
+            ours.get().countCosts(callers, figuresOf(OURS, callers), () -> compare(callers));
+          } else {
+            compare(callers);
+          }
+        }
+      } finally {
+        for (MeasuredEngine engine : engines.values()) {
+          engine.close();
+        }
+      }
+      if (ours.isPresent() && plan.recording().isPresent()) {
+        ours.get().addProfile(plan.recording().get());
+      }
+      if (plan.parts().contains(LIMIT)) {
+        measureCommitLimit();
+      }
+      return result.set("targets", Json.tree(targets));
+    }
+
+    private GatewayRunsMeasurement startSignalbox() throws IOException, InterruptedException {
+      GatewayRunsMeasurement ours =
+          GatewayRunsMeasurement.start(scratch.resolve(OURS), postgres, plan.recording());
+      engines.put(OURS, ours);
+      long begin = System.nanoTime();
+      result.withObject("/thousand").set("first", ours.measureThousand().json());
+      // Those runs count as warm-up, so that DBOS gets as much time.
+      warmUp(OURS, ours, plan.warmUp().minusNanos(System.nanoTime() - begin));
+      return ours;
+    }
+
+    private void startPeers() throws IOException, InterruptedException {
+      for (PeerEngine peer : plan.peers()) {
+        MeasuredEngine engine;
+        try {
+          engine = peer.start(scratch, postgres);
+        } catch (IOException e) {
+          // The best peer is unknown without this one, so the report must name the gap.
+          judge(
+              new JudgedTarget(
+                  peer.id() + " is measured",
+                  JudgedTarget.Verdict.UNDECIDED,
+                  String.valueOf(e.getMessage())));
+          continue;
+        }
+        engines.put(peer.id(), engine);
+        // Restate's server is compiled already.
+        warmUp(peer.id(), engine, plan.warmUp().dividedBy(peer == PeerEngine.RESTATE ? 4 : 1));
+      }
+    }
+
+    private void warmUp(String name, MeasuredEngine engine, Duration duration)
+        throws IOException, InterruptedException {
+      if (duration.toSeconds() < 1) {
+        return;
+      }
+      ProgressLog.print(name + ": warming up for " + duration.toSeconds() + " s");
+      int highest = Collections.max(plan.levels());
+      Duration sixth = duration.dividedBy(6);
+      engine.measure(Math.min(COLD_CALLERS, highest), Duration.ZERO, sixth);
+      engine.measure(highest, Duration.ZERO, sixth.multipliedBy(4));
+      // The compiler catches up while few callers leave it a processor.
+      engine.measure(Collections.min(plan.levels()), Duration.ZERO, sixth);
+    }
+
+    private void compare(int callers) throws IOException, InterruptedException {
+      AlternatingRounds<ConcurrencyLevelResult> rounds =
+          AlternatingRounds.run(
+              List.copyOf(engines.keySet()),
+              plan.rounds(),
+              (name, round) -> measure(name, callers, round));
+      for (String name : engines.keySet()) {
+        figuresOf(name, callers).setAll(ConcurrencyLevelResult.medianOf(rounds, name).json());
+        if (!name.equals(OURS)) {
+          ObjectNode ratios = figuresOf(name, callers).putObject("oursDividedByThis");
+          rounds
+              .ratio(OURS, name, ConcurrencyLevelResult::runsPerSecond)
+              .ifPresent(it -> ratios.set("runsPerSecond", Json.tree(it)));
+          rounds
+              .ratio(OURS, name, ConcurrencyLevelResult::p50Ms)
+              .ifPresent(it -> ratios.set("p50Ms", Json.tree(it)));
+        }
+      }
+      RunsTargets.judge(callers, rounds).ifPresent(this::judge);
+    }
+
+    private ConcurrencyLevelResult measure(String name, int callers, int round)
+        throws IOException, InterruptedException {
+      ConcurrencyLevelResult level =
+          Objects.requireNonNull(engines.get(name)).measure(callers, RAMP, plan.round());
+      ProgressLog.print(
+          String.format(
+              Locale.ROOT,
+              "%d at a time, round %d, %s: %.0f runs/s, p50 %.1f ms, p99 %.1f ms",
+              callers,
+              round,
+              name,
+              level.runsPerSecond(),
+              level.p50Ms(),
+              level.p99Ms()));
+      Thread.sleep(REST);
+      return level;
+    }
+
+    private ObjectNode figuresOf(String name, int callers) {
+      ObjectNode engine = result.withObject(name.equals(OURS) ? "/ours" : "/peers/" + name);
+      return engine.withObjectProperty(Integer.toString(callers));
+    }
+
+    private void judge(JudgedTarget target) {
+      targets.add(target);
+      ProgressLog.print(target.describe());
+    }
+
+    private void measureCommitLimit() throws IOException, InterruptedException {
+      CommitRateProbe commits =
+          new CommitRateProbe(postgres.createDatabase("commits"), plan.round().multipliedBy(2));
+      result.put("limitTool", commits.tool());
+      ObjectNode limit = result.putObject(LIMIT);
+      for (int clients : plan.levels()) {
+        limit.put(Integer.toString(clients), Math.round(commits.rowsPerSecond(scratch, clients)));
+      }
     }
   }
 }

@@ -1,5 +1,9 @@
 package io.signalbox.bench.runs;
 
+import java.util.List;
+import io.signalbox.bench.kit.JudgedTarget;
+import io.signalbox.bench.kit.AlternatingRounds;
+import io.signalbox.protocol.Json;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Locale;
 import java.util.Map;
@@ -10,7 +14,7 @@ final class RunsResultTable {
 
   private RunsResultTable() {}
 
-  static String of(JsonNode result) {
+  static String of(JsonNode result, List<JudgedTarget> targets) {
     StringBuilder text = new StringBuilder();
     text.append(
         String.format(
@@ -33,14 +37,7 @@ final class RunsResultTable {
               "",
               ""));
     }
-    result
-        .path("ratios")
-        .properties()
-        .forEach(
-            ratio ->
-                text.append(
-                    String.format(
-                        Locale.ROOT, "%-22s %.2f%n", ratio.getKey(), ratio.getValue().asDouble())));
+    result.path("peers").forEachEntry((peer, levels) -> ratios(text, peer, levels));
     result
         .path("ours")
         .forEachEntry(
@@ -56,7 +53,17 @@ final class RunsResultTable {
                                     callers,
                                     count.asDouble(),
                                     what))));
+    targets.forEach(it -> text.append(it.describe()).append('\n'));
     return text.toString();
+  }
+
+  private static void ratios(StringBuilder text, String peer, JsonNode levels) {
+    for (Map.Entry<String, JsonNode> level : levels.properties()) {
+      for (Map.Entry<String, JsonNode> it : level.getValue().path("oursDividedByThis").properties()) {
+        String ratio = Json.MAPPER.convertValue(it.getValue(), AlternatingRounds.MedianRange.class).describe();
+        text.append("signalbox / %s, %s at once, %s: %s%n".formatted(peer, level.getKey(), it.getKey(), ratio));
+      }
+    }
   }
 
   private static void rows(StringBuilder text, String name, JsonNode levels) {

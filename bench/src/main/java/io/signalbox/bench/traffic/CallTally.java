@@ -27,6 +27,7 @@ public final class CallTally {
       Map<String, Integer> failures,
       double p50Ms,
       double p99Ms,
+      double maxMs,
       int peakOpen,
       int refusedEarly) {
     public int failed() {
@@ -60,6 +61,7 @@ public final class CallTally {
         new TreeMap<>(failures),
         latencies.quantileMillis(0.5),
         latencies.quantileMillis(0.99),
+ latencies.quantileMillis(1),
         peakOpen,
         refusedEarly);
   }

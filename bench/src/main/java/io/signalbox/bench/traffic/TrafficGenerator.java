@@ -89,13 +89,12 @@ public final class TrafficGenerator {
         });
   }
 
-  /** Returns the calls per second that are answered if each caller asks again at once. */
-  public int capacity(int callers, int bytes, Duration duration)
+  /** Has each caller make plain calls one after another for the given time. */
+  public CallTally.Totals saturate(int callers, int bytes, Duration duration)
       throws IOException, InterruptedException {
     ChatHistory shared = ChatHistory.generate(new ProseGenerator(random.nextLong()), bytes);
     long end = System.nanoTime() + duration.toNanos();
-    CallTally.Totals calls =
-        run(
+    return run(
             duration,
             (client, threads) -> {
               for (int i = 0; i < callers; i++) {
@@ -108,7 +107,7 @@ public final class TrafficGenerator {
                     });
               }
             });
-    return (int) (calls.answered() * 1000L / duration.toMillis());
+    
   }
 
   /**

@@ -7,13 +7,16 @@ import dev.dbos.transact.config.DBOSConfig;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Scanner;
 import java.util.concurrent.ExecutionException;
 import javax.sql.DataSource;
 
 /**
- * DBOS Transact for Java under our workload: prints one line of JSON per level of concurrency. Ends
- * with 1 where a run failed, with 2 where the command line is wrong.
+ * Runs the five-step workload on DBOS Transact for Java. It makes one measurement for each line of
+ * standard input and prints it as a line of JSON. It exits with 1 if a run failed, and with 2 if
+ * the command line is invalid.
  */
 public final class Dbos {
   private Dbos() {}
@@ -37,11 +40,14 @@ public final class Dbos {
       try (DBOS dbos = new DBOS(config(options, pool))) {
         FiveSteps workflow = dbos.registerProxy(FiveSteps.class, new FiveSteps.Durable(dbos));
         dbos.launch();
+        System.out.println("ready");
         boolean good = true;
-        for (int callers : options.levels()) {
-          Level level =
-              ClosedLoop.measure(
-                  () -> run(dbos, workflow), callers, options.warmUp(), options.seconds());
+        Scanner input = new Scanner(System.in).useLocale(Locale.ROOT);
+        while (input.hasNext()) {
+          int callers = input.nextInt();
+          double warmUp = input.nextDouble();
+          double seconds = input.nextDouble();
+          Level level = ClosedLoop.measure(() -> run(dbos, workflow), callers, warmUp, seconds);
           System.out.println(level.json());
           good &= level.failed() == 0;
         }

@@ -1,0 +1,155 @@
+package io.signalbox.bench.model;
+
+import io.signalbox.bench.kit.ProgressLog;
+import io.signalbox.bench.traffic.CallTally;
+import io.signalbox.bench.traffic.StandInModelServer;
+import io.signalbox.bench.traffic.TokenPace;
+import io.signalbox.bench.traffic.TrafficGenerator;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Sends the workloads to one gateway and measures their cost. All gateways get the same calls. */
+final class WorkloadDriver {
+  static final int SATURATING_CALLERS = 64;
+
+  /** The approximate length of one pass of the warm-up. */
+  static final Duration WARM_UP_PASS = Duration.ofSeconds(10);
+
+  private static final int SMALL_BYTES = 1_000;
+  private static final int LARGE_BYTES = 100_000;
+  private static final int SMALL_RATE = 350;
+  private static final int LARGE_RATE = 50;
+  private static final int COLD_RATE = 150;
+  private static final int SUSTAINED_RATE = 1_000;
+  private static final int WARM_UP_CALLERS = 4;
+  private static final int WARM_UP_AGENTS = 80;
+  private static final Duration REST = Duration.ofSeconds(1);
+  private static final TokenPace WARM_UP_PACE =
+      new TokenPace(Duration.ofMillis(100), 100, Duration.ofMillis(5));
+
+  private final String name;
+  private final MeasuredGateway gateway;
+  private final StandInModelServer model;
+  private final ModelBenchPlan plan;
+  private int capacity;
+
+  WorkloadDriver(
+      String name, MeasuredGateway gateway, StandInModelServer model, ModelBenchPlan plan) {
+    this.name = name;
+    this.gateway = gateway;
+    this.model = model;
+    this.plan = plan;
+  }
+
+  /**
+   * Sends the kinds of call that will be measured, and returns the number of failures. Small calls
+   * follow each other without a pause, because a JIT compiler needs many thousands.
+   */
+  int warmUp(Duration duration) throws IOException, InterruptedException {
+    ProgressLog.print(name + ": warming up for " + duration.toSeconds() + " s");
+    TrafficGenerator traffic = new TrafficGenerator(gateway.target(), model, 0);
+    Duration part = WARM_UP_PASS.dividedBy(5);
+    List<CallTally.Totals> sent = new ArrayList<>();
+    long end = System.nanoTime() + duration.toNanos();
+    while (System.nanoTime() < end) {
+      sent.add(traffic.saturate(WARM_UP_CALLERS, SMALL_BYTES, part.multipliedBy(2)));
+      if (plan.includes(name, ModelWorkload.LARGE)) {
+        sent.add(traffic.fixedRate(LARGE_RATE, LARGE_BYTES, part));
+      }
+      if (plan.includes(name, ModelWorkload.AGENTS) || plan.includes(name, ModelWorkload.OPEN)) {
+        sent.add(traffic.agents(WARM_UP_AGENTS, LARGE_BYTES, WARM_UP_PACE, part));
+      }
+      // The compiler shares the processors with the load, and catches up in the break.
+      Thread.sleep(REST);
+    }
+    gateway.settle();
+    return sent.stream().mapToInt(CallTally.Totals::failed).sum();
+  }
+
+  /** Measures the calls per second that the gateway can answer. The overload is twice as many. */
+  int measureCapacity() throws IOException, InterruptedException {
+    Duration duration = rounds(2);
+    CallTally.Totals calls =
+        new TrafficGenerator(gateway.target(), model, -1)
+            .saturate(SATURATING_CALLERS, SMALL_BYTES, duration);
+    capacity = (int) (calls.answered() / duration.toSeconds());
+    return capacity;
+  }
+
+  WorkloadResult measure(ModelWorkload workload, int round)
+      throws IOException, InterruptedException {
+    // No conversation is repeated, because the seed depends on the workload and the round.
+    long seed = (long) workload.id().hashCode() << Integer.SIZE | round;
+    TrafficGenerator traffic = new TrafficGenerator(gateway.target(), model, seed);
+    ProcessUsage before = gateway.usage();
+    double databaseBefore = gateway.databaseCpuMs();
+    Duration ownBefore = ownCpuTime();
+    long begin = System.nanoTime();
+    CallTally.Totals calls = send(workload, traffic);
+    double seconds = (System.nanoTime() - begin) / 1e9;
+    double generatorCores = ownCpuTime().minus(ownBefore).toMillis() / 1e3 / seconds;
+    double residentMiB = gateway.usage().residentMiB();
+    // Work that a gateway postpones until after its answers belongs to their cost.
+    Thread.sleep(REST);
+    gateway.settle();
+    int answered = Math.max(1, calls.answered());
+    boolean streams = workload == ModelWorkload.AGENTS || workload == ModelWorkload.OPEN;
+    WorkloadResult result =
+        new WorkloadResult(
+            calls,
+            seconds,
+            streams ? (double) TokenPace.AGENT.firstToken().toMillis() : 0,
+            new WorkloadResult.CallCost(
+                (gateway.usage().cpuMs() - before.cpuMs()) / answered,
+                (gateway.databaseCpuMs() - databaseBefore) / answered,
+                residentMiB),
+            generatorCores);
+    ProgressLog.print(
+        String.format(
+            Locale.ROOT,
+            "%s, round %d, %s: %d answered, %d failed, p50 %.1f ms, p99 %.1f ms, CPU %.2f + %.2f ms",
+            workload.id(),
+            round,
+            name,
+            calls.answered(),
+            calls.failed(),
+            result.p50Ms(),
+            result.p99Ms(),
+            result.cost().cpuMs(),
+            result.cost().databaseCpuMs()));
+    return result;
+  }
+
+  private CallTally.Totals send(ModelWorkload workload, TrafficGenerator traffic)
+      throws IOException, InterruptedException {
+    return switch (workload) {
+      case COLD, JOIN -> traffic.fixedRate(COLD_RATE, SMALL_BYTES, rounds(2));
+      case SUSTAINED -> traffic.fixedRate(SUSTAINED_RATE, SMALL_BYTES, rounds(12));
+      case OVERLOAD -> traffic.fixedRate(2 * capacity, SMALL_BYTES, rounds(4));
+      case SMALL -> traffic.fixedRate(SMALL_RATE, SMALL_BYTES, plan.round());
+      case LARGE -> traffic.fixedRate(LARGE_RATE, LARGE_BYTES, plan.round());
+      case AGENTS ->
+          traffic.agents(
+              plan.agents(), LARGE_BYTES, TokenPace.AGENT, rounds(2).plus(TokenPace.AGENT.total()));
+      case OPEN ->
+          traffic.openStreams(
+              plan.openStreams(),
+              LARGE_BYTES,
+              TokenPace.slow(plan.quick() ? 10 : 30),
+              Duration.ofSeconds(plan.quick() ? 4 : 20));
+      case IDLE, STORAGE, TURNS ->
+          throw new IllegalArgumentException(workload.id() + " is not a timed load.");
+    };
+  }
+
+  private Duration rounds(int count) {
+    return plan.round().multipliedBy(count);
+  }
+
+  private static Duration ownCpuTime() {
+    return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+  }
+}

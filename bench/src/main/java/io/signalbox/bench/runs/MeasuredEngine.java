@@ -1,0 +1,14 @@
+package io.signalbox.bench.runs;
+
+import java.io.IOException;
+import java.time.Duration;
+
+/** A running workflow engine that has the five-step workflow. */
+interface MeasuredEngine extends AutoCloseable {
+  /** Has the callers start runs one after another, and measures those that end after the ramp. */
+  ConcurrencyLevelResult measure(int callers, Duration ramp, Duration duration)
+      throws IOException, InterruptedException;
+
+  @Override
+  void close() throws IOException;
+}

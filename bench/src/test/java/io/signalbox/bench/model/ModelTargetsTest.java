@@ -1,0 +1,124 @@
+package io.signalbox.bench.model;
+
+import static io.signalbox.bench.kit.JudgedTarget.Verdict.MET;
+import static io.signalbox.bench.kit.JudgedTarget.Verdict.MISSED;
+import static io.signalbox.bench.kit.JudgedTarget.Verdict.UNDECIDED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.bench.kit.AlternatingRounds;
+import io.signalbox.bench.kit.JudgedTarget;
+import io.signalbox.bench.traffic.CallTally;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class ModelTargetsTest {
+  private static final WorkloadResult.CallCost FREE = new WorkloadResult.CallCost(0, 0, 0);
+
+  private static WorkloadResult round(int failed, double latencyMs, double cpuMs) {
+    var calls =
+        new CallTally.Totals(1000 - failed, Map.of("500", failed), latencyMs, latencyMs, 0, 0, 0);
+    return new WorkloadResult(calls, 1, 0, new WorkloadResult.CallCost(1, cpuMs - 1, 0), 0);
+  }
+
+  /** The reference server takes 2 ms of CPU time for a call. */
+  private static List<JudgedTarget.Verdict> verdicts(
+      ModelWorkload workload, WorkloadResult ours, WorkloadResult ferro) {
+    var rounds =
+        new AlternatingRounds<>(
+            Map.of(
+                "signalbox", List.of(ours),
+                "ferro", List.of(ferro),
+                "reference", List.of(round(0, 1, 2))));
+    return ModelTargets.ofCalls(workload, rounds).stream().map(JudgedTarget::verdict).toList();
+  }
+
+  @Test
+  void smallCallsAreComparedWithTheReferenceServersCpuTimeAndFerrosLatency() {
+    WorkloadResult ferro = round(0, 4, 1);
+    assertThat(verdicts(ModelWorkload.SMALL, round(0, 20, 3), ferro))
+        .containsExactly(MET, MET, MET);
+    assertThat(verdicts(ModelWorkload.SMALL, round(1, 21, 3.1), ferro))
+        .containsExactly(MISSED, MISSED, MISSED);
+  }
+
+  @Test
+  void largeCallsAndStreamsMustBeBelowFerro() {
+    for (ModelWorkload workload : List.of(ModelWorkload.LARGE, ModelWorkload.AGENTS)) {
+      WorkloadResult ferro = round(0, 8, 8);
+      assertThat(verdicts(workload, round(0, 7, 8), ferro)).containsExactly(MET, MET, MISSED);
+      assertThat(verdicts(workload, round(0, 8, 7), ferro)).containsExactly(MET, MISSED, MET);
+    }
+  }
+
+  @Test
+  void aPeerThatFailedMoreThanOnePercentIsNotCompared() {
+    WorkloadResult ours = round(0, 10, 3);
+    assertThat(verdicts(ModelWorkload.LARGE, ours, round(10, 1, 1)))
+        .containsExactly(MET, MISSED, MISSED);
+    assertThat(verdicts(ModelWorkload.LARGE, ours, round(11, 1, 1)))
+        .containsExactly(MET, UNDECIDED, UNDECIDED);
+  }
+
+  @Test
+  void signalboxWinsNoComparisonByRefusingCalls() {
+    assertThat(verdicts(ModelWorkload.SMALL, round(500, 1, 1), round(0, 10, 3)))
+        .containsExactly(MISSED, MISSED, MISSED);
+  }
+
+  @Test
+  void anOverloadedNodeMustAnswerOrRefuseWithinASecond() {
+    WorkloadResult ferro = round(0, 1, 1);
+    assertThat(verdicts(ModelWorkload.OVERLOAD, overload(999, 495), ferro))
+        .containsExactly(MET, MET);
+    assertThat(verdicts(ModelWorkload.OVERLOAD, overload(1_000, 494), ferro))
+        .containsExactly(MISSED, MISSED);
+  }
+
+  @Test
+  void anOverloadedNodeMustKeepMostOfItsCapacity() {
+    assertThat(ModelTargets.ofOverloadedRate(overload(1, 0), 250).verdict()).isEqualTo(MET);
+    assertThat(ModelTargets.ofOverloadedRate(overload(1, 0), 251).verdict()).isEqualTo(MISSED);
+  }
+
+  /** The node answers 200 calls a second. */
+  private static WorkloadResult overload(double maxMs, int refusedEarly) {
+    var calls = new CallTally.Totals(400, Map.of("503", 500), 1, 1, maxMs, 0, refusedEarly);
+    return new WorkloadResult(calls, 2, 0, FREE, 0);
+  }
+
+  @Test
+  void aWarmUpMustTakePlaceAndEndInTime() {
+    assertThat(
+            List.of(
+                Optional.of(Duration.ofSeconds(30)),
+                Optional.of(Duration.ofSeconds(31)),
+                Optional.<Duration>empty()))
+        .map(it -> ModelTargets.ofWarmUp(ModelWorkload.COLD, it, Duration.ZERO).verdict())
+        .containsExactly(MET, MISSED, MISSED);
+  }
+
+  @Test
+  void theDatabaseCountsTowardsAnIdleNode() {
+    assertThat(ModelTargets.ofIdleNode(1.5, 0.4).verdict()).isEqualTo(MET);
+    assertThat(ModelTargets.ofIdleNode(1.5, 0.5).verdict()).isEqualTo(MISSED);
+  }
+
+  @Test
+  void growthMustStayWithinItsLimitOverTheWholeConversation() {
+    CallTally.Totals whole = new CallTally.Totals(200, Map.of(), 1, 1, 1, 0, 0);
+    CallTally.Totals cut = new CallTally.Totals(199, Map.of("413", 1), 1, 1, 1, 0, 0);
+    List<DatabaseGrowth> growths =
+        List.of(
+            new DatabaseGrowth(200, whole, 200_000, 1_800_000, Map.of()),
+            new DatabaseGrowth(200, whole, 200_000, 1_800_001, Map.of()),
+            new DatabaseGrowth(200, cut, 200_000, 1_000, Map.of()),
+            new DatabaseGrowth(200, whole, 0, 500_000, Map.of()),
+            new DatabaseGrowth(200, whole, 0, 500_001, Map.of()));
+    assertThat(growths)
+        .map(it -> ModelTargets.ofGrowth(it).verdict())
+        .containsExactly(MET, MISSED, MISSED, MET, MISSED);
+  }
+}
