@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.DoubleAdder;
 
 /**
  * Generates closed-loop load: each of a fixed number of callers sends its next request as soon as
@@ -33,14 +34,12 @@ public final class ClosedLoopLoad {
   /**
    * The result of a measurement.
    *
-   * @param completed the number of calls that ended within {@code seconds}
+   * @param completed the number of calls that ended within the measured time
+   * @param perSecond the throughput. A call counts with the share of its duration that lies in the
+   *     measured time, because many slow calls tend to end together.
    */
   public record Measurement(
-      int callers, long completed, double seconds, LatencyRecorder latencies) {
-    public double perSecond() {
-      return completed / seconds;
-    }
-  }
+      int callers, long completed, double perSecond, LatencyRecorder latencies) {}
 
   /** Warms up, and then measures the calls that end within the given time. */
   public static Measurement run(
@@ -48,23 +47,26 @@ public final class ClosedLoopLoad {
       throws IOException, InterruptedException {
     long begin = System.nanoTime() + warmUp.toNanos();
     long end = begin + measure.toNanos();
+    DoubleAdder shares = new DoubleAdder();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<LatencyRecorder>> loops = new ArrayList<>();
       for (int i = 0; i < callers; i++) {
         int number = i;
-        loops.add(threads.submit(() -> loop(provider, number, begin, end)));
+        loops.add(threads.submit(() -> loop(provider, number, begin, end, shares)));
       }
       LatencyRecorder combined = new LatencyRecorder();
       for (Future<LatencyRecorder> loop : loops) {
         combined.addAll(loop.get());
       }
-      return new Measurement(callers, combined.count(), measure.toNanos() / 1e9, combined);
+      double perSecond = shares.sum() / (measure.toNanos() / 1e9);
+      return new Measurement(callers, combined.count(), perSecond, combined);
     } catch (ExecutionException e) {
       throw new IOException("A caller failed: " + e.getCause(), e.getCause());
     }
   }
 
-  private static LatencyRecorder loop(CallerProvider provider, int number, long begin, long end)
+  private static LatencyRecorder loop(
+      CallerProvider provider, int number, long begin, long end, DoubleAdder shares)
       throws IOException {
     LatencyRecorder latencies = new LatencyRecorder();
     try (Caller caller = provider.open(number)) {
@@ -72,6 +74,10 @@ public final class ClosedLoopLoad {
         long from = System.nanoTime();
         caller.call();
         long to = System.nanoTime();
+        long measured = Math.min(to, end) - Math.max(from, begin);
+        if (measured > 0) {
+          shares.add((double) measured / (to - from));
+        }
         if (to >= begin && to <= end) {
           latencies.add(to - from);
         }

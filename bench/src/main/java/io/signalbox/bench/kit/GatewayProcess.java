@@ -1,10 +1,8 @@
 package io.signalbox.bench.kit;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -126,7 +123,8 @@ public final class GatewayProcess implements AutoCloseable {
   public static GatewayProcess startAsUser(Path data, List<String> flags, String... arguments)
       throws IOException {
     if (LAUNCHER.isEmpty()) {
-      return launch(new ProcessBuilder(javaCommand(CURRENT_CLASS_PATH, flags, MAIN_CLASS)), data, arguments);
+      return launch(
+          new ProcessBuilder(javaCommand(CURRENT_CLASS_PATH, flags, MAIN_CLASS)), data, arguments);
     }
     ProcessBuilder builder = new ProcessBuilder(LAUNCHER, "start", "--foreground");
     if (!flags.isEmpty()) {

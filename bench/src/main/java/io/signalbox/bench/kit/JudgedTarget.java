@@ -14,7 +14,6 @@ public record JudgedTarget(String target, Verdict verdict, String figures) {
     UNDECIDED
   }
 
-
   public static JudgedTarget of(String target, boolean met, String figures) {
     return new JudgedTarget(target, met ? Verdict.MET : Verdict.MISSED, figures);
   }

@@ -1,6 +1,5 @@
 package io.signalbox.bench.kit;
 
-import java.util.OptionalInt;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.NetworkInterface;
@@ -11,10 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
- * A Linux network namespace that has only loopback. Other systems listen on every interface
- * or contact the internet, so they are started nowhere else.
+ * A Linux network namespace that has only loopback. Other systems listen on every interface or
+ * contact the internet, so they are started nowhere else.
  */
 public final class LoopbackNamespace {
   private static final String MAIN_CLASS = "io.signalbox.bench.Main";

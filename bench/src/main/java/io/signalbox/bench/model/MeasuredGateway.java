@@ -2,7 +2,6 @@ package io.signalbox.bench.model;
 
 import io.signalbox.bench.traffic.ChatTrafficClient;
 import java.io.IOException;
-import java.util.Optional;
 
 /** A running gateway in front of the stand-in model. */
 interface MeasuredGateway extends AutoCloseable {

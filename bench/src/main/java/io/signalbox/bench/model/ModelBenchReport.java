@@ -67,7 +67,8 @@ record ModelBenchReport(
     }
 
     private String row(String gateway) {
-      List<CallTally.Totals> calls = rounds.of(gateway).stream().map(WorkloadResult::calls).toList();
+      List<CallTally.Totals> calls =
+          rounds.of(gateway).stream().map(WorkloadResult::calls).toList();
       boolean failed =
           rounds.of(gateway).stream().anyMatch(WorkloadResult::hasFailed)
               && !workload.equals(ModelWorkload.OVERLOAD.id());

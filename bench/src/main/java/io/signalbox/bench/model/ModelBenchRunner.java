@@ -154,7 +154,8 @@ final class ModelBenchRunner {
         .mapToDouble(it -> it.cost().residentMiB())
         .max()
         .ifPresent(
-            it -> note(String.format(Locale.ROOT, "signalbox held up to %.0f MiB under load.", it)));
+            it ->
+                note(String.format(Locale.ROOT, "signalbox held up to %.0f MiB under load.", it)));
   }
 
   private void checkBudget(SignalboxUnderTest node) throws IOException {

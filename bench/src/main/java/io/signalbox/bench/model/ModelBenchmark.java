@@ -1,18 +1,14 @@
 package io.signalbox.bench.model;
 
-import java.util.OptionalInt;
-import io.signalbox.bench.kit.JudgedTarget;
-import io.signalbox.bench.kit.LoopbackNamespace;
 import io.signalbox.bench.Benchmark;
 import io.signalbox.bench.kit.BenchmarkOptions;
-import io.signalbox.bench.kit.ProgressLog;
+import io.signalbox.bench.kit.JudgedTarget;
+import io.signalbox.bench.kit.LoopbackNamespace;
 import io.signalbox.bench.kit.ScratchDirectory;
 import io.signalbox.bench.traffic.StandInModelServer;
 import io.signalbox.protocol.Json;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /**
@@ -20,11 +16,11 @@ import java.util.Set;
  * and through two other gateways. Exits with 1 if Signalbox misses a target.
  */
 public final class ModelBenchmark implements Benchmark {
-  
 
   @Override
   public Set<String> options() {
-    return Set.of("workloads", "only", "rounds", "seconds", "warmup", "agents", "streams", "record");
+    return Set.of(
+        "workloads", "only", "rounds", "seconds", "warmup", "agents", "streams", "record");
   }
 
   @Override
@@ -47,5 +43,4 @@ public final class ModelBenchmark implements Benchmark {
       return new ModelBenchRunner(plan, model, scratch.folder()).run();
     }
   }
-
 }

@@ -94,7 +94,8 @@ final class ModelTargets {
                 compare(
                     "p99 is at most 5 times Ferro's", FERRO, WorkloadResult::p99Ms, it -> it <= 5));
         case LARGE -> belowFerro("p50", WorkloadResult::p50Ms);
-        case AGENTS -> belowFerro("the added time to the first token at p99", WorkloadResult::p99Ms);
+        case AGENTS ->
+            belowFerro("the added time to the first token at p99", WorkloadResult::p99Ms);
         case OPEN -> {
           int total = calls.answered() + calls.failed();
           yield List.of(

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 
 /** A {@link ReferenceServer} in a process of its own, with a PostgreSQL server of its own. */
 record ReferenceGateway(Process process, BenchPostgres postgres, ChatTrafficClient.Target target)
@@ -42,7 +41,7 @@ record ReferenceGateway(Process process, BenchPostgres postgres, ChatTrafficClie
 
   @Override
   public double databaseCpuMs() {
- return ProcessUsage.of(postgres.pid()).cpuMs();
+    return ProcessUsage.of(postgres.pid()).cpuMs();
   }
 
   @Override

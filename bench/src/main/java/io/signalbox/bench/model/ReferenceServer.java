@@ -1,8 +1,5 @@
 package io.signalbox.bench.model;
 
-import org.apache.pekko.japi.function.Function;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import java.util.concurrent.CompletionStage;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.typesafe.config.ConfigFactory;
@@ -26,6 +23,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +44,9 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.ServerBinding;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.japi.function.Function;
 
 /**
  * The least work that a stored model call needs with Signalbox's libraries. It commits a request
@@ -124,13 +124,13 @@ final class ReferenceServer {
             "reference",
             ConfigFactory.parseString(SETTINGS).withFallback(ConfigFactory.defaultReference()));
     Executor threads = Executors.newVirtualThreadPerTaskExecutor();
-    Function<HttpRequest, CompletionStage<HttpResponse>> handler = request ->
-                request
-                    .entity()
-                    .toStrict(TIMEOUT.toMillis(), system)
-                    .thenApplyAsync(body -> forward(body.getData().toArray()), threads);
- return Http.get(system).newServerAt("127.0.0.1", 0).bind(handler).toCompletableFuture()
-        .join();
+    Function<HttpRequest, CompletionStage<HttpResponse>> handler =
+        request ->
+            request
+                .entity()
+                .toStrict(TIMEOUT.toMillis(), system)
+                .thenApplyAsync(body -> forward(body.getData().toArray()), threads);
+    return Http.get(system).newServerAt("127.0.0.1", 0).bind(handler).toCompletableFuture().join();
   }
 
   private HttpResponse forward(byte[] request) {

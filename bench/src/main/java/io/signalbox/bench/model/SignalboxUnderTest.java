@@ -1,6 +1,5 @@
 package io.signalbox.bench.model;
 
-import java.util.regex.Pattern;
 import io.signalbox.bench.kit.BenchPostgres;
 import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.bench.kit.RetryingClusterClient;
@@ -15,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,7 +24,10 @@ import java.util.stream.Stream;
  *
  * @param startup the time from the start of the process until the node was ready
  */
-record SignalboxUnderTest(Path folder, Duration startup, GatewayProcess server,
+record SignalboxUnderTest(
+    Path folder,
+    Duration startup,
+    GatewayProcess server,
     ProcessHandle postgres,
     BenchPostgres.DatabaseHandle database,
     ChatTrafficClient.Target target)
@@ -79,7 +82,12 @@ record SignalboxUnderTest(Path folder, Duration startup, GatewayProcess server,
     }
     String headers = Files.readString(key);
     return new SignalboxUnderTest(
-        folder, startup, server, postgres, database, new ChatTrafficClient.Target(server.address(), headers));
+        folder,
+        startup,
+        server,
+        postgres,
+        database,
+        new ChatTrafficClient.Target(server.address(), headers));
   }
 
   /** Returns the duration of the last warm-up in the log of the node with this index. */
@@ -113,7 +121,7 @@ record SignalboxUnderTest(Path folder, Duration startup, GatewayProcess server,
 
   @Override
   public double databaseCpuMs() {
- return ProcessUsage.of(postgres.pid()).cpuMs();
+    return ProcessUsage.of(postgres.pid()).cpuMs();
   }
 
   /** Waits until the views have read the whole journal. */

@@ -1,22 +1,22 @@
 package io.signalbox.bench.runs;
 
-import io.signalbox.bench.kit.AlternatingRounds;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.bench.kit.AlternatingRounds;
 import io.signalbox.bench.kit.ClosedLoopLoad;
 
 /** The measurements for one number of concurrent callers. */
 record ConcurrencyLevelResult(double runsPerSecond, double p50Ms, double p99Ms) {
   static ConcurrencyLevelResult of(ClosedLoopLoad.Measurement figures) {
     return new ConcurrencyLevelResult(
-        
         figures.perSecond(),
         figures.latencies().quantileMillis(0.5),
         figures.latencies().quantileMillis(0.99));
   }
 
   /** Returns the median of each figure over an engine's rounds. */
-  static ConcurrencyLevelResult medianOf(AlternatingRounds<ConcurrencyLevelResult> rounds, String engine) {
+  static ConcurrencyLevelResult medianOf(
+      AlternatingRounds<ConcurrencyLevelResult> rounds, String engine) {
     return new ConcurrencyLevelResult(
         rounds.median(engine, ConcurrencyLevelResult::runsPerSecond),
         rounds.median(engine, ConcurrencyLevelResult::p50Ms),

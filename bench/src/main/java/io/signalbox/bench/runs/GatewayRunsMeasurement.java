@@ -1,7 +1,5 @@
 package io.signalbox.bench.runs;
 
-import io.signalbox.bench.kit.RetryingClusterClient;
-import io.signalbox.bench.traffic.BudgetedModelAccess;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.bench.kit.BenchHttpConnection;
 import io.signalbox.bench.kit.BenchPostgres;
@@ -9,16 +7,16 @@ import io.signalbox.bench.kit.ClosedLoopLoad;
 import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.bench.kit.LatencyRecorder;
 import io.signalbox.bench.kit.ProgressLog;
+import io.signalbox.bench.kit.RetryingClusterClient;
+import io.signalbox.bench.traffic.BudgetedModelAccess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -59,7 +57,11 @@ final class GatewayRunsMeasurement implements MeasuredEngine {
    * for it.
    */
   private record LevelInterval(
-      ObjectNode figures, Instant from, Instant to, double runs, Map<String, Long> externalCounts) {}
+      ObjectNode figures,
+      Instant from,
+      Instant to,
+      double runs,
+      Map<String, Long> externalCounts) {}
 
   private GatewayRunsMeasurement(
       GatewayProcess server,
@@ -96,21 +98,24 @@ final class GatewayRunsMeasurement implements MeasuredEngine {
       }
     }
     double seconds = (System.nanoTime() - startedAt) / 1e9;
-    ProgressLog.print(
-        String.format(Locale.ROOT, "ours: a thousand runs took %.1f s", seconds));
-    return ConcurrencyLevelResult.of(new ClosedLoopLoad.Measurement(1, THOUSAND, seconds, latencies));
+    ProgressLog.print(String.format(Locale.ROOT, "ours: a thousand runs took %.1f s", seconds));
+    return ConcurrencyLevelResult.of(
+        new ClosedLoopLoad.Measurement(1, THOUSAND, THOUSAND / seconds, latencies));
   }
 
   @Override
   public ConcurrencyLevelResult measure(int callers, Duration ramp, Duration duration)
       throws IOException, InterruptedException {
-    long checkpoint = database.queryLongs("select coalesce(max(number), 0) from audit_checkpoint")[0];
- Duration serverBefore = server.cpuTime();
+    long checkpoint =
+        database.queryLongs("select coalesce(max(number), 0) from audit_checkpoint")[0];
+    Duration serverBefore = server.cpuTime();
     Duration databaseBefore = postgres.cpuTime();
-    ClosedLoopLoad.Measurement figures = ClosedLoopLoad.run(callers, ramp, duration, _ -> openCaller());
+    ClosedLoopLoad.Measurement figures =
+        ClosedLoopLoad.run(callers, ramp, duration, _ -> openCaller());
     serverCpu = serverCpu.plus(server.cpuTime().minus(serverBefore));
     databaseCpu = databaseCpu.plus(postgres.cpuTime().minus(databaseBefore));
- checkpointGapMs = Math.max(checkpointGapMs, database.queryLongs(GAP + checkpoint + ") made")[0]);
+    checkpointGapMs =
+        Math.max(checkpointGapMs, database.queryLongs(GAP + checkpoint + ") made")[0]);
     return ConcurrencyLevelResult.of(figures);
   }
 
@@ -125,7 +130,7 @@ final class GatewayRunsMeasurement implements MeasuredEngine {
     serverCpu = Duration.ZERO;
     databaseCpu = Duration.ZERO;
     checkpointGapMs = 0;
- rounds.run();
+    rounds.run();
     long[] after = journalTotals(database);
     double runs = Math.max(1, after[2] - before[2]);
     if (profiled) {
@@ -142,7 +147,8 @@ final class GatewayRunsMeasurement implements MeasuredEngine {
     figures
         .put("serverCpuMsPerRun", serverMs)
         .put("databaseCpuMsPerRun", databaseMs)
-        .put("checkpointGapMs", checkpointGapMs).put("rowsPerRun", ConcurrencyLevelResult.tenth((after[0] - before[0]) / runs))
+        .put("checkpointGapMs", checkpointGapMs)
+        .put("rowsPerRun", ConcurrencyLevelResult.tenth((after[0] - before[0]) / runs))
         .put("bytesPerRun", Math.round((after[1] - before[1]) / runs));
   }
 

@@ -61,7 +61,8 @@ enum PeerEngine {
         yield new RunningDbos(process);
       }
       case RESTATE -> {
-        Process process = builder.command("node", "start.mjs", "--data", scratch.toString()).start();
+        Process process =
+            builder.command("node", "start.mjs", "--data", scratch.toString()).start();
         yield new RunningRestate(process, URI.create(ServerProcess.awaitReady(process)));
       }
     };

@@ -35,6 +35,7 @@ public final class RunsBench implements Benchmark {
   static final int STEPS = 5;
   static final String OURS = "ours";
 
+  private static final String THOUSAND = "thousand";
   private static final String LIMIT = "limit";
 
   /**
@@ -59,7 +60,8 @@ public final class RunsBench implements Benchmark {
       return new MeasurementPlan(
           Stream.of(levels.split(",")).map(Integer::valueOf).toList(),
           options.someOf(
-              "only", List.of(OURS, PeerEngine.DBOS.id(), PeerEngine.RESTATE.id(), LIMIT)),
+              "only",
+              List.of(OURS, THOUSAND, PeerEngine.DBOS.id(), PeerEngine.RESTATE.id(), LIMIT)),
           Duration.ofSeconds(options.atLeast(0, "warmup", options.quick() ? 20 : 60)),
           options.atLeast(1, "rounds", options.quick() ? 3 : 5),
           Duration.ofSeconds(options.atLeast(1, "seconds", options.quick() ? 2 : 3)),
@@ -155,7 +157,9 @@ public final class RunsBench implements Benchmark {
           GatewayRunsMeasurement.start(scratch.resolve(OURS), postgres, plan.recording());
       engines.put(OURS, ours);
       long begin = System.nanoTime();
-      result.withObject("/thousand").set("first", ours.measureThousand().json());
+      if (plan.parts().contains(THOUSAND)) {
+        result.putObject(THOUSAND).set("first", ours.measureThousand().json());
+      }
       // Those runs count as warm-up, so that DBOS gets as much time.
       warmUp(OURS, ours, plan.warmUp().minusNanos(System.nanoTime() - begin));
       return ours;

@@ -1,10 +1,10 @@
 package io.signalbox.bench.runs;
 
-import java.util.List;
-import io.signalbox.bench.kit.JudgedTarget;
-import io.signalbox.bench.kit.AlternatingRounds;
-import io.signalbox.protocol.Json;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.bench.kit.AlternatingRounds;
+import io.signalbox.bench.kit.JudgedTarget;
+import io.signalbox.protocol.Json;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -59,9 +59,13 @@ final class RunsResultTable {
 
   private static void ratios(StringBuilder text, String peer, JsonNode levels) {
     for (Map.Entry<String, JsonNode> level : levels.properties()) {
-      for (Map.Entry<String, JsonNode> it : level.getValue().path("oursDividedByThis").properties()) {
-        String ratio = Json.MAPPER.convertValue(it.getValue(), AlternatingRounds.MedianRange.class).describe();
-        text.append("signalbox / %s, %s at once, %s: %s%n".formatted(peer, level.getKey(), it.getKey(), ratio));
+      for (Map.Entry<String, JsonNode> it :
+          level.getValue().path("oursDividedByThis").properties()) {
+        String ratio =
+            Json.MAPPER.convertValue(it.getValue(), AlternatingRounds.MedianRange.class).describe();
+        text.append(
+            "signalbox / %s, %s at once, %s: %s%n"
+                .formatted(peer, level.getKey(), it.getKey(), ratio));
       }
     }
   }

@@ -61,7 +61,7 @@ public final class CallTally {
         new TreeMap<>(failures),
         latencies.quantileMillis(0.5),
         latencies.quantileMillis(0.99),
- latencies.quantileMillis(1),
+        latencies.quantileMillis(1),
         peakOpen,
         refusedEarly);
   }

@@ -95,19 +95,18 @@ public final class TrafficGenerator {
     ChatHistory shared = ChatHistory.generate(new ProseGenerator(random.nextLong()), bytes);
     long end = System.nanoTime() + duration.toNanos();
     return run(
-            duration,
-            (client, threads) -> {
-              for (int i = 0; i < callers; i++) {
-                ProseGenerator prose = new ProseGenerator(random.nextLong());
-                threads.execute(
-                    () -> {
-                      while (System.nanoTime() - end < 0) {
-                        client.call(shared.with("user", prose.next(40)), System.nanoTime());
-                      }
-                    });
-              }
-            });
-    
+        duration,
+        (client, threads) -> {
+          for (int i = 0; i < callers; i++) {
+            ProseGenerator prose = new ProseGenerator(random.nextLong());
+            threads.execute(
+                () -> {
+                  while (System.nanoTime() - end < 0) {
+                    client.call(shared.with("user", prose.next(40)), System.nanoTime());
+                  }
+                });
+          }
+        });
   }
 
   /**

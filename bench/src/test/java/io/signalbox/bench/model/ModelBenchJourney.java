@@ -23,10 +23,15 @@ class ModelBenchJourney {
                     List.of(arguments.split(" ")), new ModelBenchmark().options(), Set.of())));
     assertThat(report.results()).as(report.toText()).hasSize(2);
     // A cold node may refuse some of the small calls, so only the reference server's are checked.
-    assertThat(report.results().getFirst().rounds().of("reference")).singleElement().matches(it -> it.calls().failed() == 0);
-    assertThat(report.results().getLast().rounds().of("signalbox")).singleElement().matches(it -> it.calls().failed() == 0);
+    assertThat(report.results().getFirst().rounds().of("reference"))
+        .singleElement()
+        .matches(it -> it.calls().failed() == 0);
+    assertThat(report.results().getLast().rounds().of("signalbox"))
+        .singleElement()
+        .matches(it -> it.calls().failed() == 0);
     assertThat(Json.tree(report).at("/results/0/ratios/2/times/median").asDouble()).isPositive();
-    assertThat(Json.tree(report).at("/results/1/rounds/bySystem/signalbox/0/cost/cpuMs").asDouble()).isPositive();
+    assertThat(Json.tree(report).at("/results/1/rounds/bySystem/signalbox/0/cost/cpuMs").asDouble())
+        .isPositive();
     assertThat(report.conversations()).as(report.toText()).hasSize(1);
     assertThat(report.conversations().getFirst().calls().answered()).isEqualTo(200);
     assertThat(report.conversations().getFirst().tables()).containsKey("model_segment");

@@ -8,10 +8,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.DoubleAdder;
 
 /**
- * So many callers, each starting its next run when the one before has ended. A run counts when it
- * ends within the measured time; those still going when it is over are waited for, not counted.
+ * So many callers, each starting its next run when the one before has ended. A run adds to the
+ * throughput with the share of its duration that lies in the measured time, and to the latencies if
+ * it ends in that time.
  */
 final class ClosedLoop {
   private static final int FAILURES_IN_A_ROW = 10;
@@ -20,6 +22,7 @@ final class ClosedLoop {
   private final int callers;
   private final long begin;
   private final long end;
+  private final DoubleAdder shares = new DoubleAdder();
 
   private ClosedLoop(Callable<Boolean> run, int callers, long begin, long end) {
     this.run = run;
@@ -50,7 +53,7 @@ final class ClosedLoop {
       failed += caller.get().failed();
     }
     long[] all = latencies.stream().flatMapToLong(Arrays::stream).toArray();
-    return new Level(callers, all, (end - begin) / 1e9, failed);
+    return new Level(callers, all, shares.sum(), (end - begin) / 1e9, failed);
   }
 
   private Caller call() throws InterruptedException {
@@ -67,6 +70,10 @@ final class ClosedLoop {
         inARow++;
       } else {
         inARow = 0;
+        long measured = Math.min(ended, end) - Math.max(started, begin);
+        if (measured > 0) {
+          shares.add((double) measured / (ended - started));
+        }
         if (ended - begin >= 0 && ended - end < 0) {
           nanos = runs == nanos.length ? Arrays.copyOf(nanos, 2 * runs) : nanos;
           nanos[runs++] = ended - started;

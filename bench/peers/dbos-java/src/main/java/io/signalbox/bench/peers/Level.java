@@ -6,8 +6,10 @@ import java.util.Locale;
 /**
  * What one level of concurrency gave. Latencies are those of every run that ended within the
  * measured time, exact and not estimated from buckets.
+ *
+ * @param shares the runs, each counted with the share of its duration in the measured time
  */
-record Level(int callers, long[] nanos, double seconds, long failed) {
+record Level(int callers, long[] nanos, double shares, double seconds, long failed) {
   Level {
     nanos = nanos.clone();
     Arrays.sort(nanos);
@@ -21,7 +23,7 @@ record Level(int callers, long[] nanos, double seconds, long failed) {
         callers,
         nanos.length,
         seconds,
-        nanos.length / seconds,
+        shares / seconds,
         millis(0.50),
         millis(0.99),
         failed);
