@@ -87,6 +87,25 @@ class CallJournalTest extends CallJournalHarness {
   }
 
   @Test
+  void aLargeRequestIsReadBackAlsoIfItsThreadHasGrownSinceItWasStaged() {
+    String[] first = {"first ".repeat(1_000)};
+    String[] second = {first[0], "answer", "second ".repeat(1_000)};
+    node.mayApply = false;
+    Map<Call, String[]> calls =
+        Map.of(node.open(false, first).end(), first, node.open(false, second).end(), second);
+    node.mayApply = true;
+    node.journal.awaitApplied();
+
+    calls.forEach(
+        (call, messages) ->
+            assertThat(
+                    threads.store.loadRequest(
+                        threads.tenant, ThreadFixture.OWNER, call.open().request()))
+                .map(ThreadFixture::text)
+                .contains(ThreadFixture.text(ThreadFixture.chat(messages))));
+  }
+
+  @Test
   void theAuditSearchFindsACallAsSoonAsItHasEnded() {
     assertThat(verifiedActions(node.open(false, "hello").end()))
         .containsExactly("model.call", "run.start");

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.outage.DatabaseOutage;
+import io.signalbox.protocol.outage.OutageDetector;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.view.AffectedRun;
@@ -78,6 +80,25 @@ class JournalReaderTest {
       assertThat(views.ids("t")).containsExactly("later");
       assertThat(views.ask(Views::backlog).age()).isZero();
     }
+  }
+
+  @Test
+  void aNodePollsRarelyUntilOneOfItsEntitiesWrites() throws Exception {
+    OutageDetector detector = DatabaseOutage.of(views.kit().system()).detector();
+    try (Connection own = open()) {
+      TestJournalWriter.write(own, "t|first", 1, begin());
+      own.commit();
+      views.reader(database, ViewsHarness.settings("max-poll-interval = 1 h"));
+      views.caughtUp();
+      TestJournalWriter.write(own, "t|second", 1, begin());
+      own.commit();
+    }
+    whileNothingElseHappens(() -> assertThat(views.ids("t")).containsExactly("first"));
+
+    detector.watch(OutageDetector.Path.JOURNAL, () -> true);
+
+    views.caughtUp();
+    assertThat(views.ids("t")).containsExactly("first", "second");
   }
 
   @Test

@@ -62,6 +62,8 @@ final class ViewsHarness implements AutoCloseable {
   static ViewSettings settings(String otherwise) {
     return SettingsBinder.bind(
         ConfigFactory.parseString(otherwise)
+            // No entity writes these journals, so the reader would otherwise poll them rarely.
+            .withFallback(ConfigFactory.parseString("max-poll-interval = 100 ms"))
             .withFallback(ConfigFactory.load().getConfig("signalbox.runtime.views")),
         ViewSettings.class);
   }

@@ -61,6 +61,7 @@ public final class OutageDetector {
   private static final class Progress {
     private final Path path;
     private int pending;
+    private long successes;
     private volatile Optional<Doubt> doubt = Optional.empty();
 
     Progress(Path path) {
@@ -113,6 +114,7 @@ public final class OutageDetector {
           progress.doubt.map(it -> new Doubt(it.sinceNanos(), !path.toleratesFailures()));
       return;
     }
+    progress.successes++;
     long taken = now - startedAt;
     // Work that has outlasted an outage says nothing about the load.
     if (taken > MIN_PATIENCE / PATIENCE_PER_DELAY
@@ -122,6 +124,11 @@ public final class OutageDetector {
       delay = new Delay(Math.max(counted, recentDelay(now)), now);
     }
     progress.doubt = progress.pending == 0 ? Optional.empty() : Optional.of(new Doubt(now, false));
+  }
+
+  /** Returns how often work on a path has succeeded. */
+  public synchronized long successes(Path path) {
+    return progressOf(path).successes;
   }
 
   /** Returns whether the last work on a path has failed, and no other work is trying the path. */

@@ -15,11 +15,13 @@ import java.util.TreeMap;
 record CallStageTable(Connection connection, long writer) {
   /**
    * A row starts at the first unconfirmed entry, so one with the same end has all that it lacks.
+   * The subquery hides the number of tenants from PostgreSQL, which would otherwise plan each
+   * commit afresh.
    */
   private static final String INSERT =
       """
       with staged as (insert into call_stage (writer, last, entries) values (?, ?, ?) on conflict do nothing)
-      select tenant, version from catalog_version where tenant = any (?)
+      select tenant, version from catalog_version where tenant = any (array(select unnest(?)))
       """;
 
   /** A writer is silent if it has neither applied entries nor sent a heartbeat for a while. */

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
 /** A request whose thread is known, and which is stored at most once. */
@@ -82,13 +83,14 @@ public final class PendingRequest {
    * @param blocks implements {@link #storedBlocks}
    * @param kept false if only fingerprints are stored; such a request shares no block with others
    * @param digest covers the whole request
+   * @param compressed the staged segments by id, so that they are not compressed a second time
    */
   record ChainedRequest(
       BiFunction<RequestPart, Integer, List<RequestBlock>> blocks,
       boolean kept,
       Map<RequestPart, List<UUID>> chains,
-      UUID digest) {
-
+      UUID digest,
+      Map<UUID, byte[]> compressed) {
     static ChainedRequest of(UUID thread, SplitRequest request, boolean kept) {
       MessageDigest hash = Sha256.newDigest();
       Map<RequestPart, List<UUID>> chains = new EnumMap<>(RequestPart.class);
@@ -120,7 +122,8 @@ public final class PendingRequest {
           },
           kept,
           chains,
-          digest);
+          digest,
+          new ConcurrentHashMap<>());
     }
 
     List<UUID> chain(RequestPart part) {

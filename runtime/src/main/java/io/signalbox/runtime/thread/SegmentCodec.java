@@ -40,6 +40,11 @@ final class SegmentCodec {
         : encode(blocks, Optional.empty());
   }
 
+  /** Encrypts blocks that were compressed without a cipher, as {@link #encode} would have. */
+  static byte[] encrypt(byte[] encoded, Optional<ContentCipher> cipher) {
+    return seal(0, Arrays.copyOfRange(encoded, 1, encoded.length), cipher);
+  }
+
   /** Encodes small content more tightly, in a form that only nodes with the call log read. */
   static byte[] encodeCompact(List<RequestBlock> blocks, Optional<ContentCipher> cipher) {
     return size(blocks) <= MAX_SMALL_BYTES
@@ -47,7 +52,7 @@ final class SegmentCodec {
         : encode(blocks, cipher);
   }
 
-  private static int size(List<RequestBlock> blocks) {
+  static int size(List<RequestBlock> blocks) {
     return blocks.stream().mapToInt(it -> Integer.BYTES + it.length()).sum();
   }
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
 
 /**
@@ -29,8 +30,12 @@ public record StagedRequest(ThreadIdentity identity, boolean kept, UUID digest, 
       ThreadIdentity identity, ChainedRequest request, ToIntFunction<RequestPart> storedBlocks) {
     List<Part> parts = new ArrayList<>();
     for (RequestPart part : RequestPart.values()) {
-      List<RequestBlock> tail = request.storedBlocks(part, storedBlocks.applyAsInt(part));
+      int from = storedBlocks.applyAsInt(part);
+      List<RequestBlock> tail = request.storedBlocks(part, from);
       parts.add(new Part(request.chain(part), SegmentCodec.encodeStaged(tail)));
+      if (SegmentCodec.size(tail) > SegmentCodec.MAX_SMALL_BYTES) {
+        request.compressed().put(request.chain(part).get(from), parts.getLast().tail());
+      }
     }
     return new StagedRequest(identity, request.kept(), request.digest(), parts);
   }
@@ -41,7 +46,7 @@ public record StagedRequest(ThreadIdentity identity, boolean kept, UUID digest, 
     for (RequestPart part : RequestPart.values()) {
       chains.put(part, parts.get(part.index()).chain());
     }
-    return new ChainedRequest(this::blocks, kept, chains, digest);
+    return new ChainedRequest(this::blocks, kept, chains, digest, new ConcurrentHashMap<>());
   }
 
   private List<RequestBlock> blocks(RequestPart part, int from) {

@@ -63,17 +63,21 @@ sealed interface ThreadWrite {
         int from = prefix.length();
         Optional<UUID> head = prefix.segment();
         if (from < chain.size()) {
+          byte[] staged = request.compressed().get(chain.get(from));
           segments.add(
               new NewSegment(
                   chain.get(from),
                   head,
                   from,
                   ThreadDigests.concatenate(chain.subList(from + 1, chain.size())),
-                  SegmentCodec.encode(request.storedBlocks(part, from), thread.cipher())));
+                  staged == null
+                      ? SegmentCodec.encode(request.storedBlocks(part, from), thread.cipher())
+                      : SegmentCodec.encrypt(staged, thread.cipher())));
           head = Optional.of(chain.get(from));
         }
         head.ifPresent(it -> heads.put(part, new RequestHeads.Head(it, chain.size())));
       }
+      request.compressed().clear(); // A stream keeps its request for minutes.
       return new RequestRows(
           identity,
           thread,

@@ -7,6 +7,8 @@ import io.signalbox.protocol.access.TeamNames;
 import io.signalbox.protocol.encryption.ContentCipher;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.protocol.outage.DatabaseOutage;
+import io.signalbox.protocol.outage.OutageDetector;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.support.concurrent.BackgroundLoops;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -39,13 +41,20 @@ import org.slf4j.LoggerFactory;
 public final class JournalReader {
   private static final Logger LOG = LoggerFactory.getLogger(JournalReader.class);
 
+  /** A committed row becomes readable only when all earlier transactions have ended. */
+  private static final Duration ACTIVE_AFTER_COMMIT = Duration.ofSeconds(1);
+
   private final Database database;
   private final ViewSettings settings;
   private final ViewBatchProcessor processor;
   private final SkippedRunReplayer replayer;
   private final Consumer<String> onTampering;
+  private final OutageDetector detector;
   private Optional<ViewBatchProcessor.Prefetch> ahead = Optional.empty();
   private int failures;
+  private long seenCommits;
+  private long activeUntil = System.nanoTime();
+  private long pollDueAt = activeUntil;
 
   /** The persistence id after which the search for a repaired run continues. */
   private String lastReplayed = "";
@@ -69,6 +78,7 @@ public final class JournalReader {
             settings, database, signer, RecentRowCache.of(system.classicSystem()), keys);
     this.replayer = new SkippedRunReplayer(settings, keys);
     this.onTampering = onTampering;
+    this.detector = DatabaseOutage.of(system).detector();
   }
 
   /** Starts reading. Call it once. */
@@ -87,6 +97,10 @@ public final class JournalReader {
   /** Applies the next rows, and returns the pause before those after them. */
   private Duration readBatch() throws SQLException {
     long startedAt = System.nanoTime();
+    if (maySkipPoll(startedAt)) {
+      return settings.pollInterval();
+    }
+    pollDueAt = startedAt + settings.maxPollInterval().minus(settings.pollInterval()).toNanos();
     Optional<ViewBatchProcessor.Prefetch> prefetch = ahead;
     ahead = Optional.empty();
     ViewBatchProcessor.Result result;
@@ -107,6 +121,19 @@ public final class JournalReader {
     return ahead.isPresent()
         ? Duration.ZERO
         : settings.pauseAfter(Duration.ofNanos(System.nanoTime() - startedAt));
+  }
+
+  /**
+   * Each node polls often while its entities write. Other rows, such as those of the call log or of
+   * a node that has stopped, may wait for the longest interval.
+   */
+  private boolean maySkipPoll(long now) {
+    long commits = detector.successes(OutageDetector.Path.JOURNAL);
+    if (commits != seenCommits) {
+      seenCommits = commits;
+      activeUntil = now + ACTIVE_AFTER_COMMIT.toNanos();
+    }
+    return ahead.isEmpty() && failures == 0 && now - activeUntil > 0 && now - pollDueAt < 0;
   }
 
   private Duration onFailed(Throwable error) throws SQLException {
