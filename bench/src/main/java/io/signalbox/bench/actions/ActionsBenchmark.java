@@ -17,6 +17,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -25,7 +27,8 @@ import java.util.UUID;
 
 /**
  * Compares two gateways whose records have few and many actions. They get the same requests in
- * turn, so a change of the machine's speed affects both alike.
+ * turn, so a change of the machine's speed affects both alike. With {@code --keep}, the filled
+ * databases stay in a folder, and the next run uses them again.
  */
 public final class ActionsBenchmark implements Benchmark {
   private static final int FEW = 10_000;
@@ -42,13 +45,16 @@ public final class ActionsBenchmark implements Benchmark {
       Map.of(
           "shared_preload_libraries", "pg_stat_statements",
           "pg_stat_statements.track_planning", "on",
+          "track_io_timing", "on",
           "wal_level", "minimal",
           "max_wal_senders", "0",
           "autovacuum", "off");
 
-  private static final String ACTION_MICROS =
+  private static final String ACTION_COSTS =
       """
-      select (1000 * coalesce(sum(total_plan_time + total_exec_time), 0))::bigint
+      select (1000 * coalesce(sum(total_plan_time + total_exec_time), 0))::bigint,
+        (1000 * coalesce(sum(shared_blk_read_time), 0))::bigint,
+        coalesce(sum(shared_blks_hit + shared_blks_read), 0)
       from pg_stat_statements where query ~ '(from|into|update) action\\s' and query !~ 'pg_stat'
         and dbid = (select oid from pg_database where datname = current_database())
       """;
@@ -61,7 +67,7 @@ public final class ActionsBenchmark implements Benchmark {
 
   @Override
   public Set<String> options() {
-    return Set.of("actions");
+    return Set.of("actions", "keep");
   }
 
   @Override
@@ -70,24 +76,28 @@ public final class ActionsBenchmark implements Benchmark {
     if (many <= FEW) {
       throw new BenchmarkUsageException("--actions takes more than " + FEW + ".");
     }
+    if (options.text("keep").isPresent()) {
+      Path folder = Path.of(options.text("keep").get()).toAbsolutePath();
+      compare(Files.createDirectories(folder), many).print(options);
+    } else {
+      try (ScratchDirectory scratch = ScratchDirectory.create()) {
+        compare(scratch.folder(), many).print(options);
+      }
+    }
+    return 0;
+  }
+
+  private static BenchmarkResults compare(Path folder, int many) throws IOException {
     BenchmarkResults results = new BenchmarkResults();
     HttpServer service = startService();
-    try (ScratchDirectory scratch = ScratchDirectory.create();
-        BenchPostgres postgres =
-            BenchPostgres.start(scratch.folder().resolve("postgres"), SETTINGS)) {
-      DatabaseHandle small = postgres.createDatabase("small");
-      DatabaseHandle large = postgres.createDatabase("large");
-      try (var one = GatewayProcess.start(scratch.folder().resolve("small"), small, FLAGS);
-          var other = GatewayProcess.start(scratch.folder().resolve("large"), large, FLAGS)) {
+    try (BenchPostgres postgres = BenchPostgres.start(folder.resolve("postgres"), SETTINGS)) {
+      DatabaseHandle small = prepare(postgres, folder, FEW);
+      DatabaseHandle large = prepare(postgres, folder, many);
+      try (var one = GatewayProcess.start(folder.resolve(small.name()), small, FLAGS);
+          var other = GatewayProcess.start(folder.resolve(large.name()), large, FLAGS)) {
         int port = service.getAddress().getPort();
         List<Shop> shops =
             List.of(Shop.open(one, small, FEW, port), Shop.open(other, large, many, port));
-        for (Shop shop : shops) {
-          shop.fill();
-          // A request that cannot succeed ends the benchmark before the long fill.
-          shop.refund("customer-0");
-          shop.list("customer-0");
-        }
         measure("refund for a customer", Shop::refund, shops, results);
         measure("refund for the service", (shop, _) -> shop.refund(""), shops, results);
         measure("list of a customer", Shop::list, shops, results);
@@ -95,8 +105,22 @@ public final class ActionsBenchmark implements Benchmark {
     } finally {
       service.stop(0);
     }
-    results.print(options);
-    return 0;
+    return results;
+  }
+
+  /** Returns a database with this many actions, which is filled unless an earlier run did so. */
+  private static DatabaseHandle prepare(BenchPostgres postgres, Path folder, int actions)
+      throws IOException {
+    String name = "actions_" + actions;
+    Path filled = folder.resolve(name + ".filled");
+    if (!Files.exists(filled)) {
+      DatabaseHandle database = postgres.createDatabase(name);
+      // The gateway creates the tables, and must not wait for their locks during the fill.
+      GatewayProcess.start(folder.resolve(name), database, FLAGS).close();
+      Shop.fill(database, actions);
+      Files.createFile(filled);
+    }
+    return postgres.database(name);
   }
 
   private static HttpServer startService() throws IOException {
@@ -127,9 +151,10 @@ public final class ActionsBenchmark implements Benchmark {
       String subject = "%s, %d actions".formatted(name, shops.get(i).actions());
       results.put("ms at p50: " + subject, latencies.get(i).quantileMillis(0.5));
       results.put("ms at p95: " + subject, latencies.get(i).quantileMillis(0.95));
-      results.count(
-          "mean microseconds in the table: " + subject,
-          shops.get(i).database().queryLongs(ACTION_MICROS)[0] / REQUESTS);
+      long[] costs = shops.get(i).database().queryLongs(ACTION_COSTS);
+      results.count("mean microseconds in the table: " + subject, costs[0] / REQUESTS);
+      results.count("mean microseconds of these in file reads: " + subject, costs[1] / REQUESTS);
+      results.count("mean pages: " + subject, costs[2] / REQUESTS);
     }
   }
 
@@ -138,7 +163,7 @@ public final class ActionsBenchmark implements Benchmark {
     List<LatencyRecorder> latencies = shops.stream().map(_ -> new LatencyRecorder()).toList();
     for (int i = 0; i < times * shops.size(); i++) {
       Shop shop = shops.get(i % shops.size());
-      String customer = "customer-" + random.nextInt(shop.customers());
+      String customer = "customer-" + random.nextInt(Shop.customers(shop.actions()));
       long start = System.nanoTime();
       request.send(shop, customer);
       latencies.get(i % shops.size()).add(System.nanoTime() - start);
@@ -174,7 +199,7 @@ public final class ActionsBenchmark implements Benchmark {
       }
     }
 
-    int customers() {
+    static int customers(int actions) {
       return actions / 10 * 9 / ACTIONS_PER_CUSTOMER;
     }
 
@@ -184,7 +209,7 @@ public final class ActionsBenchmark implements Benchmark {
      * tenth belong to the service itself, and the others to customers, in chats of four actions.
      * One action in 50 has failed, and one in 1,000 is unreported.
      */
-    void fill() throws IOException {
+    static void fill(DatabaseHandle database, int actions) throws IOException {
       ProgressLog.print("writing " + actions + " actions");
       database.execute("create extension pg_stat_statements");
       database.execute(
@@ -227,7 +252,7 @@ public final class ActionsBenchmark implements Benchmark {
         analyze action;
       end $$
       """
-              .formatted(actions, customers()));
+              .formatted(actions, customers(actions)));
     }
 
     void refund(String customer) throws IOException {

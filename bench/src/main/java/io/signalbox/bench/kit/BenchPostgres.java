@@ -82,8 +82,13 @@ public final class BenchPostgres implements AutoCloseable {
     DatabaseHandle admin = new DatabaseHandle(running.url(), running.user(), running.password());
     admin.execute("drop database if exists " + name + " with (force)");
     admin.execute("create database " + name);
+    return database(name);
+  }
+
+  /** Returns a database that exists already. */
+  public DatabaseHandle database(String name) {
     return new DatabaseHandle(
-        running.url().replaceFirst("/[^/]*$", "/" + name), admin.user(), admin.password());
+        running.url().replaceFirst("/[^/]*$", "/" + name), running.user(), running.password());
   }
 
   /** Returns the CPU time used so far by the server's current processes. */
