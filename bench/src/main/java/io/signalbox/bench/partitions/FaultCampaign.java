@@ -120,8 +120,7 @@ final class FaultCampaign {
             .collect(Collectors.toMap(it -> it, SupervisedNode::startCount));
     applyStep(nextStep(test));
     report.count("kills", cluster.killCount() - report.kills());
-    if (kinds.contains(FaultKind.KILL_ALL)
-        && overdueKills(test) > MAX_OVERDUE_KILLS_WITH_SURVIVORS) {
+    if (kinds.contains(FaultKind.KILL_ALL) && isBehind(test, MAX_OVERDUE_KILLS_WITH_SURVIVORS)) {
       killSurvivors(starts);
     }
     Countdown healing = Countdown.of(Duration.ZERO);
@@ -151,19 +150,30 @@ final class FaultCampaign {
   }
 
   private List<ScheduledFault> nextStep(Countdown test) {
-    double overdue = overdueKills(test);
-    if (mayKillAll && overdue > MAX_OVERDUE_KILLS) {
+    if (mayKillAll && isBehind(test, MAX_OVERDUE_KILLS)) {
       schedule.putNext(FaultKind.KILL_ALL);
     }
-    boolean onlyKillsAreMissing =
-        report.neverFired().stream().noneMatch(it -> it.severity() == Severity.ENDANGERS);
+    // Near the end, a kind that has never fired takes precedence over the kills.
+    boolean mustEndanger =
+        reserveLeft(test) < 1
+            && report.neverFired().stream().anyMatch(it -> it.severity() == Severity.ENDANGERS);
     List<ScheduledFault> step =
-        schedule.nextStep(overdue > 0 || (test.isOver() && onlyKillsAreMissing));
+        schedule.nextStep(!mustEndanger && (overdueKills(test) > 0 || test.isOver()));
     mayKillAll =
         step.stream()
             .map(ScheduledFault::kind)
             .anyMatch(it -> it.severity() == Severity.KILLS && it != FaultKind.KILL_ALL);
     return step;
+  }
+
+  /** Once all required kills are due, the tolerated backlog shrinks to none at the test's end. */
+  private boolean isBehind(Countdown test, int tolerated) {
+    return overdueKills(test) > tolerated * (plan.kills().isPresent() ? reserveLeft(test) : 1);
+  }
+
+  /** Returns the unused share of the time that follows {@link #KILL_PACE}, from 1 down to 0. */
+  private static double reserveLeft(Countdown test) {
+    return Math.min(1, ratio(test.remaining(), test.length()) / (1 - KILL_PACE));
   }
 
   private double overdueKills(Countdown test) {
