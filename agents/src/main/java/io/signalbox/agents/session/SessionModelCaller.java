@@ -267,23 +267,11 @@ final class SessionModelCaller {
    * Loads everything that one attempt of a model call needs, and prepares its answer for the
    * journal. It blocks, so call it on a virtual thread.
    */
-  static final class PromptLoader {
-    private final SessionDependencies dependencies;
-    private final SessionState state;
-    private final AgentExchange exchange;
-    private final Optional<StreamedOutput> live;
-
-    PromptLoader(
-        SessionDependencies dependencies,
-        SessionState state,
-        AgentExchange exchange,
-        Optional<StreamedOutput> live) {
-      this.dependencies = dependencies;
-      this.state = state;
-      this.exchange = exchange;
-      this.live = live;
-    }
-
+  record PromptLoader(
+      SessionDependencies dependencies,
+      SessionState state,
+      AgentExchange exchange,
+      Optional<StreamedOutput> live) {
     ModelRequest load() {
       String tenant = state.id().tenant();
       BlobStore blobs = dependencies.blobs();

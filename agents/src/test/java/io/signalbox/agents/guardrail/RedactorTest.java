@@ -59,7 +59,11 @@ class RedactorTest {
             checks,
             Optional.empty(),
             List.of(),
-            GuardrailAction.BLOCK);
+            GuardrailAction.BLOCK,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     var where = new Guardrail.Location("shop", "", "", Optional.empty(), false, Optional.empty());
     var applied = new AppliedGuardrails(where, List.of(rule), false);
     var found =

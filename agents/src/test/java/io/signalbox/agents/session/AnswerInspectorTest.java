@@ -41,7 +41,11 @@ class AnswerInspectorTest {
                 new GuardrailCheck("card", output, GuardrailAction.REDACT, Json.object())),
             Optional.empty(),
             List.of("role:boss"),
-            GuardrailAction.BLOCK);
+            GuardrailAction.BLOCK,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     var guards =
         new AppliedGuardrails(
             new Guardrail.Location("default", "a", "", Optional.empty(), false, Optional.empty()),

@@ -36,7 +36,11 @@ class SessionGuardrailsTest {
             List.of(check),
             Optional.empty(),
             List.of(),
-            GuardrailAction.BLOCK);
+            GuardrailAction.BLOCK,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     var message =
         new SessionCommand.Converse(
             SessionFixtures.RUN,

@@ -14,14 +14,8 @@ import java.util.Optional;
  * Detects a topic that a guardrail defines by examples. A text matches if its embedding is similar
  * to that of an example.
  */
-public final class TopicDetector {
+public record TopicDetector(DetectorEmbedder embedder) {
   private static final double DEFAULT_THRESHOLD = 0.55;
-
-  private final DetectorEmbedder embedder;
-
-  public TopicDetector(DetectorEmbedder embedder) {
-    this.embedder = embedder;
-  }
 
   /** Returns why this installation cannot run the embedding model, with the remedy. */
   public Optional<String> whyModelUnavailable() {

@@ -74,7 +74,11 @@ class DetectorRegistryTest {
             List.of(check(detector)),
             Optional.empty(),
             List.of(),
-            GuardrailAction.BLOCK);
+            GuardrailAction.BLOCK,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     AppliedGuardrails guards =
         new AppliedGuardrails(
             new Guardrail.Location("default", "a", "", Optional.empty(), false, Optional.empty()),

@@ -41,7 +41,11 @@ class GuardrailCoverageTest {
             List.of(check),
             Optional.empty(),
             List.of("role:boss"),
-            GuardrailAction.ALLOW);
+            GuardrailAction.ALLOW,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     var guards =
         new AppliedGuardrails(
             new Guardrail.Location("default", "a", "", Optional.empty(), false, Optional.empty()),

@@ -92,7 +92,11 @@ class GuardrailServicesTest {
             List.of(check),
             Optional.empty(),
             List.of(),
-            GuardrailAction.BLOCK);
+            GuardrailAction.BLOCK,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     List<AppliedCheck> checks = AppliedCheck.at(stage, List.of(rule));
     return EVALUATOR.evaluateAll(
         new RunId("acme", "run"),

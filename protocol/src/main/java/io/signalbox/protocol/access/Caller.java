@@ -48,18 +48,17 @@ public record Caller(
     return Json.MAPPER.convertValue(json, Caller.class);
   }
 
-  /** Creates a caller that no workflow's author limits. */
-  public Caller(
-      String id,
-      Optional<Set<String>> roles,
-      Optional<Behalf> behalf,
-      Optional<Permissions> scopes) {
-    this(id, roles, behalf, scopes, Optional.empty(), Optional.empty(), Optional.empty(), false);
-  }
-
   /** Creates a caller without scopes. */
   public Caller(String id, Optional<Set<String>> roles, Optional<Behalf> behalf) {
-    this(id, roles, behalf, Optional.empty());
+    this(
+        id,
+        roles,
+        behalf,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        false);
   }
 
   /**

@@ -80,49 +80,30 @@ public record Membership(
 
   /** Returns a copy that names the paying team. */
   public Membership paidBy(String team) {
-    return new Membership(
-        groups, teams, led, Optional.of(team), endUser, separated, client, browser, groupsOmitted);
+    return forRequest(Optional.of(team), endUser, client, browser);
   }
 
   /** Returns a copy for a request that is made for this end user. */
   public Membership forEndUser(String name) {
-    return new Membership(
-        groups,
-        teams,
-        led,
-        namedTeam,
-        Optional.of(name),
-        separated,
-        client,
-        browser,
-        groupsOmitted);
+    return forRequest(namedTeam, Optional.of(name), client, browser);
   }
 
   /** Returns a copy for a request that this MCP client makes. */
   public Membership through(String name) {
-    return new Membership(
-        groups,
-        teams,
-        led,
-        namedTeam,
-        endUser,
-        separated,
-        Optional.of(name),
-        browser,
-        groupsOmitted);
+    return forRequest(namedTeam, endUser, Optional.of(name), browser);
   }
 
   /** Returns a copy for a request that presents this end user's browser token. */
   public Membership inBrowserOf(String name, BrowserGrant grant) {
+    return forRequest(namedTeam, Optional.of(name), client, Optional.of(grant));
+  }
+
+  private Membership forRequest(
+      Optional<String> namedTeam,
+      Optional<String> endUser,
+      Optional<String> client,
+      Optional<BrowserGrant> browser) {
     return new Membership(
-        groups,
-        teams,
-        led,
-        namedTeam,
-        Optional.of(name),
-        separated,
-        client,
-        Optional.of(grant),
-        groupsOmitted);
+        groups, teams, led, namedTeam, endUser, separated, client, browser, groupsOmitted);
   }
 }

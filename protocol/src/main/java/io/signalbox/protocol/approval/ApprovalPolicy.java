@@ -31,24 +31,12 @@ public record ApprovalPolicy(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean repairArguments) {
   /** Requires one of the named approvers, with no expiry or further conditions. */
   public static final ApprovalPolicy PLAIN =
-      new ApprovalPolicy(1, false, false, true, Optional.empty(), List.of(), List.of());
+      new ApprovalPolicy(1, false, false, true, Optional.empty(), List.of(), List.of(), false);
 
   @JsonCreator
   public ApprovalPolicy {
     escalate = List.copyOf(escalate);
     channels = List.copyOf(channels);
-  }
-
-  /** Creates a policy under which approvers see only valid calls. */
-  public ApprovalPolicy(
-      int quorum,
-      boolean reasonRequired,
-      boolean excludeOwner,
-      boolean delegable,
-      Optional<Duration> expires,
-      List<Step> escalate,
-      List<String> channels) {
-    this(quorum, reasonRequired, excludeOwner, delegable, expires, escalate, channels, false);
   }
 
   /** Returns a copy with another choice of whether approvers repair invalid arguments. */

@@ -64,31 +64,6 @@ public record Guardrail(
     approvers = List.copyOf(approvers);
   }
 
-  /** Creates a guardrail for all teams and principals. */
-  public Guardrail(
-      String name,
-      List<String> namespaces,
-      List<String> agents,
-      List<String> tools,
-      List<GuardrailCheck> checks,
-      Optional<Reveal> reveal,
-      List<String> approvers,
-      GuardrailAction onError) {
-    this(
-        name,
-        namespaces,
-        agents,
-        tools,
-        checks,
-        reveal,
-        approvers,
-        onError,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
-  }
-
   /** Returns a copy with other checks. */
   public Guardrail withChecks(List<GuardrailCheck> other) {
     return new Guardrail(

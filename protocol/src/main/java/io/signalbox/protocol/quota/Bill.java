@@ -85,16 +85,7 @@ public record Bill(
   public Bill withAncestors(List<String> namespaces, Optional<String> root) {
     List<Map<String, String>> others =
         namespaces.stream().skip(1).distinct().map(it -> ancestorPath(it, root)).toList();
-    return new Bill(
-        tenant,
-        key,
-        path,
-        most,
-        others.isEmpty() ? Optional.empty() : Optional.of(others),
-        needed,
-        unpricedModel,
-        replay,
-        estimate);
+    return withPaths(path, others);
   }
 
   /**
@@ -108,16 +99,7 @@ public record Bill(
                 owned.stream().skip(1),
                 paths().filter(it -> !owner.principal().equals(it.get(Budget.KEY))))
             .toList();
-    return new Bill(
-        tenant,
-        key,
-        owned.getFirst(),
-        most,
-        Optional.of(others).filter(it -> !it.isEmpty()),
-        needed,
-        unpricedModel,
-        replay,
-        estimate);
+    return withPaths(owned.getFirst(), others);
   }
 
   /** Returns a copy that is also charged to each of the tags, as {@link CallTags} names them. */
@@ -135,8 +117,12 @@ public record Bill(
                 others.add(it);
               });
     }
-    return new Bill(
-        tenant, key, path, most, Optional.of(others), needed, unpricedModel, replay, estimate);
+    return withPaths(path, others);
+  }
+
+  private Bill withPaths(Map<String, String> own, List<Map<String, String>> others) {
+    var above = Optional.of(others).filter(it -> !it.isEmpty());
+    return new Bill(tenant, key, own, most, above, needed, unpricedModel, replay, estimate);
   }
 
   private static Map<String, String> withOwner(Map<String, String> path, Owner owner) {

@@ -79,42 +79,7 @@ public record ToolDefinition(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        false);
-  }
-
-  /** Creates a tool that declares no identity and no amount. */
-  public ToolDefinition(
-      String name,
-      String kind,
-      String description,
-      JsonNode parameters,
-      Optional<JsonNode> result,
-      ToolRisk risk,
-      OnUnknownOutcome onUnknownOutcome,
-      Duration timeout,
-      List<String> approvers,
-      JsonNode config,
-      Optional<ApprovalPolicy> approval,
-      Optional<ToolTaint> taint,
-      Optional<ToolCircuitBreakerConfig> fuse,
-      Optional<String> connector,
-      boolean confirm) {
-    this(
-        name,
-        kind,
-        description,
-        parameters,
-        result,
-        risk,
-        onUnknownOutcome,
-        timeout,
-        approvers,
-        config,
-        approval,
-        taint,
-        fuse,
-        connector,
-        confirm,
+        false,
         Optional.empty());
   }
 

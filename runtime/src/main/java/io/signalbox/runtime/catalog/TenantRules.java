@@ -54,52 +54,19 @@ public record TenantRules(
 
   /** Returns a copy with different roles and policies. */
   public TenantRules with(AccessRules other) {
-    return new TenantRules(
-        version,
-        tools,
-        agents,
-        grants,
-        taint,
-        limits,
-        other,
-        guardrails,
-        modelRoutes,
-        connections,
-        accounts);
+    return copy(version, tools, taint, other, accounts);
   }
 
   /** Returns a copy with different taint rules. */
   public TenantRules with(TaintPolicy other) {
-    return new TenantRules(
-        version,
-        tools,
-        agents,
-        grants,
-        other,
-        limits,
-        accessRules,
-        guardrails,
-        modelRoutes,
-        connections,
-        accounts);
+    return copy(version, tools, other, accessRules, accounts);
   }
 
   /** Returns a copy that also has this tool. */
   public TenantRules withTool(ToolDefinition tool) {
     Map<String, ToolDefinition> all = new HashMap<>(tools);
     all.put(tool.name(), tool);
-    return new TenantRules(
-        version,
-        all,
-        agents,
-        grants,
-        taint,
-        limits,
-        accessRules,
-        guardrails,
-        modelRoutes,
-        connections,
-        accounts);
+    return copy(version, all, taint, accessRules, accounts);
   }
 
   /** Returns a copy under which no call needs an account. */
@@ -108,8 +75,17 @@ public record TenantRules(
   }
 
   TenantRules withAccounts(long newVersion, Optional<ConnectedAccounts> others) {
+    return copy(newVersion, tools, taint, accessRules, others);
+  }
+
+  private TenantRules copy(
+      long version,
+      Map<String, ToolDefinition> tools,
+      TaintPolicy taint,
+      AccessRules accessRules,
+      Optional<ConnectedAccounts> accounts) {
     return new TenantRules(
-        newVersion,
+        version,
         tools,
         agents,
         grants,
@@ -119,7 +95,7 @@ public record TenantRules(
         guardrails,
         modelRoutes,
         connections,
-        others);
+        accounts);
   }
 
   /** Returns the check of a workflow's calls against the permissions of its author. */

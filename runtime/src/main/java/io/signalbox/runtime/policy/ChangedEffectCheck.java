@@ -45,7 +45,8 @@ public final class ChangedEffectCheck implements PolicyCheck {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            false);
+            false,
+            Optional.empty());
     return request.earlierCalls().isEmpty() || request.granted().contains(RULE)
         ? new PolicyDecision.Allowed("job", tool, List.of())
         : new PolicyDecision.Held(RULE, tool, List.of(approvalRequest(request, tool)), List.of());

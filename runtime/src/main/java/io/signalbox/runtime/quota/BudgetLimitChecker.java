@@ -22,7 +22,11 @@ final class BudgetLimitChecker {
   private static final Duration IN_FLIGHT_RETRY_AFTER = Duration.ofSeconds(5);
 
   /** The reason that a call does not fit, and the delay after which it may, if it ever will. */
-  record Violation(ErrorCode code, String reason, Optional<Duration> retryAfter) {}
+  record Violation(ErrorCode code, String reason, Optional<Duration> retryAfter) {
+    Violation withAdvice(String advice) {
+      return new Violation(code, reason + ". " + advice, retryAfter);
+    }
+  }
 
   /** Checks a call against the counter, of which the nodes' shares take {@code leased}. */
   static Optional<Violation> check(
@@ -179,19 +183,12 @@ final class BudgetLimitChecker {
               ? "The budget is used up."
               : "That total includes %s that the call would reserve, so a smaller call may fit."
                   .formatted(reserved);
-      return new Violation(
-          violation.code(),
-          "%s. %s %s".formatted(violation.reason(), cause, ask.get()),
-          violation.retryAfter());
+      return violation.withAdvice(cause + " " + ask.get());
     }
     if (isUsedUp && max.tokens() > 0) {
-      return new Violation(
-          violation.code(),
-          "%s. The budget is used up, so a smaller call would be refused too. Raise the budget%s."
-              .formatted(
-                  violation.reason(),
-                  violation.retryAfter().isPresent() ? " or wait for its next period" : ""),
-          violation.retryAfter());
+      return violation.withAdvice(
+          "The budget is used up, so a smaller call would be refused too. Raise the budget"
+              + (violation.retryAfter().isPresent() ? " or wait for its next period." : "."));
     }
     // A model comparison sends recorded requests, so only the first remedy is open to it.
     String remedy =
@@ -200,12 +197,9 @@ final class BudgetLimitChecker {
             : "Set a lower max_tokens, shorten the input or raise the budget.";
     return max.tokens() == 0
         ? violation
-        : new Violation(
-            violation.code(),
-            ("%s. That total includes %s that the call would reserve for its input and its maximum"
-                    + " output tokens. %s")
-                .formatted(violation.reason(), reserved, remedy),
-            violation.retryAfter());
+        : violation.withAdvice(
+            "That total includes %s that the call would reserve for its input and its maximum output tokens. %s"
+                .formatted(reserved, remedy));
   }
 
   /** Returns the time at which the counter will have recovered from one more call. */

@@ -55,28 +55,6 @@ final class PastCallReader {
       Optional<LocalCallFacts> local,
       Optional<Requester> requester,
       Optional<RunStartInfo> start) {
-    Call(
-        PolicyRequest.Run run,
-        String task,
-        Optional<String> agent,
-        String tool,
-        JsonNode arguments,
-        Instant at,
-        String decision,
-        List<String> rules) {
-      this(
-          run,
-          task,
-          agent,
-          tool,
-          arguments,
-          at,
-          decision,
-          rules,
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty());
-    }
 
     /** Returns why the journal lacks the whole arguments, if it does. */
     Optional<String> omitted() {
@@ -96,6 +74,31 @@ final class PastCallReader {
     Call withStart(Optional<RunStartInfo> known) {
       return new Call(
           run, task, agent, tool, arguments, at, decision, rules, local, requester, known);
+    }
+  }
+
+  /** The run as the policies saw it when one event batch was decided. */
+  private record Moment(PolicyRequest.Run run, Instant at) {
+    /** Creates the call of a gateway tool. The agent is empty if no agent requested it. */
+    Call call(
+        String task,
+        String agent,
+        String tool,
+        JsonNode arguments,
+        String decision,
+        List<String> rules) {
+      return new Call(
+          run,
+          task,
+          Optional.of(agent).filter(it -> !it.isEmpty()),
+          tool,
+          arguments,
+          at,
+          decision,
+          rules,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
     }
   }
 
@@ -149,41 +152,36 @@ final class PastCallReader {
                 startInfo.get().labels(),
                 known.usage())
             .below(startInfo.get().ancestorNamespaces());
+    Moment moment = new Moment(runInfo, batch.at());
     for (RunEvent event : batch.facts()) {
       if (readLocal(event, runInfo, batch.at())) {
         continue;
       }
       if (event instanceof RunEvent.ToolRequested it
           && !PlanningCalls.isPlanning(it.session(), it.tool(), it.callId())) {
-        Optional<String> agent = Optional.of(it.session().agent()).filter(name -> !name.isEmpty());
         calls.put(
             it.id(),
-            new Call(
-                runInfo,
+            moment.call(
                 it.task(),
-                agent,
+                it.session().agent(),
                 it.tool(),
                 it.arguments(),
-                batch.at(),
                 "allow",
                 List.of(it.rule())));
       } else if (event instanceof RunEvent.ToolRefused it) {
-        Optional<String> agent = Optional.of(it.session().agent()).filter(name -> !name.isEmpty());
         calls.put(
             it.id(),
-            new Call(
-                runInfo,
+            moment.call(
                 it.task(),
-                agent,
+                it.session().agent(),
                 it.tool(),
                 it.arguments(),
-                batch.at(),
                 "deny",
                 List.of(it.rule())));
       } else if (event instanceof RunEvent.CallJudged it) {
-        readDecision(it, runInfo, startInfo.get(), batch.at());
+        readDecision(it, moment, startInfo.get());
       } else if (event instanceof RunEvent.ApprovalRequested it && it.tool().isPresent()) {
-        readApproval(it, runInfo, batch.at());
+        readApproval(it, moment);
       } else if (event instanceof RunEvent.CallHeld it && !it.approvalRules().isEmpty()) {
         calls.computeIfPresent(it.id(), (_, call) -> call.withDecision("ask", it.approvalRules()));
       } else if (event instanceof RunEvent.CallDispatched it
@@ -191,16 +189,7 @@ final class PastCallReader {
           && it.attempt() == 1) {
         List<String> rules = Optional.ofNullable(decidingRules.get(it.id())).stream().toList();
         calls.putIfAbsent(
-            it.id(),
-            new Call(
-                runInfo,
-                it.task(),
-                Optional.empty(),
-                it.target(),
-                it.arguments(),
-                batch.at(),
-                "allow",
-                rules));
+            it.id(), moment.call(it.task(), "", it.target(), it.arguments(), "allow", rules));
       }
     }
   }
@@ -282,8 +271,7 @@ final class PastCallReader {
   /**
    * Reads a refused call of a workflow task. Old journals only have the arguments of direct calls.
    */
-  private void readDecision(
-      RunEvent.CallJudged it, PolicyRequest.Run runInfo, RunStartInfo startInfo, Instant at) {
+  private void readDecision(RunEvent.CallJudged it, Moment moment, RunStartInfo startInfo) {
     decidingRules.putIfAbsent(it.id(), it.rule());
     boolean direct =
         startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
@@ -294,20 +282,12 @@ final class PastCallReader {
     if (it.verdict().equals("refused") && arguments.isPresent()) {
       calls.putIfAbsent(
           it.id(),
-          new Call(
-              runInfo,
-              it.task(),
-              Optional.empty(),
-              it.tool(),
-              arguments.get(),
-              at,
-              "deny",
-              List.of(it.rule())));
+          moment.call(it.task(), "", it.tool(), arguments.get(), "deny", List.of(it.rule())));
     }
   }
 
   /** Only the first approval counts, because later ones follow from its decision. */
-  private void readApproval(RunEvent.ApprovalRequested it, PolicyRequest.Run runInfo, Instant at) {
+  private void readApproval(RunEvent.ApprovalRequested it, Moment moment) {
     List<String> rules = it.terms().map(terms -> terms.rules()).orElseGet(List::of);
     if (it.details().path(ApprovalView.LOCAL_FIELD).asBoolean()) {
       calls.computeIfPresent(
@@ -321,15 +301,8 @@ final class PastCallReader {
     if (known == null) {
       calls.put(
           it.id(),
-          new Call(
-              runInfo,
-              it.task(),
-              Optional.empty(),
-              it.tool().orElseThrow(),
-              it.arguments().orElseThrow(),
-              at,
-              "ask",
-              rules));
+          moment.call(
+              it.task(), "", it.tool().orElseThrow(), it.arguments().orElseThrow(), "ask", rules));
     } else if (known.decision().equals("allow")) {
       calls.put(it.id(), known.withDecision("ask", rules));
     }

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** Reads the content of one thread. It is valid within the transaction that opened it. */
-final class ThreadContentReader {
+record ThreadContentReader(Connection connection, ThreadVersion thread) {
   private static final String FIND_PREFIX =
       """
       select c.n - 1 as candidate, s.digests from unnest(cast(? as uuid[])) with ordinality c (id, n)
@@ -34,14 +34,6 @@ final class ThreadContentReader {
       select c.position, (select content from model_segment s where s.id = c.id)
       from chain c order by c.position desc
       """;
-
-  private final Connection connection;
-  private final ThreadVersion thread;
-
-  ThreadContentReader(Connection connection, ThreadVersion thread) {
-    this.connection = connection;
-    this.thread = thread;
-  }
 
   /** Opens a thread, which cannot lose content until the transaction ends. */
   static Optional<ThreadContentReader> open(Connection connection, ContentKeyStore keys, UUID id)

@@ -1,12 +1,18 @@
 package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.account.ActingAccount;
+import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.ListenMatch;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.run.state.ApprovalEventApplier;
+import io.signalbox.runtime.view.RunViewRow.Hold;
+import io.signalbox.runtime.view.RunViewRow.Open;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -88,7 +94,7 @@ public record RunProjection(
     updatedApprovals.replaceAll(
         (id, view) ->
             view.status().equals("open") && !awaited.contains(id)
-                ? ApprovalProjection.withStatus(view, "withdrawn")
+                ? ApprovalEventApplier.withStatus(view, "withdrawn")
                 : view);
   }
 
@@ -104,7 +110,7 @@ public record RunProjection(
         case RunEvent.ApprovalDecided it ->
             update(approvals, it.approvalId(), v -> ApprovalEventApplier.voted(v, it));
         case RunEvent.ApprovalExpired it ->
-            update(approvals, it.approvalId(), v -> withStatus(v, "expired"));
+            update(approvals, it.approvalId(), v -> ApprovalEventApplier.withStatus(v, "expired"));
         case RunEvent.ApprovalClaimed it ->
             update(approvals, it.approvalId(), v -> ApprovalEventApplier.claimed(v, it));
         case RunEvent.ApprovalReleased it ->
@@ -119,9 +125,177 @@ public record RunProjection(
         Map<String, ApprovalView> approvals, String id, UnaryOperator<ApprovalView> change) {
       approvals.computeIfPresent(id, (_, view) -> change.apply(view));
     }
+  }
 
-    static ApprovalView withStatus(ApprovalView view, String status) {
-      return ApprovalEventApplier.withStatus(view, status);
+  /** Tracks from a run's events which task executions are open and what each waits for. */
+  private static final class OpenTaskTracker {
+    /** Prefixes the key in the hold of a call that waits for a person after its task has ended. */
+    private static final String ABANDONED = "abandoned:";
+
+    private final Map<Long, Open> open;
+    private boolean hasAbandoned;
+
+    OpenTaskTracker(Map<Long, Open> open) {
+      this.open = new HashMap<>(open);
+      this.hasAbandoned = open.values().stream().anyMatch(OpenTaskTracker::isAbandoned);
+    }
+
+    Map<Long, Open> open() {
+      return open;
+    }
+
+    void apply(RunEvent event) {
+      // A retry takes over an abandoned call under another number.
+      switch (event) {
+        case RunEvent.CallHeld it -> closeAbandoned(it.key());
+        case RunEvent.CallDispatched it -> closeAbandoned(it.key());
+        case RunEvent.CallSettled it -> closeAbandoned(it.key());
+        default -> {}
+      }
+      switch (event) {
+        case RunEvent.TaskStarted it -> open.put(it.id(), new Open(it.parent(), Optional.empty()));
+        case RunEvent.ToolRequested it ->
+            open.put(it.id(), new Open(it.parent(), Optional.empty()));
+        case RunEvent.ToolRefused it when it.local().isPresent() -> open.remove(it.id());
+        case RunEvent.CallJudged it when it.local().isPresent() && it.verdict().equals("allowed") ->
+            open.remove(it.id());
+        case RunEvent.JobAsked it -> open.put(it.id(), new Open(it.parent(), Optional.empty()));
+        case RunEvent.WaitStarted it -> hold(it.id(), "timer", it.task(), Optional.empty());
+        case RunEvent.RetryScheduled it -> hold(it.id(), "timer", it.task(), Optional.empty());
+        case RunEvent.ListenStarted it -> hold(it.id(), "event", it.task(), Optional.empty());
+        case RunEvent.CallUnknown it -> onUnknownOutcome(it);
+        case RunEvent.ApprovalRequested it ->
+            hold(it.id(), "approval", it.task(), Optional.of(it.approvalId()));
+        case RunEvent.CallHeld it when ConsentWait.parse(it.rule()).isPresent() ->
+            hold(
+                it.id(),
+                new Hold(
+                    ConsentWait.KIND,
+                    it.task(),
+                    Optional.of(it.rule()),
+                    Optional.of(it.target()),
+                    it.tool().flatMap(ActingAccount::of).flatMap(ActingAccount::agent)));
+        case RunEvent.CallHeld it ->
+            hold(
+                it.id(),
+                RunEvent.CallHeld.kind(it.rule(), it.until()),
+                it.task(),
+                Optional.of(it.rule()));
+        case RunEvent.RunFrozen _, RunEvent.RunThawed _ -> {}
+        case RunEvent.ChildPinned it -> hold(it.id(), "run", it.task(), Optional.empty());
+        case RunEvent.ApprovalDecided it when it.settled() -> release(it.id());
+        case RunEvent.ApprovalDecided _ -> {}
+        case RunEvent.ApprovalExpired it -> release(it.id());
+        case RunEvent.TaskRetried it -> release(it.id());
+        case RunEvent.TaskReturned it -> release(it.id());
+        case RunEvent.EventReceived it when it.heard().map(ListenMatch::last).orElse(true) ->
+            release(it.id());
+        case RunEvent.EventProcessed it when it.last() -> release(it.id());
+        case RunEvent.EventReceived _, RunEvent.EventProcessed _ -> {}
+        case RunEvent.CallDispatched it -> release(it.id());
+        case RunEvent.CallProbed it -> release(it.id());
+        case RunEvent.CallSettled it -> release(it.id());
+        case RunEvent.CallResolved _ -> {} // The next event settles the call or sends it again.
+        case RunEvent.CallAnswered it -> release(it.id());
+        case RunEvent.ItemStarted it -> open.put(it.id(), new Open(it.parent(), Optional.empty()));
+        // A compensation has no parent, because it outlives the task that started it when the whole
+        // run is compensated.
+        case RunEvent.CompensationStarted it -> open.put(it.id(), new Open(0, Optional.empty()));
+        case RunEvent.ItemCompleted it -> close(it.id());
+        case RunEvent.ItemFaulted it -> close(it.id());
+        case RunEvent.CompensationCompleted it -> close(it.id());
+        case RunEvent.CompensationFaulted it -> close(it.id());
+        case RunEvent.TaskCompleted it -> close(it.id());
+        case RunEvent.TaskCancelled it -> close(it.id());
+        case RunEvent.TaskFaulted it -> close(it.id());
+        case RunEvent.RunFaulted _ ->
+            open.replaceAll(
+                (_, it) -> isAbandoned(it) ? it : new Open(it.parent(), Optional.empty()));
+        case RunEvent.RunCancelled _, RunEvent.RunCompleted _ ->
+            open.values().removeIf(it -> !isAbandoned(it));
+        case RunEvent.RunForked _ -> open.values().removeIf(OpenTaskTracker::isAbandoned);
+        case RunEvent.RunDeleted _, RunEvent.RunErased _ -> open.clear();
+        case RunEvent.RunStarted _ -> open.clear();
+        case RunEvent.RunSuspended _,
+            RunEvent.RunResumed _,
+            RunEvent.RunRetried _,
+            RunEvent.TaskSkipped _,
+            RunEvent.TaskExtended _,
+            RunEvent.ExtensionStarted _,
+            RunEvent.TaskEntered _,
+            RunEvent.IterationStarted _,
+            RunEvent.ErrorCaught _,
+            RunEvent.EventEmitted _,
+            RunEvent.ChildReleased _,
+            RunEvent.ToolRefused _,
+            RunEvent.CallJudged _,
+            RunEvent.CallGuarded _,
+            RunEvent.JobRecalled _,
+            RunEvent.ReplayStarted _,
+            RunEvent.CallReplayed _,
+            RunEvent.RunLabelled _,
+            RunEvent.RunCompensating _,
+            RunEvent.RunMigrated _,
+            RunEvent.ApprovalClaimed _,
+            RunEvent.ApprovalReleased _,
+            RunEvent.ApprovalDelegated _,
+            RunEvent.GrantUsed _,
+            RunEvent.ApprovalEscalated _ -> {}
+      }
+    }
+
+    private void onUnknownOutcome(RunEvent.CallUnknown it) {
+      hasAbandoned |= !open.containsKey(it.id());
+      switch (it.policy()) {
+        case ASK ->
+            hold(
+                it.id(),
+                "outcome",
+                it.task(),
+                Optional.of(ABANDONED + it.key()).filter(_ -> !open.containsKey(it.id())));
+        case IDEMPOTENT, PROBE, FAIL -> release(it.id());
+      }
+    }
+
+    private static boolean isAbandoned(Open task) {
+      return task.hold().flatMap(Hold::approval).filter(it -> it.startsWith(ABANDONED)).isPresent();
+    }
+
+    private void closeAbandoned(String key) {
+      if (hasAbandoned) {
+        Optional<String> subject = Optional.of(ABANDONED + key);
+        open.values().removeIf(it -> it.hold().flatMap(Hold::approval).equals(subject));
+      }
+    }
+
+    private void hold(long id, String kind, String task, Optional<String> approval) {
+      hold(id, new Hold(kind, task, approval, Optional.empty(), Optional.empty()));
+    }
+
+    private void hold(long id, Hold hold) {
+      Open previous = open.getOrDefault(id, new Open(0, Optional.empty()));
+      open.put(id, new Open(previous.parent(), Optional.of(hold)));
+    }
+
+    private void release(long id) {
+      open.computeIfPresent(id, (_, previous) -> new Open(previous.parent(), Optional.empty()));
+    }
+
+    private void close(long id) {
+      subtree(id).forEach(open::remove);
+    }
+
+    /** Returns the task execution and all its descendants. */
+    private Set<Long> subtree(long id) {
+      Set<Long> subtree = new HashSet<>(Set.of(id));
+      boolean grown = true;
+      while (grown) {
+        grown = false;
+        for (Map.Entry<Long, Open> other : open.entrySet()) {
+          grown |= subtree.contains(other.getValue().parent()) && subtree.add(other.getKey());
+        }
+      }
+      return subtree;
     }
   }
 }

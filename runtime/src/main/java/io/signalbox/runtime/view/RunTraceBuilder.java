@@ -15,6 +15,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.InternalTools;
 import java.time.Duration;
 import java.time.Instant;
@@ -106,10 +107,7 @@ final class RunTraceBuilder {
       case RunEvent.RunErased it -> root.attributes().put("erasedBy", it.by());
       case RunEvent.RunDeleted _ -> {} // Deleted runs have no trace.
       case RunEvent.RunCompleted _ -> root.end(at, "completed");
-      case RunEvent.RunFaulted it -> {
-        root.attributes().set("error", Json.tree(it.error()));
-        root.end(at, "faulted");
-      }
+      case RunEvent.RunFaulted it -> root.fail(at, it.error());
       case RunEvent.TaskStarted it ->
           open(
               it.id(),
@@ -117,10 +115,7 @@ final class RunTraceBuilder {
               new RunSpan(id(it.id()), "task", lastSegment(it.task()), it.task(), at));
       case RunEvent.TaskCompleted it -> executionSpan(it.id()).end(at, "completed");
       case RunEvent.TaskCancelled it -> executionSpan(it.id()).end(at, "cancelled");
-      case RunEvent.TaskFaulted it -> {
-        executionSpan(it.id()).attributes().set("error", Json.tree(it.error()));
-        executionSpan(it.id()).end(at, "faulted");
-      }
+      case RunEvent.TaskFaulted it -> executionSpan(it.id()).fail(at, it.error());
       case RunEvent.TaskExtended it ->
           executionSpan(it.id()).attributes().set("extensions", Json.tree(it.extensions()));
       case RunEvent.IterationStarted it ->
@@ -201,20 +196,14 @@ final class RunTraceBuilder {
               executionSpan(it.parent()),
               new RunSpan(id(it.id()), "item", "item " + it.index(), it.task(), at));
       case RunEvent.ItemCompleted it -> executionSpan(it.id()).end(at, "completed");
-      case RunEvent.ItemFaulted it -> {
-        executionSpan(it.id()).attributes().set("error", Json.tree(it.error()));
-        executionSpan(it.id()).end(at, "faulted");
-      }
+      case RunEvent.ItemFaulted it -> executionSpan(it.id()).fail(at, it.error());
       case RunEvent.CompensationStarted it ->
           open(
               it.id(),
               executionSpan(it.parent()),
               new RunSpan(id(it.id()), "compensation", "undo " + it.of(), it.task(), at));
       case RunEvent.CompensationCompleted it -> executionSpan(it.id()).end(at, "completed");
-      case RunEvent.CompensationFaulted it -> {
-        executionSpan(it.id()).attributes().set("error", Json.tree(it.error()));
-        executionSpan(it.id()).end(at, "faulted");
-      }
+      case RunEvent.CompensationFaulted it -> executionSpan(it.id()).fail(at, it.error());
       case RunEvent.RunCompensating _ -> root.attributes().put("compensated", true);
       case RunEvent.RunMigrated it -> root.attributes().put("migratedTo", it.workflow().version());
       case RunEvent.RunForked it -> root.attributes().put("forkedFrom", it.run());
@@ -489,6 +478,11 @@ final class RunTraceBuilder {
         status = outcome;
         children.forEach(child -> child.end(at, "abandoned"));
       }
+    }
+
+    void fail(Instant at, WorkflowError error) {
+      attributes.set("error", Json.tree(error));
+      end(at, "faulted");
     }
 
     /** Reopens the span because a faulted run continues. */

@@ -189,10 +189,9 @@ final class ViewSlice {
   void store(Connection connection, ContentKeyStore keys) throws SQLException {
     subscriptions.store(connection);
     new RunViewTables(connection).store(runRows);
-    var wakeTable = new WakeTableWriter(connection);
-    wakeTable.store(wakes.values());
-    wakeTable.pingIfAwaitingConsent(
-        runs.values().stream().flatMap(it -> it.row().stream()).toList());
+    WakeProjection.store(connection, wakes.values());
+    WakeProjection.pingIfAwaitingConsent(
+        connection, runs.values().stream().flatMap(it -> it.row().stream()).toList());
     failures.store(connection);
     actions.store(connection, keys);
     spending.store(connection);

@@ -2,11 +2,20 @@ package io.signalbox.runtime.view;
 
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.storage.BulkRows;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 
-/** Derives from an event batch when its entity must be woken even if no message arrives. */
+/**
+ * Derives from an event batch when its entity must be woken even if no message arrives, and keeps
+ * the wake-up table in line with that.
+ */
 final class WakeProjection {
   /**
    * A busy session waits for a model or tool and receives its reply, so an earlier wake-up would
@@ -31,5 +40,47 @@ final class WakeProjection {
     Optional<Instant> due =
         batch.busy() ? Optional.of(batch.at().plus(BUSY_SESSION_DELAY)) : Optional.empty();
     return new Wake("session", entityId, sequenceNumber, due);
+  }
+
+  static void store(Connection connection, Collection<Wake> wakes) throws SQLException {
+    BulkRows scheduled = new BulkRows(4);
+    BulkRows cleared = new BulkRows(2);
+    for (Wake wake : wakes) {
+      wake.due()
+          .ifPresentOrElse(
+              due ->
+                  scheduled.add(
+                      wake.kind(), wake.entityId(), Long.toString(wake.seenAt()), due.toString()),
+              () -> cleared.add(wake.kind(), wake.entityId()));
+    }
+    scheduled.execute(
+        connection,
+        """
+        insert into wake (kind, entity_id, seen_at, due, next_check)
+        select kind, entity_id, cast(seen_at as bigint), cast(due as timestamptz),
+          cast(due as timestamptz)
+        from %s as row (kind, entity_id, seen_at, due)
+        on conflict (kind, entity_id) do update set seen_at = excluded.seen_at,
+          due = excluded.due, next_check = excluded.next_check, attempts = 0
+        """);
+    cleared.execute(
+        connection,
+        "delete from wake where (kind, entity_id) in (select kind, entity_id from %s"
+            + " as row (kind, entity_id))");
+  }
+
+  /**
+   * Pings the runs that wait for consent, because one that preceded this batch woke none of them.
+   */
+  static void pingIfAwaitingConsent(Connection connection, Collection<RunViewRow> runs)
+      throws SQLException {
+    List<String> ids =
+        runs.stream().filter(RunViewRow::awaitsConsent).map(it -> it.run().text()).toList();
+    if (!ids.isEmpty()) {
+      Sql.update(
+          connection,
+          "update wake set next_check = now() where kind = 'run' and entity_id = any (?)",
+          ids);
+    }
   }
 }

@@ -94,7 +94,11 @@ class MemoryCallGuardTest {
             List.of(GuardedModelFixture.check("email", action, "{}")),
             Optional.empty(),
             List.of(),
-            GuardrailAction.BLOCK);
+            GuardrailAction.BLOCK,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     return new MemoryCallGuard(
         TestGuardrails.pipeline(
             new ModelCallRules(

@@ -14,19 +14,11 @@ import java.util.stream.Stream;
  * Detects prompt injection. The text is split into windows, normalized and decoded. Each window is
  * scored by rules and by its embedding, and the highest score counts.
  */
-public final class InjectionDetector {
+public record InjectionDetector(DetectorEmbedder embedder, InjectionClassifier classifier) {
   /**
    * The score from which a text counts as an injection, unless a guardrail sets another threshold.
    */
   public static final double DEFAULT_THRESHOLD = 0.5;
-
-  private final DetectorEmbedder embedder;
-  private final InjectionClassifier classifier;
-
-  public InjectionDetector(DetectorEmbedder embedder, InjectionClassifier classifier) {
-    this.embedder = embedder;
-    this.classifier = classifier;
-  }
 
   /** Returns why this installation cannot run the embedding model, with the remedy. */
   public Optional<String> whyModelUnavailable() {

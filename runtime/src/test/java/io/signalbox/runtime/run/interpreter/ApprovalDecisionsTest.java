@@ -29,7 +29,7 @@ class ApprovalDecisionsTest {
 
   private static ApprovalPolicy policy(int quorum, boolean reason, boolean owner, boolean handed) {
     return new ApprovalPolicy(
-        quorum, reason, owner, handed, Optional.empty(), List.of(), List.of());
+        quorum, reason, owner, handed, Optional.empty(), List.of(), List.of(), false);
   }
 
   private static RunSimulator held(ApprovalPolicy policy) {

@@ -47,7 +47,8 @@ class ApprovedToolsTest {
         Optional.empty(),
         Optional.empty(),
         Optional.of(connector).filter(it -> !it.isEmpty()),
-        false);
+        false,
+        Optional.empty());
   }
 
   private static RunSimulator waiting() {

@@ -41,7 +41,11 @@ class GuardrailHoldHandlerTest {
                 detector, List.of(GuardrailStage.ARGUMENTS), action, RunSimulator.json(options))),
         Optional.empty(),
         List.of("role:boss"),
-        GuardrailAction.BLOCK);
+        GuardrailAction.BLOCK,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static RunSimulator calling() {

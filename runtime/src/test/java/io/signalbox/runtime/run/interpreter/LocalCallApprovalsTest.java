@@ -71,7 +71,14 @@ class LocalCallApprovalsTest {
   void rulesWithOtherTermsAreAskedOneAfterTheOther() {
     ApprovalPolicy terms =
         new ApprovalPolicy(
-            1, false, false, true, Optional.of(Duration.ofMinutes(5)), List.of(), List.of("ops"));
+            1,
+            false,
+            false,
+            true,
+            Optional.of(Duration.ofMinutes(5)),
+            List.of(),
+            List.of("ops"),
+            false);
     Policy.Rule notifying =
         new Policy.Rule(
             "tell",

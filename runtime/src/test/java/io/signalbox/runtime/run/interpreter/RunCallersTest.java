@@ -37,7 +37,15 @@ class RunCallersTest {
   }
 
   private static Caller key(Optional<Permissions> scopes) {
-    return new Caller("user:ada", Optional.of(Set.of()), Optional.empty(), scopes);
+    return new Caller(
+        "user:ada",
+        Optional.of(Set.of()),
+        Optional.empty(),
+        scopes,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        false);
   }
 
   private static RunSimulator builtIn(String name, String task) {
