@@ -62,6 +62,7 @@ final class ReferenceServer {
   private static final String SETTINGS =
       """
       pekko.loglevel = ERROR
+      pekko.fail-mixed-versions = off
       pekko.actor.provider = local
       pekko.actor.default-dispatcher.fork-join-executor.parallelism-min = 2
       pekko.http.server { max-connections = %1$d, backlog = %1$d }
