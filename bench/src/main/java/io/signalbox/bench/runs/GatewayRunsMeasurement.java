@@ -8,7 +8,6 @@ import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.bench.kit.LatencyRecorder;
 import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.kit.RetryingClusterClient;
-import io.signalbox.bench.traffic.BudgetedModelAccess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /**
@@ -43,8 +43,10 @@ final class GatewayRunsMeasurement implements MeasuredEngine {
   private final BenchPostgres.DatabaseHandle database;
   private final boolean profiled;
   private final List<LevelInterval> intervals = new ArrayList<>();
+  private final LongAdder completedRuns = new LongAdder();
   private Duration serverCpu = Duration.ZERO;
   private Duration databaseCpu = Duration.ZERO;
+  private long budgetedRuns;
   private long checkpointGapMs;
 
   /** All rounds of one concurrency level. */
@@ -70,8 +72,9 @@ final class GatewayRunsMeasurement implements MeasuredEngine {
       boolean profiled)
       throws IOException {
     this.server = server;
-    this.keyHeader =
-        BudgetedModelAccess.createTeamKeyForRuns(new RetryingClusterClient(() -> List.of(server)));
+    admin(server)
+        .put("/v1/teams/bench", Map.of("tools", List.of("echo"), "budget", "100000/month"));
+    this.keyHeader = createKey(server, "service:bench");
     this.postgres = postgres;
     this.database = database;
     this.profiled = profiled;
@@ -86,11 +89,33 @@ final class GatewayRunsMeasurement implements MeasuredEngine {
     return new GatewayRunsMeasurement(server, postgres, database, recording.isPresent());
   }
 
+  /** Returns the header that presents a new key, which may only run workflows that call echo. */
+  private static String createKey(GatewayProcess server, String principal) throws IOException {
+    List<String> scopes = List.of("run:start", "run:read", "tool:echo:call");
+    Map<String, Object> key =
+        Map.of("principal", principal, "roles", List.of("member"), "scopes", scopes);
+    return "Authorization: Bearer "
+        + admin(server).post("/v1/keys", key).path("secret").asText()
+        + "\r\n";
+  }
+
+  private static RetryingClusterClient admin(GatewayProcess server) {
+    return new RetryingClusterClient(() -> List.of(server));
+  }
+
+  /** Returns the same gateway with a key that is under no budget, because the peers have none. */
+  MeasuredEngine withoutBudget() throws IOException {
+    String header = createKey(server, "service:unbudgeted");
+    return (callers, ramp, duration) ->
+        ConcurrencyLevelResult.of(
+            ClosedLoopLoad.run(callers, ramp, duration, _ -> openCaller(header)));
+  }
+
   /** Measures a thousand sequential runs. */
   ConcurrencyLevelResult measureThousand() throws IOException {
     LatencyRecorder latencies = new LatencyRecorder();
     long startedAt = System.nanoTime();
-    try (Caller caller = openCaller()) {
+    try (Caller caller = openCaller(keyHeader)) {
       while (latencies.count() < THOUSAND) {
         long from = System.nanoTime();
         caller.call();
@@ -108,12 +133,14 @@ final class GatewayRunsMeasurement implements MeasuredEngine {
       throws IOException, InterruptedException {
     long checkpoint =
         database.queryLongs("select coalesce(max(number), 0) from audit_checkpoint")[0];
+    completedRuns.reset();
     Duration serverBefore = server.cpuTime();
     Duration databaseBefore = postgres.cpuTime();
     ClosedLoopLoad.Measurement figures =
-        ClosedLoopLoad.run(callers, ramp, duration, _ -> openCaller());
+        ClosedLoopLoad.run(callers, ramp, duration, _ -> openCaller(keyHeader));
     serverCpu = serverCpu.plus(server.cpuTime().minus(serverBefore));
     databaseCpu = databaseCpu.plus(postgres.cpuTime().minus(databaseBefore));
+    budgetedRuns += completedRuns.sum();
     checkpointGapMs =
         Math.max(checkpointGapMs, database.queryLongs(GAP + checkpoint + ") made")[0]);
     return ConcurrencyLevelResult.of(figures);
@@ -129,6 +156,7 @@ final class GatewayRunsMeasurement implements MeasuredEngine {
     Instant from = Instant.now();
     serverCpu = Duration.ZERO;
     databaseCpu = Duration.ZERO;
+    budgetedRuns = 0;
     checkpointGapMs = 0;
     rounds.run();
     long[] after = journalTotals(database);
@@ -139,8 +167,8 @@ final class GatewayRunsMeasurement implements MeasuredEngine {
       more.putAll(perf.counts());
       intervals.add(new LevelInterval(figures, from, Instant.now(), runs, more));
     }
-    double serverMs = hundredth(serverCpu.toNanos() / 1e6 / runs);
-    double databaseMs = hundredth(databaseCpu.toNanos() / 1e6 / runs);
+    double serverMs = hundredth(serverCpu.toNanos() / 1e6 / Math.max(1, budgetedRuns));
+    double databaseMs = hundredth(databaseCpu.toNanos() / 1e6 / Math.max(1, budgetedRuns));
     ProgressLog.print(
         "%d at a time, ours: a run took %s ms of CPU time, and %s ms in the database"
             .formatted(callers, serverMs, databaseMs));
@@ -168,11 +196,12 @@ final class GatewayRunsMeasurement implements MeasuredEngine {
     server.close();
   }
 
-  private Caller openCaller() throws IOException {
-    return new Caller(BenchHttpConnection.open(server.address(), keyHeader));
+  private Caller openCaller(String header) throws IOException {
+    return new Caller(BenchHttpConnection.open(server.address(), header), completedRuns);
   }
 
-  private record Caller(BenchHttpConnection connection) implements ClosedLoopLoad.Caller {
+  private record Caller(BenchHttpConnection connection, LongAdder completed)
+      implements ClosedLoopLoad.Caller {
     @Override
     public void call() throws IOException {
       BenchHttpConnection.Response response =
@@ -180,6 +209,7 @@ final class GatewayRunsMeasurement implements MeasuredEngine {
       if (response.status() != 201 || !response.body().contains("\"status\":\"completed\"")) {
         throw new IOException("A run request received an unexpected response: " + response);
       }
+      completed.increment();
     }
 
     @Override

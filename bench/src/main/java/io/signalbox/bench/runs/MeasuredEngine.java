@@ -10,5 +10,5 @@ interface MeasuredEngine extends AutoCloseable {
       throws IOException, InterruptedException;
 
   @Override
-  void close() throws IOException;
+  default void close() throws IOException {}
 }

@@ -35,6 +35,7 @@ public final class RunsBench implements Benchmark {
   static final int STEPS = 5;
   static final String OURS = "ours";
 
+  private static final String NO_BUDGET = "no-budget";
   private static final String THOUSAND = "thousand";
   private static final String LIMIT = "limit";
 
@@ -61,7 +62,8 @@ public final class RunsBench implements Benchmark {
           Stream.of(levels.split(",")).map(Integer::valueOf).toList(),
           options.someOf(
               "only",
-              List.of(OURS, THOUSAND, PeerEngine.DBOS.id(), PeerEngine.RESTATE.id(), LIMIT)),
+              List.of(
+                  OURS, NO_BUDGET, THOUSAND, PeerEngine.DBOS.id(), PeerEngine.RESTATE.id(), LIMIT)),
           Duration.ofSeconds(options.atLeast(0, "warmup", options.quick() ? 20 : 60)),
           options.atLeast(1, "rounds", options.quick() ? 3 : 5),
           Duration.ofSeconds(options.atLeast(1, "seconds", options.quick() ? 2 : 3)),
@@ -162,6 +164,11 @@ public final class RunsBench implements Benchmark {
       }
       // Those runs count as warm-up, so that DBOS gets as much time.
       warmUp(OURS, ours, plan.warmUp().minusNanos(System.nanoTime() - begin));
+      if (plan.parts().contains(NO_BUDGET)) {
+        MeasuredEngine unbudgeted = ours.withoutBudget();
+        engines.put(NO_BUDGET, unbudgeted);
+        warmUp(NO_BUDGET, unbudgeted, plan.warmUp().dividedBy(6));
+      }
       return ours;
     }
 
@@ -207,14 +214,16 @@ public final class RunsBench implements Benchmark {
               (name, round) -> measure(name, callers, round));
       for (String name : engines.keySet()) {
         figuresOf(name, callers).setAll(ConcurrencyLevelResult.medianOf(rounds, name).json());
-        if (!name.equals(OURS)) {
-          ObjectNode ratios = figuresOf(name, callers).putObject("oursDividedByThis");
+      }
+      for (String system : List.of(OURS, NO_BUDGET)) {
+        for (PeerEngine peer : plan.peers()) {
+          String subject = "%s / %s, %d at a time, ".formatted(system, peer.id(), callers);
           rounds
-              .ratio(OURS, name, ConcurrencyLevelResult::runsPerSecond)
-              .ifPresent(it -> ratios.set("runsPerSecond", Json.tree(it)));
+              .ratio(system, peer.id(), ConcurrencyLevelResult::runsPerSecond)
+              .ifPresent(it -> addRatio(subject + "runs/s", it));
           rounds
-              .ratio(OURS, name, ConcurrencyLevelResult::p50Ms)
-              .ifPresent(it -> ratios.set("p50Ms", Json.tree(it)));
+              .ratio(system, peer.id(), ConcurrencyLevelResult::p50Ms)
+              .ifPresent(it -> addRatio(subject + "p50", it));
         }
       }
       RunsTargets.judge(callers, rounds).ifPresent(this::judge);
@@ -236,6 +245,11 @@ public final class RunsBench implements Benchmark {
               level.p99Ms()));
       Thread.sleep(REST);
       return level;
+    }
+
+    private void addRatio(String subject, AlternatingRounds.MedianRange ratio) {
+      result.withObjectProperty("ratios").set(subject, Json.tree(ratio));
+      ProgressLog.print(subject + ": " + ratio.describe());
     }
 
     private ObjectNode figuresOf(String name, int callers) {

@@ -37,7 +37,11 @@ final class RunsResultTable {
               "",
               ""));
     }
-    result.path("peers").forEachEntry((peer, levels) -> ratios(text, peer, levels));
+    for (Map.Entry<String, JsonNode> it : result.path("ratios").properties()) {
+      AlternatingRounds.MedianRange ratio =
+          Json.MAPPER.convertValue(it.getValue(), AlternatingRounds.MedianRange.class);
+      text.append(it.getKey()).append(": ").append(ratio.describe()).append('\n');
+    }
     result
         .path("ours")
         .forEachEntry(
@@ -55,19 +59,6 @@ final class RunsResultTable {
                                     what))));
     targets.forEach(it -> text.append(it.describe()).append('\n'));
     return text.toString();
-  }
-
-  private static void ratios(StringBuilder text, String peer, JsonNode levels) {
-    for (Map.Entry<String, JsonNode> level : levels.properties()) {
-      for (Map.Entry<String, JsonNode> it :
-          level.getValue().path("oursDividedByThis").properties()) {
-        String ratio =
-            Json.MAPPER.convertValue(it.getValue(), AlternatingRounds.MedianRange.class).describe();
-        text.append(
-            "signalbox / %s, %s at once, %s: %s%n"
-                .formatted(peer, level.getKey(), it.getKey(), ratio));
-      }
-    }
   }
 
   private static void rows(StringBuilder text, String name, JsonNode levels) {

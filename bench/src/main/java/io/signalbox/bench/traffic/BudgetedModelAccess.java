@@ -44,18 +44,6 @@ public final class BudgetedModelAccess {
     return header(admin.post("/v1/keys", Map.of("principal", "service:bench", "scopes", scopes)));
   }
 
-  /**
-   * Creates a team with a budget and a key for runs that call echo, and returns the key's header.
-   */
-  public static String createTeamKeyForRuns(RetryingClusterClient admin) throws IOException {
-    admin.put("/v1/teams/bench", Map.of("tools", List.of("echo"), "budget", "100000/month"));
-    List<String> scopes = List.of("run:start", "run:read", "tool:echo:call");
-    return header(
-        admin.post(
-            "/v1/keys",
-            Map.of("principal", "service:bench", "roles", List.of("member"), "scopes", scopes)));
-  }
-
   private static String header(JsonNode key) {
     return "Authorization: Bearer " + key.path("secret").asText() + "\r\n";
   }
