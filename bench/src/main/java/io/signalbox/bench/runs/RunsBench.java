@@ -110,6 +110,9 @@ public final class RunsBench implements Benchmark {
     /** An engine finishes its postponed work in this time, before the next one is measured. */
     private static final Duration REST = Duration.ofMillis(500);
 
+    /** This includes the seconds in which pgbench connects its clients. */
+    private static final Duration COMMIT_PROBE = Duration.ofSeconds(12);
+
     /** A cold engine is too slow for more callers. */
     private static final int COLD_CALLERS = 32;
 
@@ -264,7 +267,7 @@ public final class RunsBench implements Benchmark {
 
     private void measureCommitLimit() throws IOException, InterruptedException {
       CommitRateProbe commits =
-          new CommitRateProbe(postgres.createDatabase("commits"), plan.round().multipliedBy(2));
+          new CommitRateProbe(postgres.createDatabase("commits"), COMMIT_PROBE);
       result.put("limitTool", commits.tool());
       ObjectNode limit = result.putObject(LIMIT);
       for (int clients : plan.levels()) {
