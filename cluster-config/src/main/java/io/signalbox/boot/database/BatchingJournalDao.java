@@ -61,6 +61,14 @@ public final class BatchingJournalDao extends DefaultJournalDao {
   /** The SQLSTATEs of a connection that has timed out, is closed, or was ended by the server. */
   private static final List<String> CONNECTION_LOST = List.of("08003", "08006", "57P01");
 
+  /**
+   * Precedes an insert in its transaction. PostgreSQL would plan a small batch anew each time, and
+   * a plan that it keeps from a small table would sort all rows to find an entity's last one.
+   */
+  static final String PLAN_ONCE =
+      "select set_config('plan_cache_mode', 'force_generic_plan', true),"
+          + " set_config('enable_sort', 'off', true);";
+
   /** Stores the keys of new entities atomically with their first rows. */
   private static final String WITH_KEYS =
       "with keys as (insert into content_key (persistence_id, master, wrapped)"
@@ -346,7 +354,8 @@ public final class BatchingJournalDao extends DefaultJournalDao {
         Sql.column(rows, it -> it.eventSerManifest()),
         rows.stream().map(it -> it.eventPayload()).toArray(byte[][]::new),
         leading);
-    Sql.update(connection, withKeys.isEmpty() ? INSERT : WITH_KEYS + INSERT, parameters.toArray());
+    String sql = withKeys.isEmpty() ? PLAN_ONCE + INSERT : PLAN_ONCE + WITH_KEYS + INSERT;
+    Sql.execute(connection, sql, parameters.toArray());
   }
 
   /**
