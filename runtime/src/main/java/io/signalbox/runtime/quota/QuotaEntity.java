@@ -261,7 +261,8 @@ public final class QuotaEntity
       return enqueue(command, command.replyTo());
     }
     if (queue.isEmpty() && !flushing) {
-      context.scheduleOnce(SETTLE_DELAY, context.getSelf(), InternalCommand.FLUSH);
+      // This replaces the timer of an earlier batch, which would give this settlement its own row.
+      timers.startSingleTimer(InternalCommand.FLUSH, SETTLE_DELAY);
     }
     queue.add(command);
     return Effect().noReply();
