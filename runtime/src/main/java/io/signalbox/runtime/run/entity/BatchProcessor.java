@@ -126,9 +126,7 @@ record BatchProcessor(RunId run, RunDependencies dependencies, RunBlobCache blob
           dependencies
               .interpreter()
               .decide(run, definition, rules, state, input, now, isFull, actions);
-      for (RunEvent event : decision.events()) {
-        state = state.after(event, now);
-      }
+      state = decision.state();
       events.addAll(decision.events());
       handled.add(pending.input());
       unfinished |= decision.unfinished();

@@ -31,9 +31,10 @@ import java.util.function.Predicate;
  */
 public record RunInterpreter(RunBounds bounds, Predicate<String> secretExists) {
 
-  /** The events to journal, and possibly a refusal for the caller. */
+  /** The events to journal, the state after them, and possibly a refusal for the caller. */
   public record Decision(
       List<RunEvent> events,
+      RunState state,
       Optional<Refusal> refusal,
       boolean unfinished,
       Optional<JobAnswer> jobAnswer) {
@@ -41,8 +42,8 @@ public record RunInterpreter(RunBounds bounds, Predicate<String> secretExists) {
       events = List.copyOf(events);
     }
 
-    static Decision refused(Refusal refusal) {
-      return new Decision(List.of(), Optional.of(refusal), false, Optional.empty());
+    static Decision refused(RunState unchanged, Refusal refusal) {
+      return new Decision(List.of(), unchanged, Optional.of(refusal), false, Optional.empty());
     }
   }
 
@@ -121,7 +122,7 @@ public record RunInterpreter(RunBounds bounds, Predicate<String> secretExists) {
             || input instanceof RunInput.Answered
             || input instanceof RunInput.JobRequested;
     if (fromCaller || !(context.state().phase() instanceof RunPhase.Running)) {
-      return Decision.refused(RefusalException.invalid(reason).refusal());
+      return Decision.refused(context.state(), RefusalException.invalid(reason).refusal());
     }
     RunInputRouter router = RunInputRouter.create(context);
     router.faults().onLimitExceeded(reason);
@@ -129,11 +130,12 @@ public record RunInterpreter(RunBounds bounds, Predicate<String> secretExists) {
   }
 
   private static Decision dispatch(DecisionContext context, RunInput input) {
+    RunState before = context.state();
     FreezeRules.applyFreezes(context);
     RunInputRouter router = RunInputRouter.create(context);
     Optional<Refusal> refusal = router.route(input);
     if (refusal.isPresent()) {
-      return Decision.refused(refusal.get());
+      return Decision.refused(before, refusal.get());
     }
     // A fork, a retry and a resumption make the run go on, which a freeze must hold too.
     FreezeRules.applyFreezes(context);
@@ -145,6 +147,6 @@ public record RunInterpreter(RunBounds bounds, Predicate<String> secretExists) {
     new AbandonedCallHandler(context).onDue();
     List<RunEvent> events = context.events();
     context.actions().add(events, context.now());
-    return new Decision(events, Optional.empty(), !finished, context.jobAnswer());
+    return new Decision(events, context.state(), Optional.empty(), !finished, context.jobAnswer());
   }
 }

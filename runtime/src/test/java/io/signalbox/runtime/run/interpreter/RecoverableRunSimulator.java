@@ -136,6 +136,7 @@ final class RecoverableRunSimulator {
         interpreter.decide(RUN, definition, RandomEnvironments.RULES, before, stimulus, now);
     laws.decided(stimulus, before, decision);
     if (decision.events().isEmpty()) {
+      laws.ended(decision, before);
       return decision.unfinished();
     }
     RunState after = before;
@@ -144,6 +145,7 @@ final class RecoverableRunSimulator {
       laws.happened(fact, after, next);
       after = next;
     }
+    laws.ended(decision, after);
     RunEventBatch turn =
         new RunEventBatch(
             before.nextSeq(),

@@ -40,6 +40,10 @@ final class RunInvariants {
         () -> "a refusal leaves no facts");
   }
 
+  void ended(Decision decision, RunState after) {
+    require(decision.state().equals(after), () -> "a decision's state follows from its facts");
+  }
+
   void happened(RunEvent fact, RunState before, RunState after) {
     visited.happened(fact, before, after);
     require(
