@@ -1,9 +1,12 @@
 package io.signalbox.http;
 
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ConcurrentHashMap;
+import kamon.metric.Counter;
+import kamon.metric.Timer;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.protocol.trace.SpanId;
 import io.signalbox.protocol.trace.Traces;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import kamon.Kamon;
@@ -34,6 +37,19 @@ final class RequestMetrics {
 
   private static final SpanPropagation.W3CTraceContext TRACE_PROPAGATION =
       new SpanPropagation.W3CTraceContext();
+
+  /** The instruments are kept, because Kamon would hash their tags again for every request. */
+  private static final ConcurrentMap<Series, Instruments> INSTRUMENTS = new ConcurrentHashMap<>();
+
+  private record Series(String route, String method, int status) {
+    Instruments instruments() {
+      TagSet tags = TagSet.of("route", route).withTag("method", method);
+      return new Instruments(
+          REQUESTS.withTags(tags.withTag("status", (long) status)), DURATION.withTags(tags));
+    }
+  }
+
+  private record Instruments(Counter requests, Timer duration) {}
 
   private final String method;
   private final long startNanos = System.nanoTime();
@@ -95,11 +111,14 @@ final class RequestMetrics {
   }
 
   HttpResponse end(String route, HttpResponse response) {
-    TagSet tags = TagSet.of("route", route).withTag("method", method);
-    REQUESTS.withTags(tags.withTag("status", (long) response.status().intValue())).increment();
-    Duration duration = Duration.ofNanos(System.nanoTime() - startNanos);
-    DURATION.withTags(tags).record(duration);
-    finishSpan(route, response.status().intValue());
+    int status = response.status().intValue();
+    Instruments series =
+        INSTRUMENTS.computeIfAbsent(new Series(route, method, status), Series::instruments);
+    series.requests().increment();
+    series.duration().record(System.nanoTime() - startNanos);
+    if (parentOfWork.isPresent()) {
+      finishSpan(route, status);
+    }
     return response;
   }
 

@@ -183,7 +183,7 @@ public final class RequestBodyReader {
    */
   public static CompletionStage<Done> drain(
       HttpRequest request, long maxBytes, ActorSystem<?> system) {
-    if (request.getHeader("Expect").isPresent()) {
+    if (request.entity().isStrict() || request.getHeader("Expect").isPresent()) {
       return CompletableFuture.completedStage(Done.getInstance());
     }
     return request

@@ -1,5 +1,7 @@
 package io.signalbox.protocol.thread;
 
+import java.util.List;
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -39,6 +41,11 @@ public record ModelCallReference(
 
   /** The field of a result that holds a {@link StoredResponse}. */
   public static final String RESPONSE_FIELD = "storedResponse";
+
+  private static final List<JsonPointer> REQUIRED =
+      Stream.of("/api", "/stored/thread", "/stored/digest", "/exchange", "/node", "/delivery")
+          .map(JsonPointer::compile)
+          .toList();
 
   @JsonCreator
   public ModelCallReference(
@@ -95,8 +102,7 @@ public record ModelCallReference(
   public static Optional<ModelCallReference> find(JsonNode request) {
     JsonNode it = request.path(FIELD);
     boolean complete =
-        Stream.of("/api", "/stored/thread", "/stored/digest", "/exchange", "/node", "/delivery")
-            .allMatch(pointer -> it.at(pointer).isTextual());
+        REQUIRED.stream().allMatch(pointer -> it.at(pointer).isTextual());
     try {
       return complete
           ? Optional.of(Json.MAPPER.treeToValue(it, ModelCallReference.class))

@@ -38,12 +38,25 @@ record ClientDemand(
     ClientRequest request,
     PromptProfile size,
     ModelPriceTable prices,
-    Supplier<Long> heldInputTokens) {
+    Supplier<Long> heldInputTokens,
+    Optional<Integer> requestedLimit) {
   /** Assumed for a model whose maximum is not known. */
   private static final int LARGEST_OUTPUT = 128_000;
 
   /** A request is refused instead of being limited to less than this. */
   private static final int SMALLEST_IMPOSED_LIMIT = 4_096;
+
+  ClientDemand(
+      ModelCallServices services,
+      ClientRequest request,
+      PromptProfile size,
+      ModelPriceTable prices,
+      Supplier<Long> heldInputTokens) {
+    this(services, request, size, prices, heldInputTokens,
+        request.api().isConversation() || request.api() == ModelApi.COMPLETIONS
+        ? new OutputDemand(request).limit()
+        : Optional.of(0));
+  }
 
   /** Returns the route's output limit, if the client has none or a higher one. */
   Optional<Integer> routeLimit(ModelRoute.Target target) {
@@ -59,12 +72,6 @@ record ClientDemand(
     return Math.min(
         routeLimit(target).or(this::requestedLimit).orElse(Integer.MAX_VALUE),
         prices.maxOutputTokens(target.model()).orElse(Integer.MAX_VALUE));
-  }
-
-  private Optional<Integer> requestedLimit() {
-    return request.api().isConversation() || request.api() == ModelApi.COMPLETIONS
-        ? new OutputDemand(request).limit()
-        : Optional.of(0);
   }
 
   private int largestOutput(ModelRoute.Target target) {

@@ -141,7 +141,8 @@ public final class ModelErrors {
 
   private static Optional<String> param(JsonNode problem) {
     return Stream.of("/param", "/provider/param", "/errors/0/pointer")
-        .map(it -> problem.at(it).asText().replaceFirst("^/", ""))
+        .map(it -> problem.at(it).asText())
+        .map(it -> it.startsWith("/") ? it.substring(1) : it)
         .filter(it -> !it.isEmpty())
         .findFirst();
   }
@@ -149,6 +150,7 @@ public final class ModelErrors {
   private static String openAiCode(int status, JsonNode problem) {
     String gatewayCode = problem.path("code").asText();
     String rule = problem.path("rule").asText();
+    String type = problem.path("type").asText();
     if (gatewayCode.equals(ErrorCode.PREVIOUS_RESPONSE_NOT_FOUND.id())) {
       return gatewayCode;
     }
@@ -164,7 +166,7 @@ public final class ModelErrors {
       case 403 -> rule.startsWith("guardrail") ? "content_filter" : "permission_denied";
       case 429 -> "rate_limit_exceeded";
       case 504 -> "timeout";
-      default -> problem.path("type").asText().replaceFirst(".*:", "").replace('-', '_');
+      default -> type.substring(type.lastIndexOf(':') + 1).replace('-', '_');
     };
   }
 

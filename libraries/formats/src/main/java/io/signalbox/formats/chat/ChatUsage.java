@@ -4,36 +4,26 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.llm.TokenUsage;
-import java.util.stream.Stream;
 
 /** Converts the usage of a chat completion. */
 final class ChatUsage {
-  private static final String CACHED = "/prompt_tokens_details/cached_tokens";
-
   /** Reads the usage of a response under all the names that servers give its parts. */
   static TokenUsage read(JsonNode body) {
     JsonNode usage = body.path("usage").isEmpty() ? body.at("/x_groq/usage") : body.path("usage");
-    long input = count(usage, "/prompt_tokens");
-    long completion = count(usage, "/completion_tokens");
+    long input = count(usage.path("prompt_tokens"));
+    long completion = count(usage.path("completion_tokens"));
     long reasoning =
-        count(usage, "/completion_tokens_details/reasoning_tokens", "/reasoning_tokens");
-    long total = count(usage, "/total_tokens");
+        count(usage.path("completion_tokens_details").path("reasoning_tokens"), usage.path("reasoning_tokens"));
+    long total = count(usage.path("total_tokens"));
     // Some servers count reasoning only in the total, or beside the completion.
     long output =
         total > 0
             ? Math.max(completion, total - input)
             : reasoning > completion ? completion + reasoning : completion;
     return new TokenUsage(
-        excludesCache(usage) ? input + count(usage, CACHED) : input,
-        count(
-            usage,
-            CACHED,
-            "/prompt_token_details/cached_tokens",
-            "/num_cached_tokens",
-            "/prompt_cache_hit_tokens",
-            "/cached_tokens",
-            "/cache_read_input_tokens"),
-        count(usage, "/prompt_tokens_details/cache_write_tokens", "/cache_creation_input_tokens"),
+        excludesCache(usage) ? input + count(cached(usage)) : input,
+        count(cached(usage), usage.path("prompt_token_details").path("cached_tokens"), usage.path("num_cached_tokens"), usage.path("prompt_cache_hit_tokens"), usage.path("cached_tokens"), usage.path("cache_read_input_tokens")),
+        count(usage.path("prompt_tokens_details").path("cache_write_tokens"), usage.path("cache_creation_input_tokens")),
         0,
         output,
         reasoning == 0 && usage.has("completion_tokens") ? output - completion : reasoning);
@@ -43,15 +33,21 @@ final class ChatUsage {
    * Azure counts the cached tokens of some models beside the prompt, which they can then exceed.
    */
   private static boolean excludesCache(JsonNode usage) {
-    long prompt = count(usage, "/prompt_tokens");
-    return prompt > 0 && count(usage, CACHED) > prompt;
+    long prompt = count(usage.path("prompt_tokens"));
+    return prompt > 0 && count(cached(usage)) > prompt;
   }
 
-  private static long count(JsonNode usage, String... pointers) {
-    return Stream.of(pointers)
-        .mapToLong(it -> Math.clamp(usage.at(it).asLong(), 0, Integer.MAX_VALUE))
-        .max()
-        .orElse(0);
+  private static JsonNode cached(JsonNode usage) {
+    return usage.path("prompt_tokens_details").path("cached_tokens");
+  }
+
+  /** Returns the largest of the values, which servers report under different names. */
+  private static long count(JsonNode... values) {
+    long largest = 0;
+    for (JsonNode value : values) {
+      largest = Math.max(largest, value.asLong());
+    }
+    return Math.min(largest, Integer.MAX_VALUE);
   }
 
   static ObjectNode write(TokenUsage usage) {
@@ -86,7 +82,7 @@ final class ChatUsage {
    */
   private static boolean reportsFreePrompt(JsonNode usage) {
     JsonNode prompt = usage.path("prompt_tokens");
-    return prompt.isNumber() && prompt.asLong() == 0 && count(usage, "/completion_tokens") > 0;
+    return prompt.isNumber() && prompt.asLong() == 0 && count(usage.path("completion_tokens")) > 0;
   }
 
   private static void putDetail(ObjectNode usage, String group, String name, long count) {
