@@ -1,5 +1,6 @@
 package io.signalbox.http.admission;
 
+import java.util.concurrent.atomic.AtomicLong;
 import com.sun.management.GarbageCollectorMXBean;
 import com.sun.management.GcInfo;
 import com.sun.management.OperatingSystemMXBean;
@@ -68,6 +69,8 @@ public final class AdmissionController {
   private final LongSupplier nanoTime;
   private final DoubleSupplier cpuLoad = new CpuLoadMonitor();
   private final FairShareQueues<Waiter> queues;
+  private final AtomicLong timerTicks = new AtomicLong();
+  private volatile boolean isIdle;
 
   // All fields below are guarded by the lock of {@code queues}.
   private final FloodDetector flood;
@@ -134,24 +137,26 @@ public final class AdmissionController {
             new HeapPressureMonitor(settings.heap()),
             System::nanoTime);
     // The timer's own thread submits the task, so the measured time is the wait for a dispatcher
-    // thread.
+    // thread. Running the timer's task only schedules the next tick.
     Executor probe =
-        task -> {
+        scheduleNext -> {
+          if (admission.skipsTick()) {
+            scheduleNext.run();
+            return;
+          }
           long submittedNanos = System.nanoTime();
           dispatcher.execute(
               () -> {
                 admission.recordDelay(System.nanoTime() - submittedNanos);
-                task.run();
+                admission.onTick(backlog.sample(System.nanoTime()));
+                scheduleNext.run();
               });
         };
     var _ =
         system
             .scheduler()
             .scheduleAtFixedRate(
-                TICK,
-                TICK,
-                () -> admission.onTick(backlog.sample(System.nanoTime())),
-                scala.concurrent.ExecutionContext.fromExecutor(probe));
+                TICK, TICK, () -> {}, scala.concurrent.ExecutionContext.fromExecutor(probe));
     return admission;
   }
 
@@ -162,6 +167,7 @@ public final class AdmissionController {
    */
   public CompletionStage<Done> admit(AdmissionParty party, Kind kind) {
     synchronized (queues) {
+      isIdle = false;
       flood.recordRequest(kind == Kind.MODEL_CALL);
       boolean isLimited =
           kind == Kind.MODEL_CALL ? rate.isUnlimited() || isShortOfCpu : !rate.isUnlimited();
@@ -178,9 +184,6 @@ public final class AdmissionController {
         return Admitted.IMMEDIATELY;
       }
       Waiter waiter = new Waiter(new CompletableFuture<>(), nanoTime.getAsLong(), kind);
-      if (!isInRound) {
-        flood.recordEmptyQueues(waiter.enqueuedNanos());
-      }
       if (!isFlooding(party) && queues.enqueue(party, waiter)) {
         startRound();
         return waiter.admitted();
@@ -208,7 +211,7 @@ public final class AdmissionController {
   private boolean isFlooding(AdmissionParty party) {
     return rate.isUnlimited()
         && queues.waiting(party) >= 2 * CALLS_PER_ROUND
-        && flood.refuses(nanoTime.getAsLong(), hasBacklog);
+        && flood.refuses(nanoTime.getAsLong(), queues.oldest(party).enqueuedNanos(), hasBacklog);
   }
 
   private void startRound() {
@@ -231,6 +234,11 @@ public final class AdmissionController {
       admitted++;
       dispatcher.execute(() -> waiter.admitted().complete(Done.getInstance()));
     }
+  }
+
+  /** An idle node needs only one tick in each window. This method takes no lock. */
+  boolean skipsTick() {
+    return isIdle && timerTicks.incrementAndGet() % TICKS_PER_WINDOW != 0;
   }
 
   void recordDelay(long nanos) {
@@ -303,6 +311,7 @@ public final class AdmissionController {
     flood.decay();
     queues.decay(IDLE_WINDOWS);
     checkMemory();
+    isIdle = queues.parties() == 0 && rate.isUnlimited() && heapFullWindows == 0;
   }
 
   private void checkMemory() {
@@ -453,22 +462,16 @@ public final class AdmissionController {
     /** The recent model calls less the other recent requests. */
     private double modelCallLead;
 
-    private long waitingSinceNanos;
     private long refusingUntilNanos;
 
     FloodDetector(AdmissionSettings settings, long nowNanos) {
       this.minCalls = settings.minRate();
       this.timeoutNanos = settings.modelQueueTimeout().toNanos();
-      this.waitingSinceNanos = nowNanos;
       this.refusingUntilNanos = nowNanos;
     }
 
     void recordRequest(boolean isModelCall) {
       modelCallLead += isModelCall ? 1 : -1;
-    }
-
-    void recordEmptyQueues(long nowNanos) {
-      waitingSinceNanos = nowNanos;
     }
 
     void decay() {
@@ -484,13 +487,16 @@ public final class AdmissionController {
       return refusingUntilNanos - nowNanos > 0;
     }
 
-    /** Decides whether to refuse a call whose team already has a long queue. */
-    boolean refuses(long nowNanos, boolean hasBacklog) {
+    /**
+     * Decides whether to refuse a call whose team already has a long queue. The burst after a pause
+     * of the process is no flood, because its calls wait no longer than the pause lasted.
+     */
+    boolean refuses(long nowNanos, long waitingSinceNanos, boolean hasBacklog) {
       boolean isFlood =
           modelCallLead > minCalls
               && (hasBacklog
                   || isRefusing(nowNanos)
-                  || nowNanos - waitingSinceNanos > timeoutNanos);
+                  || nowNanos - waitingSinceNanos > timeoutNanos / 2);
       if (isFlood) {
         refusingUntilNanos = nowNanos + timeoutNanos;
       }

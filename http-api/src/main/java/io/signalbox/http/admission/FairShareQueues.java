@@ -77,6 +77,11 @@ final class FairShareQueues<T> {
     return queue == null ? 0 : queue.waiting.size();
   }
 
+  /** Returns the first item of a party whose queue is not empty. */
+  T oldest(AdmissionParty party) {
+    return queueOf(party).waiting.getFirst();
+  }
+
   /** Records a request that is admitted without a permit. */
   void recordAdmission(AdmissionParty party) {
     PartyQueue<T> queue = queueOf(party);

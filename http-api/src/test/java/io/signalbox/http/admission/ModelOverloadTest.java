@@ -62,10 +62,32 @@ class ModelOverloadTest {
   void theExcessOfALastingFloodIsRefusedAtOnce() {
     int limit = 2 * AdmissionController.CALLS_PER_ROUND;
     assertThat(send("flood", 500).getLast()).isNotDone();
-    for (int tenth = 0; tenth < 5; tenth++) {
+    for (int tenth = 0; tenth < 3; tenth++) {
       passATenthOfASecond(Duration.ZERO);
     }
     assertThat(send("flood", limit + 100).getLast()).isCompletedExceptionally();
+  }
+
+  @Test
+  void aBurstThatShrinksSlowlyIsNotRefused() {
+    int round = AdmissionController.CALLS_PER_ROUND;
+    List<CompletableFuture<?>> calls = new ArrayList<>(send("search", 10 * round));
+    for (int tick = 0; tick < 100; tick++) {
+      nanos.addAndGet(10_000_000);
+      admission.onTick(OptionalInt.empty());
+      markers.remove().run();
+      calls.addAll(send("search", round));
+    }
+    assertThat(calls).noneMatch(CompletableFuture::isCompletedExceptionally);
+  }
+
+  @Test
+  void anIdleNodeSkipsTicksUntilARequestArrives() {
+    passATenthOfASecond(Duration.ZERO);
+    assertThat(Stream.generate(admission::skipsTick).limit(20)).filteredOn(it -> !it).hasSize(2);
+    assertThat(send("search", 1).getFirst()).isCompleted();
+    passATenthOfASecond(Duration.ZERO);
+    assertThat(Stream.generate(admission::skipsTick).limit(20)).containsOnly(false);
   }
 
   @Test
