@@ -1,5 +1,6 @@
 package io.signalbox.http;
 
+import java.util.function.IntFunction;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.http.admission.AcceptBacklog;
@@ -169,11 +170,20 @@ public final class HttpModule {
 
   private CompletionStage<Listening> bind(HttpSettings settings) {
     PathPrefixFilter prefixFilter = PathPrefixFilter.forPublicUrl(settings.publicUrl());
-    return Http.get(system)
-        .newServerAt(settings.host(), settings.port())
-        .withSettings(serverSettings(settings))
-        .bind((HttpRequest request) -> prefixFilter.handle(request, this::handle))
-        .thenApply(it -> new Listening(this, it.addToCoordinatedShutdown(SHUTDOWN_GRACE, system)));
+    int listeners = AcceptBacklog.countListeners(settings.connections());
+    ServerSettings server = serverSettings(settings, settings.connections() / listeners);
+    IntFunction<CompletionStage<ServerBinding>> listen =
+        port ->
+            Http.get(system)
+                .newServerAt(settings.host(), port)
+                .withSettings(server)
+                .bind((HttpRequest request) -> prefixFilter.handle(request, this::handle))
+                .thenApply(it -> it.addToCoordinatedShutdown(SHUTDOWN_GRACE, system));
+    CompletionStage<ServerBinding> bound = listen.apply(settings.port());
+    for (int i = 1; i < listeners; i++) {
+      bound = bound.thenCompose(it -> listen.apply(it.localAddress().getPort()));
+    }
+    return bound.thenApply(it -> new Listening(this, it));
   }
 
   private static CompletionStage<?> startConnectorListener(
@@ -240,7 +250,7 @@ public final class HttpModule {
     };
   }
 
-  private ServerSettings serverSettings(HttpSettings settings) {
+  private ServerSettings serverSettings(HttpSettings settings, int maxConnections) {
     // This exceeds every timeout of the HTTP module, so that the module's own error responses come
     // first.
     long request = settings.maxRequestDuration().toSeconds() + 15;
@@ -266,7 +276,7 @@ public final class HttpModule {
                 .formatted(
                     request,
                     request + 30,
-                    settings.connections(),
+                    maxConnections,
                     settings.modelBodyLimit(),
                     settings.targetLimit(),
                     RequestAuthenticator.MAX_CREDENTIAL_LENGTH,

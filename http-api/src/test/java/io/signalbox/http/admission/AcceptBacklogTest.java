@@ -1,5 +1,9 @@
 package io.signalbox.http.admission;
 
+import java.net.BindException;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -39,6 +43,31 @@ class AcceptBacklogTest {
         backlog.afterConnect(accepted.socket());
         assertThat(sampleAfter(200)).as("an empty backlog").isEmpty();
       }
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void listenersShareTheirPortOnlyWithEachOther() throws IOException {
+    assertThat(AcceptBacklog.countListeners(16_384)).isEqualTo(8);
+    assertThat(AcceptBacklog.countListeners(100)).isOne();
+    try (ServerSocketChannel first = ServerSocketChannel.open();
+        ServerSocketChannel second = ServerSocketChannel.open();
+        ServerSocketChannel ofAnotherNode = ServerSocketChannel.open();
+        SocketChannel client = SocketChannel.open()) {
+      backlog.beforeServerSocketBind(first.socket());
+      first.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      backlog.beforeServerSocketBind(second.socket());
+      second.bind(first.getLocalAddress());
+      new AcceptBacklog().beforeServerSocketBind(ofAnotherNode.socket());
+      assertThatThrownBy(() -> ofAnotherNode.bind(first.getLocalAddress()))
+          .isInstanceOf(BindException.class);
+
+      first.configureBlocking(false);
+      second.configureBlocking(false);
+      client.connect(first.getLocalAddress());
+      backlog.afterConnect(client.socket());
+      assertThat(sampleAfter(200)).as("a connection at only one listener").isEmpty();
     }
   }
 
