@@ -1,6 +1,5 @@
 package io.signalbox.http;
 
-import java.util.function.IntFunction;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.signalbox.http.admission.AcceptBacklog;
@@ -21,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;

@@ -1,18 +1,18 @@
 package io.signalbox.http;
 
-import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.ConcurrentHashMap;
-import kamon.metric.Counter;
-import kamon.metric.Timer;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.protocol.trace.SpanId;
 import io.signalbox.protocol.trace.Traces;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 import kamon.Kamon;
 import kamon.context.Context;
 import kamon.context.HttpPropagation;
+import kamon.metric.Counter;
 import kamon.metric.Metric;
+import kamon.metric.Timer;
 import kamon.tag.TagSet;
 import kamon.trace.Span;
 import kamon.trace.SpanPropagation;

@@ -1,12 +1,12 @@
 package io.signalbox.http.admission;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
-import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
@@ -57,7 +57,8 @@ public final class AcceptBacklog extends Inet.AbstractSocketOption {
   }
 
   /** The first listener shares its port only once it has it, so it still fails on a used port. */
-  private static void share(ServerSocketChannel bound, ServerSocketChannel next) throws IOException {
+  private static void share(ServerSocketChannel bound, ServerSocketChannel next)
+      throws IOException {
     bound.setOption(StandardSocketOptions.SO_REUSEPORT, true);
     next.setOption(StandardSocketOptions.SO_REUSEPORT, true);
   }

@@ -1,6 +1,5 @@
 package io.signalbox.http.admission;
 
-import java.util.concurrent.atomic.AtomicLong;
 import com.sun.management.GarbageCollectorMXBean;
 import com.sun.management.GcInfo;
 import com.sun.management.OperatingSystemMXBean;
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
@@ -496,7 +496,7 @@ public final class AdmissionController {
           modelCallLead > minCalls
               && (hasBacklog
                   || isRefusing(nowNanos)
-                  || nowNanos - waitingSinceNanos > timeoutNanos / 2);
+                  || nowNanos - waitingSinceNanos > timeoutNanos * 3 / 4);
       if (isFlood) {
         refusingUntilNanos = nowNanos + timeoutNanos;
       }

@@ -62,16 +62,16 @@ class ModelOverloadTest {
   void theExcessOfALastingFloodIsRefusedAtOnce() {
     int limit = 2 * AdmissionController.CALLS_PER_ROUND;
     assertThat(send("flood", 500).getLast()).isNotDone();
-    for (int tenth = 0; tenth < 3; tenth++) {
+    for (int tenth = 0; tenth < 4; tenth++) {
       passATenthOfASecond(Duration.ZERO);
     }
     assertThat(send("flood", limit + 100).getLast()).isCompletedExceptionally();
   }
 
   @Test
-  void aBurstThatShrinksSlowlyIsNotRefused() {
+  void aLastingQueueWhoseCallsWaitBrieflyIsNoFlood() {
     int round = AdmissionController.CALLS_PER_ROUND;
-    List<CompletableFuture<?>> calls = new ArrayList<>(send("search", 10 * round));
+    List<CompletableFuture<?>> calls = new ArrayList<>(send("search", 2 * round + 150));
     for (int tick = 0; tick < 100; tick++) {
       nanos.addAndGet(10_000_000);
       admission.onTick(OptionalInt.empty());

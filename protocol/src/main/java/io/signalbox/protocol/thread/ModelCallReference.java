@@ -1,14 +1,14 @@
 package io.signalbox.protocol.thread;
 
-import java.util.List;
-import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.llm.ModelApi;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -101,8 +101,7 @@ public record ModelCallReference(
   /** Returns the reference in a call's {@code request} argument, if it has a valid one. */
   public static Optional<ModelCallReference> find(JsonNode request) {
     JsonNode it = request.path(FIELD);
-    boolean complete =
-        REQUIRED.stream().allMatch(pointer -> it.at(pointer).isTextual());
+    boolean complete = REQUIRED.stream().allMatch(pointer -> it.at(pointer).isTextual());
     try {
       return complete
           ? Optional.of(Json.MAPPER.treeToValue(it, ModelCallReference.class))

@@ -52,10 +52,15 @@ record ClientDemand(
       PromptProfile size,
       ModelPriceTable prices,
       Supplier<Long> heldInputTokens) {
-    this(services, request, size, prices, heldInputTokens,
+    this(
+        services,
+        request,
+        size,
+        prices,
+        heldInputTokens,
         request.api().isConversation() || request.api() == ModelApi.COMPLETIONS
-        ? new OutputDemand(request).limit()
-        : Optional.of(0));
+            ? new OutputDemand(request).limit()
+            : Optional.of(0));
   }
 
   /** Returns the route's output limit, if the client has none or a higher one. */

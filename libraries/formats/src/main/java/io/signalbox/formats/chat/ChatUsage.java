@@ -13,7 +13,9 @@ final class ChatUsage {
     long input = count(usage.path("prompt_tokens"));
     long completion = count(usage.path("completion_tokens"));
     long reasoning =
-        count(usage.path("completion_tokens_details").path("reasoning_tokens"), usage.path("reasoning_tokens"));
+        count(
+            usage.path("completion_tokens_details").path("reasoning_tokens"),
+            usage.path("reasoning_tokens"));
     long total = count(usage.path("total_tokens"));
     // Some servers count reasoning only in the total, or beside the completion.
     long output =
@@ -22,8 +24,16 @@ final class ChatUsage {
             : reasoning > completion ? completion + reasoning : completion;
     return new TokenUsage(
         excludesCache(usage) ? input + count(cached(usage)) : input,
-        count(cached(usage), usage.path("prompt_token_details").path("cached_tokens"), usage.path("num_cached_tokens"), usage.path("prompt_cache_hit_tokens"), usage.path("cached_tokens"), usage.path("cache_read_input_tokens")),
-        count(usage.path("prompt_tokens_details").path("cache_write_tokens"), usage.path("cache_creation_input_tokens")),
+        count(
+            cached(usage),
+            usage.path("prompt_token_details").path("cached_tokens"),
+            usage.path("num_cached_tokens"),
+            usage.path("prompt_cache_hit_tokens"),
+            usage.path("cached_tokens"),
+            usage.path("cache_read_input_tokens")),
+        count(
+            usage.path("prompt_tokens_details").path("cache_write_tokens"),
+            usage.path("cache_creation_input_tokens")),
         0,
         output,
         reasoning == 0 && usage.has("completion_tokens") ? output - completion : reasoning);
