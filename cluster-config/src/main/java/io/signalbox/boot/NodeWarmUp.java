@@ -95,8 +95,7 @@ final class NodeWarmUp {
   }
 
   private boolean runUnlessStopped(HttpSettings http) {
-    Thread cancellation = new Thread(this::cancel);
-    Runtime.getRuntime().addShutdownHook(cancellation);
+    Runtime.getRuntime().addShutdownHook(new Thread(this::cancel));
     log.info("Warming up for about {} s at most.", timeLimit.toSeconds());
     Runnable unmute = LoggingSetup.muteAllBut(log);
     // The JDK's server otherwise delays each response by tens of milliseconds.
@@ -113,7 +112,8 @@ final class NodeWarmUp {
       return false;
     }
     unmute.run();
-    Runtime.getRuntime().removeShutdownHook(cancellation);
+    // This takes seconds, for which the node need not wait.
+    Thread.ofPlatform().daemon().name("warm-up-cleanup").start(this::deleteFolder);
     // The two gateways share only the state of the process.
     MetricsSetup.discardRecorded(WarmUpTraffic.NAME);
     NodeClock.SOURCE.forgetDatabase();
@@ -143,8 +143,6 @@ final class NodeWarmUp {
       log.info("The private gateway was ready after {} ms.", elapsed().toMillis());
       periodStartNanos = System.nanoTime();
       return new WarmUpTraffic(gateway.address(), key).send(standIn.address(), this::isEnough);
-    } finally {
-      deleteFolder();
     }
   }
 
@@ -205,6 +203,9 @@ final class NodeWarmUp {
 
   private synchronized void deleteFolder() {
     database.ifPresent(RunningPostgres::release);
+    if (!Files.exists(folder)) {
+      return;
+    }
     try {
       EmbeddedPostgres.delete(folder);
     } catch (IOException | RuntimeException e) {

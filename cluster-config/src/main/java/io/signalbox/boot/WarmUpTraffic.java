@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /**
  * The typical work that {@link NodeWarmUp} sends to its private gateway, and the stand-in that
@@ -37,6 +38,13 @@ final class WarmUpTraffic {
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
   private static final int TOKENS = 20;
+
+  /** Concurrent calls share their commits, so many callers complete more calls in the same time. */
+  private static final int CALLERS = 24;
+
+  /** Small model calls matter most, so the callers change to the costlier work one by one. */
+  private static final int REQUESTS_PER_MIXED_CALLER = 1500;
+
   private static final int REQUESTS_PER_CONNECTION = 10;
 
   private static final String REFUSAL = "\"error\"";
@@ -79,7 +87,7 @@ final class WarmUpTraffic {
           """);
   private static final String KEY =
       """
-      {"principal": "service:NAME", "scopes": ["mcp:write", "model:NAME/m:call"]}
+      {"principal": "service:NAME", "scopes": ["mcp:write", "model:NAME/m:call", "tool:*:call", "run:start", "run:read"]}
       """;
   private static final String RUN =
       """
@@ -97,8 +105,7 @@ final class WarmUpTraffic {
    *
    * @param proof a text that only the expected answer contains
    */
-  private record Work(
-      String kind, String path, String key, IntFunction<String> body, String proof) {}
+  private record Work(String kind, String path, IntFunction<String> body, String proof) {}
 
   private record Answer(int status, String body) {}
 
@@ -115,34 +122,28 @@ final class WarmUpTraffic {
   Map<String, Integer> send(URI standIn, BooleanSupplier isEnough) throws IOException {
     String key = createResources(standIn);
     String chat = "/v1/chat/completions";
-    Work small = new Work("model calls", chat, key, n -> chatRequest(n, 0, false), "word");
-    Work large = new Work("model calls", chat, key, n -> chatRequest(n, n % 6, false), "word");
-    Work stream = new Work("streams", chat, key, n -> chatRequest(n, n % 4, true), "[DONE]");
+    Work small = new Work("model calls", chat, n -> chatRequest(n, 0, false), "word");
+    Work large = new Work("model calls", chat, n -> chatRequest(n, n % 6, false), "word");
+    Work stream = new Work("streams", chat, n -> chatRequest(n, n % 4, true), "[DONE]");
     Work translated =
-        new Work("streams", "/v1/messages", key, n -> chatRequest(n, 1, true), "message_stop");
+        new Work("streams", "/v1/messages", n -> chatRequest(n, 1, true), "message_stop");
     Work refused =
-        new Work("refusals", chat, key, n -> chatRequest(n, 0, false).replace("/m", "/x"), REFUSAL);
+        new Work("refusals", chat, n -> chatRequest(n, 0, false).replace("/m", "/x"), REFUSAL);
     Work tool =
         new Work(
             "tool calls",
             "/v1/tools/NAME/call",
-            adminKey,
             n -> "{\"arguments\": {\"note\": \"call " + n + "\"}}",
             "word");
     Work run =
         new Work(
-            "runs",
-            "/v1/runs?wait=PT15S",
-            adminKey,
-            n -> RUN.replace("COUNT", "" + n % 6),
-            "\"completed\"");
-    CompletableFuture<?>[] callers = {
-      repeat(List.of(small)),
-      repeat(List.of(small)),
-      repeat(List.of(small)),
-      repeat(List.of(small, stream, large, translated, refused)),
-      repeat(List.of(run, tool, run))
-    };
+            "runs", "/v1/runs?wait=PT15S", n -> RUN.replace("COUNT", "" + n % 6), "\"completed\"");
+    List<Work> mixed = List.of(stream, run, large, tool, translated, run, refused);
+    CompletableFuture<?>[] callers = new CompletableFuture<?>[CALLERS];
+    for (int i = 0; i < CALLERS; i++) {
+      int mixedFrom = i * REQUESTS_PER_MIXED_CALLER;
+      callers[i] = repeat(key, () -> sent.get() >= mixedFrom ? mixed : List.of(small));
+    }
     CompletableFuture<?> failed = CompletableFuture.anyOf(callers);
     while (!Blocking.awaitDone(failed, CHECK_INTERVAL) && !isEnough.getAsBoolean()) {
       // The callers go on.
@@ -161,13 +162,13 @@ final class WarmUpTraffic {
     return Json.MAPPER.readTree(created).path("secret").asText();
   }
 
-  private CompletableFuture<Integer> repeat(List<Work> round) {
+  private CompletableFuture<Integer> repeat(String key, Supplier<List<Work>> round) {
     return Blocking.runOnVirtualThread(
         () -> {
           int rounds = 0;
           do {
-            for (Work work : round) {
-              require("POST", work.path(), work.key(), work.body().apply(rounds), work.proof());
+            for (Work work : round.get()) {
+              require("POST", work.path(), key, work.body().apply(rounds), work.proof());
               answered.merge(work.kind(), 1, Integer::sum);
             }
             rounds++;

@@ -52,7 +52,7 @@ class WarmUpJourney {
             .containsPattern(
                 "took \\d+ ms and completed \\{model calls=\\d+, refusals=\\d+, runs=\\d+, streams=\\d+, tool calls=\\d+}")
             .containsOnlyOnce("ReadinessMonitor ready");
-        assertThat(data.resolve("warm-up-1")).doesNotExist();
+        await(() -> !Files.exists(data.resolve("warm-up-1")));
         assertThat(tablesThatMention(NAME)).isEmpty();
         assertThat(tablesThatMention("pekko://")).contains("cluster_node");
 

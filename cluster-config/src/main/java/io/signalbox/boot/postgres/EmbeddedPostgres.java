@@ -118,6 +118,7 @@ public final class EmbeddedPostgres {
             "--pwfile=" + layout.passwordFile(),
             "--auth=scram-sha-256",
             "--encoding=UTF8",
+            "off".equals(layout.settings().get("fsync")) ? "--no-sync" : "--sync-method=fsync",
             "--locale=C");
     Files.move(staging, layout.cluster());
     log.info(

@@ -39,7 +39,7 @@ class ConfigLoaderTest {
                     Duration.ofSeconds(60)),
                 ClusterSettings.alone("127.0.0.1", 0),
                 new LogSettings("INFO", "text", 20L * 1024 * 1024, 5),
-                new BootSettings.WarmUpSettings(false, Duration.ofSeconds(25)),
+                new BootSettings.WarmUpSettings(false, Duration.ofSeconds(27)),
                 Duration.ZERO,
                 Duration.ofSeconds(150)));
   }
