@@ -25,7 +25,10 @@ public enum OwnerRule {
   MEMORY,
   /** Only the owners of the definition in the path may use the route. */
   DEFINITION,
-  /** The route answers with definitions. A caller that may only use one can read its interface. */
+  /**
+   * The route answers with definitions, which gain the field {@code ownership}. A caller that may
+   * only use one can read its interface.
+   */
   DEFINITION_SHOW,
   /** The route creates the definition if it is missing. */
   DEFINITION_CREATE,
