@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.interpreter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.definition.DefinitionReadResult;
@@ -79,7 +80,8 @@ class CrashPropertyTest {
           boolean undecided =
               whole.cutShort
                   || crashed.cutShort
-                  || (forks(source) && (whole.split || crashed.split));
+                  || (forks(source) && (whole.split || crashed.split))
+                  || racesWithTimeout(source, crashed);
           if (undecided) {
             return Optional.empty();
           }
@@ -185,6 +187,12 @@ class CrashPropertyTest {
 
   private static boolean forks(ObjectNode source) {
     return source.findValue("fork") != null;
+  }
+
+  /** A probe after a crash takes time, so a timeout may then end another call of the run. */
+  private static boolean racesWithTimeout(ObjectNode source, RecoverableRunSimulator crashed) {
+    return source.findValue("timeout") != null
+        && crashed.facts.stream().anyMatch(RunEvent.CallProbed.class::isInstance);
   }
 
   private static IntPredicate crashes(long seed, int only) {

@@ -50,7 +50,7 @@ final class DeterministicEnvironment {
 
   /** Answers whatever the run waits for, one thing after the other, until it has ended. */
   void play() {
-    for (int step = 0; step < STEPS && goesOn(step); step++) {
+    for (int step = 0; step < STEPS && goesOn(); step++) {
       SplittableRandom chance = chance("step " + step);
       boolean suspended = course.state.phase() instanceof RunPhase.Suspended;
       if (suspended && chance.nextInt(3) == 0) {
@@ -67,11 +67,11 @@ final class DeterministicEnvironment {
     }
   }
 
-  /** A faulted run is tried again, at most twice. */
-  private boolean goesOn(int step) {
+  /** Retries a faulted run at most twice. The choice ignores the step, which a crash can shift. */
+  private boolean goesOn() {
     if (course.state.phase() instanceof RunPhase.Faulted
         && retries < 2
-        && chance("retry " + step).nextBoolean()) {
+        && chance("retry " + retries).nextBoolean()) {
       retries++;
       course.give(control(Verb.RETRY));
     }

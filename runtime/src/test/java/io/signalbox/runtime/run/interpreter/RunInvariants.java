@@ -83,6 +83,10 @@ final class RunInvariants {
       case RunEvent.CallUnknown f -> doubted.add(f.key());
       case RunEvent.CallHeld f when f.rule().equals(RunEvent.CallHeld.UNKNOWN_OUTCOME_RULE) ->
           doubted.add(f.key());
+      case RunEvent.CallSettled f
+          when f.settledBy().equals("answer") && !f.key().endsWith("-" + f.id()) -> {
+        // An earlier call answers a retried agent's request, and the event names that call.
+      }
       case RunEvent.CallSettled f ->
           require(settled.add(f.key()), () -> "a call is settled once: " + f);
       default -> {}
