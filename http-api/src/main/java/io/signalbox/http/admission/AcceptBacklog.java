@@ -37,7 +37,8 @@ public final class AcceptBacklog extends Inet.AbstractSocketOption {
   private final List<ServerSocketChannel> listeners = new CopyOnWriteArrayList<>();
   private final AtomicInteger accepted = new AtomicInteger();
   private long acceptedAtNanos = System.nanoTime();
-  private long emptyAtNanos = acceptedAtNanos;
+  private long waitingSinceNanos = acceptedAtNanos;
+  private boolean wasEmpty = true;
 
   /** Returns the number of listeners for a server with this limit of connections. */
   public static int countListeners(int connections) {
@@ -86,10 +87,13 @@ public final class AcceptBacklog extends Inet.AbstractSocketOption {
     if (count > 0) {
       acceptedAtNanos = nowNanos;
     }
-    if (nowNanos - acceptedAtNanos > IDLE.toNanos() || isEmpty()) {
-      emptyAtNanos = nowNanos;
+    boolean isEmpty = nowNanos - acceptedAtNanos > IDLE.toNanos() || isEmpty();
+    // The wait counts from the first sample that sees it, so a pause of the process is no backlog.
+    if (isEmpty || wasEmpty) {
+      waitingSinceNanos = nowNanos;
     }
-    return nowNanos - emptyAtNanos > TOLERATED.toNanos()
+    wasEmpty = isEmpty;
+    return nowNanos - waitingSinceNanos > TOLERATED.toNanos()
         ? OptionalInt.of(count)
         : OptionalInt.empty();
   }

@@ -82,6 +82,17 @@ class ModelOverloadTest {
   }
 
   @Test
+  void aFewRefusalsDoNotStartAFlood() {
+    int limit = 2 * AdmissionController.CALLS_PER_ROUND;
+    assertThat(send("search", limit + 300).getLast()).isNotDone();
+    admission.onTick(OptionalInt.of(0));
+    assertThat(send("search", 5)).allMatch(CompletableFuture::isCompletedExceptionally);
+
+    admission.onTick(OptionalInt.empty());
+    assertThat(send("search", 1).getFirst()).isNotDone();
+  }
+
+  @Test
   void anIdleNodeSkipsTicksUntilARequestArrives() {
     passATenthOfASecond(Duration.ZERO);
     assertThat(Stream.generate(admission::skipsTick).limit(20)).filteredOn(it -> !it).hasSize(2);
