@@ -48,7 +48,7 @@ class ModelOverloadTest {
   @Test
   void aFloodIsAnsweredWithinASecondAndAnotherTeamDoesNotWait() {
     List<CompletableFuture<?>> flood = new ArrayList<>();
-    for (int tenth = 0; tenth < 40; tenth++) {
+    for (int tenth = 0; tenth < 60; tenth++) {
       flood.addAll(send("flood", 100));
       assertThat(send("search", 1).getFirst()).isCompleted();
       passATenthOfASecond(Duration.ofMillis(100));
@@ -62,7 +62,7 @@ class ModelOverloadTest {
   void theExcessOfALastingFloodIsRefusedAtOnce() {
     int limit = 2 * AdmissionController.CALLS_PER_ROUND;
     assertThat(send("flood", 500).getLast()).isNotDone();
-    for (int tenth = 0; tenth < 4; tenth++) {
+    for (int tenth = 0; tenth < 6; tenth++) {
       passATenthOfASecond(Duration.ZERO);
     }
     assertThat(send("flood", limit + 100).getLast()).isCompletedExceptionally();

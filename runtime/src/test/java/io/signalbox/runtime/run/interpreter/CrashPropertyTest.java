@@ -3,7 +3,6 @@ package io.signalbox.runtime.run.interpreter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.definition.DefinitionReadResult;
