@@ -160,8 +160,6 @@ final class NodeWarmUp {
                 Map.entry("signalbox.http.port", 0),
                 Map.entry("signalbox.cluster.bind-host", LOOPBACK),
                 Map.entry("signalbox.stop-timeout", "10s"),
-                // The callers overflow this queue, so that refusals are compiled too.
-                Map.entry("signalbox.http.admission.max-queued", 10),
                 Map.entry(EntityKeyExchange.KEY_FILE, contentKey.toString()),
                 Map.entry(
                     models + "providers." + WarmUpTraffic.NAME + ".base-url", standIn + "/v1"),

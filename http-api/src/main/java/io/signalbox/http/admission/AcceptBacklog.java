@@ -37,8 +37,7 @@ public final class AcceptBacklog extends Inet.AbstractSocketOption {
   private final List<ServerSocketChannel> listeners = new CopyOnWriteArrayList<>();
   private final AtomicInteger accepted = new AtomicInteger();
   private long acceptedAtNanos = System.nanoTime();
-  private long waitingSinceNanos = acceptedAtNanos;
-  private boolean wasEmpty = true;
+  private long emptyAtNanos = acceptedAtNanos;
 
   /** Returns the number of listeners for a server with this limit of connections. */
   public static int countListeners(int connections) {
@@ -87,13 +86,10 @@ public final class AcceptBacklog extends Inet.AbstractSocketOption {
     if (count > 0) {
       acceptedAtNanos = nowNanos;
     }
-    boolean isEmpty = nowNanos - acceptedAtNanos > IDLE.toNanos() || isEmpty();
-    // The wait counts from the first sample that sees it, so a pause of the process is no backlog.
-    if (isEmpty || wasEmpty) {
-      waitingSinceNanos = nowNanos;
+    if (nowNanos - acceptedAtNanos > IDLE.toNanos() || isEmpty()) {
+      emptyAtNanos = nowNanos;
     }
-    wasEmpty = isEmpty;
-    return nowNanos - waitingSinceNanos > TOLERATED.toNanos()
+    return nowNanos - emptyAtNanos > TOLERATED.toNanos()
         ? OptionalInt.of(count)
         : OptionalInt.empty();
   }

@@ -109,7 +109,7 @@ public final class AdmissionController {
     this.nanoTime = nanoTime;
     this.lastDistributionNanos = nanoTime.getAsLong();
     this.settings = settings;
-    this.flood = new FloodDetector(settings);
+    this.flood = new FloodDetector(settings, lastDistributionNanos);
     this.dispatcher = dispatcher;
     this.callThreads = callThreads;
     this.journalLatency = journalLatency;
@@ -211,7 +211,7 @@ public final class AdmissionController {
   private boolean isFlooding(AdmissionParty party) {
     return rate.isUnlimited()
         && queues.waiting(party) >= 2 * CALLS_PER_ROUND
-        && flood.refuses(nanoTime.getAsLong() - queues.oldest(party).enqueuedNanos(), hasBacklog);
+        && flood.refuses(nanoTime.getAsLong(), queues.oldest(party).enqueuedNanos(), hasBacklog);
   }
 
   private void startRound() {
@@ -258,7 +258,7 @@ public final class AdmissionController {
       }
       hasBacklog = acceptedFromBacklog.isPresent() && rate.isUnlimited();
       // Many clients that connect at once are no flood, so their calls start as they are accepted.
-      int accepted = hasBacklog && !flood.isRefusing() ? acceptedFromBacklog.orElseThrow() : 0;
+      int accepted = hasBacklog && !flood.isRefusing(now) ? acceptedFromBacklog.orElseThrow() : 0;
       release(accepted + assuredRate() * Math.min(1, (now - lastDistributionNanos) / 1e9));
       startRound();
       lastDistributionNanos = now;
@@ -455,7 +455,6 @@ public final class AdmissionController {
    */
   private static final class FloodDetector {
     private static final double DECAY_FACTOR = 0.8;
-    private static final double FLOOD_SHARE = 0.2;
 
     private final double minCalls;
     private final long timeoutNanos;
@@ -463,11 +462,12 @@ public final class AdmissionController {
     /** The recent model calls less the other recent requests. */
     private double modelCallLead;
 
-    private double recentRefusals;
+    private long refusingUntilNanos;
 
-    FloodDetector(AdmissionSettings settings) {
+    FloodDetector(AdmissionSettings settings, long nowNanos) {
       this.minCalls = settings.minRate();
       this.timeoutNanos = settings.modelQueueTimeout().toNanos();
+      this.refusingUntilNanos = nowNanos;
     }
 
     void recordRequest(boolean isModelCall) {
@@ -476,31 +476,29 @@ public final class AdmissionController {
 
     void decay() {
       modelCallLead *= DECAY_FACTOR;
-      recentRefusals *= DECAY_FACTOR;
     }
 
     boolean servesMostlyModelCalls() {
       return modelCallLead >= 1;
     }
 
-    /**
-     * A flood lasts while many calls are refused, even if the queues clear for a moment. A few
-     * refusals do not prolong it, because a short queue also overflows on a node that keeps up.
-     */
-    boolean isRefusing() {
-      return recentRefusals > FLOOD_SHARE * Math.max(minCalls, modelCallLead);
+    /** A flood lasts while it causes refusals, even if the queues clear for a moment. */
+    boolean isRefusing(long nowNanos) {
+      return refusingUntilNanos - nowNanos > 0;
     }
 
     /**
      * Decides whether to refuse a call whose team already has a long queue. The burst after a pause
      * of the process is no flood, because its calls wait no longer than the pause lasted.
      */
-    boolean refuses(long longestWaitNanos, boolean hasBacklog) {
+    boolean refuses(long nowNanos, long waitingSinceNanos, boolean hasBacklog) {
       boolean isFlood =
           modelCallLead > minCalls
-              && (hasBacklog || isRefusing() || longestWaitNanos > timeoutNanos * 3 / 4);
+              && (hasBacklog
+                  || isRefusing(nowNanos)
+                  || nowNanos - waitingSinceNanos > timeoutNanos * 3 / 4);
       if (isFlood) {
-        recentRefusals++;
+        refusingUntilNanos = nowNanos + timeoutNanos;
       }
       return isFlood;
     }

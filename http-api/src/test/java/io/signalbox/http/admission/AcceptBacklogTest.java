@@ -33,7 +33,6 @@ class AcceptBacklogTest {
       assertThat(selector.select(30_000)).isOne();
 
       backlog.afterConnect(client.socket());
-      assertThat(sampleAfter(400)).as("a pause of the process").isEmpty();
       assertThat(sampleAfter(100)).as("a short wait").isEmpty();
       backlog.afterConnect(client.socket());
       assertThat(sampleAfter(100)).hasValue(1);
@@ -42,7 +41,6 @@ class AcceptBacklogTest {
 
       try (SocketChannel accepted = server.accept()) {
         backlog.afterConnect(accepted.socket());
-        assertThat(sampleAfter(0)).isEmpty();
         assertThat(sampleAfter(200)).as("an empty backlog").isEmpty();
       }
     }
@@ -69,7 +67,6 @@ class AcceptBacklogTest {
       second.configureBlocking(false);
       client.connect(first.getLocalAddress());
       backlog.afterConnect(client.socket());
-      assertThat(sampleAfter(0)).isEmpty();
       assertThat(sampleAfter(200)).as("a connection at only one listener").isEmpty();
     }
   }

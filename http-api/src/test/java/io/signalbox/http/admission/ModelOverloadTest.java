@@ -48,7 +48,7 @@ class ModelOverloadTest {
   @Test
   void aFloodIsAnsweredWithinASecondAndAnotherTeamDoesNotWait() {
     List<CompletableFuture<?>> flood = new ArrayList<>();
-    for (int tenth = 0; tenth < 60; tenth++) {
+    for (int tenth = 0; tenth < 40; tenth++) {
       flood.addAll(send("flood", 100));
       assertThat(send("search", 1).getFirst()).isCompleted();
       passATenthOfASecond(Duration.ofMillis(100));
@@ -62,7 +62,7 @@ class ModelOverloadTest {
   void theExcessOfALastingFloodIsRefusedAtOnce() {
     int limit = 2 * AdmissionController.CALLS_PER_ROUND;
     assertThat(send("flood", 500).getLast()).isNotDone();
-    for (int tenth = 0; tenth < 6; tenth++) {
+    for (int tenth = 0; tenth < 4; tenth++) {
       passATenthOfASecond(Duration.ZERO);
     }
     assertThat(send("flood", limit + 100).getLast()).isCompletedExceptionally();
@@ -79,17 +79,6 @@ class ModelOverloadTest {
       calls.addAll(send("search", round));
     }
     assertThat(calls).noneMatch(CompletableFuture::isCompletedExceptionally);
-  }
-
-  @Test
-  void aFewRefusalsDoNotStartAFlood() {
-    int limit = 2 * AdmissionController.CALLS_PER_ROUND;
-    assertThat(send("search", limit + 300).getLast()).isNotDone();
-    admission.onTick(OptionalInt.of(0));
-    assertThat(send("search", 5)).allMatch(CompletableFuture::isCompletedExceptionally);
-
-    admission.onTick(OptionalInt.empty());
-    assertThat(send("search", 1).getFirst()).isNotDone();
   }
 
   @Test
