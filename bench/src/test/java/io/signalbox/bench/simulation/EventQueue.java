@@ -24,11 +24,15 @@ public final class EventQueue implements InstantSource {
   private static final Duration ASK_TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_EVENTS = 200_000;
 
+  /** A dense history has the faults below this rate twice as often. */
+  private static final double RARE = 0.15;
+
   private final PriorityQueue<Event> events = new PriorityQueue<>();
   private final Set<SimulatedFault> faults = EnumSet.noneOf(SimulatedFault.class);
   private final Map<Object, Long> counts = new HashMap<>();
   private final List<String> story = new ArrayList<>();
   private final boolean tellsStory;
+  private final boolean isDense;
   private SplittableRandom random;
   private long millis;
   private long scheduled;
@@ -46,6 +50,7 @@ public final class EventQueue implements InstantSource {
     this.random = new SplittableRandom(seed);
     this.faults.addAll(faults);
     this.tellsStory = tellsStory;
+    this.isDense = DenseHistories.isDense(seed);
   }
 
   @Override
@@ -70,7 +75,8 @@ public final class EventQueue implements InstantSource {
 
   /** Returns whether the fault occurs at this opportunity. */
   public boolean injects(SimulatedFault fault, Object target) {
-    if (!faults.contains(fault) || random.nextDouble() >= fault.rate) {
+    double rate = isDense && fault.rate < RARE ? 2 * fault.rate : fault.rate;
+    if (!faults.contains(fault) || random.nextDouble() >= rate) {
       return false;
     }
     count(fault);

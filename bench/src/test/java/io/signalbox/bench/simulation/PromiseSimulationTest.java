@@ -101,7 +101,7 @@ final class PromiseSimulationTest {
 
   @Test
   void aSeedRepeatsExactly() {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = -5; seed <= 20; seed++) {
       Simulation.Result first = Simulation.of(seed).play(true);
       assertThat(first.story()).isNotEmpty();
       assertThat(Simulation.of(seed).play(true)).isEqualTo(first);

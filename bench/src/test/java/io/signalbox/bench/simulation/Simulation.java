@@ -49,14 +49,20 @@ record Simulation(History history, Set<SimulatedFault> faults) {
       Map<Object, Long> counts,
       List<String> story) {}
 
-  /** Returns the simulation of a seed. A quarter of them have no faults, and the others half. */
+  /**
+   * Returns the simulation of a seed. A quarter of the ordinary ones have no faults, and all others
+   * half.
+   */
   static Simulation of(long seed) {
     var random = new SplittableRandom(~seed);
     Set<SimulatedFault> faults = EnumSet.noneOf(SimulatedFault.class);
-    if (random.nextInt(4) > 0) {
+    if (DenseHistories.isDense(seed) || random.nextInt(4) > 0) {
       EnumSet.allOf(SimulatedFault.class).stream()
           .filter(_ -> random.nextBoolean())
           .forEach(faults::add);
+    }
+    if (DenseHistories.isDense(seed)) {
+      return new Simulation(shorten(DenseHistories.of(seed), Integer.MAX_VALUE), faults);
     }
     History whole = History.of(seed);
     return new Simulation(
