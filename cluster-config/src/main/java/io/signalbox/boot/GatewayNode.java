@@ -128,11 +128,17 @@ public final class GatewayNode implements AutoCloseable {
   public static GatewayNode start(
       Config config, ServerArguments arguments, ExtensionRegistry extensions)
       throws IOException, InvalidConfigurationException {
+    return start(config, arguments, extensions, () -> {});
+  }
+
+  static GatewayNode start(
+      Config config, ServerArguments arguments, ExtensionRegistry extensions, Runnable freePort)
+      throws IOException, InvalidConfigurationException {
     BootSettings settings = BootSettings.from(config);
     DataFolders.createTraversable(settings.data());
     DataFolderLock folderLock = DataFolderLock.acquire(settings.data(), arguments.node());
     try {
-      return start(config, arguments, settings, folderLock, extensions);
+      return start(config, arguments, settings, folderLock, extensions, freePort);
     } catch (IOException | InvalidConfigurationException | RuntimeException e) {
       folderLock.close();
       throw e;
@@ -144,7 +150,8 @@ public final class GatewayNode implements AutoCloseable {
       ServerArguments arguments,
       BootSettings settings,
       DataFolderLock folderLock,
-      ExtensionRegistry extensions)
+      ExtensionRegistry extensions,
+      Runnable freePort)
       throws IOException, InvalidConfigurationException {
     AdminKey key = AdminKey.loadOrCreate(settings.adminKey(), settings.data());
     // Report configuration errors before the database starts.
@@ -182,6 +189,7 @@ public final class GatewayNode implements AutoCloseable {
               MetricsSetup.start(fullConfig, system.getWhenTerminated()),
               extensions);
       NodeMetrics.watch(system);
+      freePort.run();
       URI address = assembly.startHttp();
       CompletableFuture<Done> drained = new CompletableFuture<>();
       ShutdownSignals.listenForDrain(system, drained);

@@ -9,6 +9,7 @@ import io.signalbox.boot.config.OutboundSettings;
 import io.signalbox.boot.config.ServerArguments;
 import io.signalbox.boot.postgres.DataFolders;
 import io.signalbox.boot.telemetry.LoggingSetup;
+import io.signalbox.extension.ExtensionRegistry;
 import io.signalbox.http.HttpSettings;
 import io.signalbox.protocol.support.platform.Installation;
 import io.signalbox.protocol.support.platform.OptionalPart;
@@ -90,11 +91,14 @@ public final class Main {
           .ifPresent(LoggerFactory.getLogger(Main.class)::info);
     }
     OutboundNetwork.install(OutboundSettings.from(config), settings.data());
-    if (!NodeWarmUp.run(settings, HttpSettings.from(config), arguments.node())) {
-      return;
+    GatewayNode gateway;
+    try (NodeWarmUp warmUp = new NodeWarmUp(settings, arguments.node())) {
+      if (!warmUp.run(HttpSettings.from(config))) {
+        return;
+      }
+      LoggingSetup.nameNode(settings.cluster().host(), settings.cluster().port());
+      gateway = GatewayNode.start(config, arguments, ExtensionRegistry.installed(), warmUp::close);
     }
-    LoggingSetup.nameNode(settings.cluster().host(), settings.cluster().port());
-    GatewayNode gateway = GatewayNode.start(config, arguments);
     gateway.closeOnJvmShutdown();
     LoggingSetup.limitRepetitions(gateway.outage());
     if (firstStart) {

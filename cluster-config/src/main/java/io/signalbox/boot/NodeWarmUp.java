@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * a temporary embedded database. That gateway knows none of the operator's settings, so it cannot
  * reach their database, cluster, providers or collectors (decision 46).
  */
-final class NodeWarmUp {
+final class NodeWarmUp implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NodeWarmUp.class);
   private static final String LOOPBACK = "127.0.0.1";
   private static final Map<String, String> DATABASE_SETTINGS =
@@ -48,17 +48,22 @@ final class NodeWarmUp {
   /** The code counts as fast once the compilers work for less than a tenth of such a period. */
   private static final Duration COMPILER_PERIOD = Duration.ofSeconds(2);
 
+  private final BootSettings settings;
+  private final int node;
   private final Path folder;
   private final Duration timeLimit;
   private final long startedAtNanos = System.nanoTime();
   private long periodStartNanos;
   private long compiledMillis;
   private Optional<RunningPostgres> database = Optional.empty();
+  private Optional<Listener> probes = Optional.empty();
   private volatile boolean isCancelled;
 
-  private NodeWarmUp(Path folder, Duration timeLimit) {
-    this.folder = folder;
-    this.timeLimit = timeLimit;
+  NodeWarmUp(BootSettings settings, int node) {
+    this.settings = settings;
+    this.node = node;
+    this.folder = settings.data().toAbsolutePath().resolve("warm-up-" + node);
+    this.timeLimit = settings.warmUp().timeLimit();
   }
 
   /**
@@ -67,9 +72,7 @@ final class NodeWarmUp {
    * @return false if the process is shutting down, so that the node must not start
    * @throws IOException if another process uses the data folder
    */
-  static boolean run(BootSettings settings, HttpSettings http, int node) throws IOException {
-    Path folder = settings.data().toAbsolutePath().resolve("warm-up-" + node);
-    NodeWarmUp warmUp = new NodeWarmUp(folder, settings.warmUp().timeLimit());
+  boolean run(HttpSettings http) throws IOException {
     try (var _ = DataFolderLock.acquire(settings.data(), node)) {
       boolean isEnabled = settings.warmUp().enabled();
       boolean hasCrashed =
@@ -77,14 +80,21 @@ final class NodeWarmUp {
       if (Files.exists(folder)) {
         // If the warm-up itself ended the process, repeating it would keep the node from starting.
         log.warn("The warm-up is skipped, because the process ended during the previous one.");
-        warmUp.deleteFolder();
+        deleteFolder();
       } else if (hasCrashed && settings.cluster().isAlone()) {
         log.info("The warm-up is skipped, because work has waited since this node crashed.");
       } else if (isEnabled) {
-        return warmUp.runUnlessStopped(http);
+        return runUnlessStopped(http);
       }
       return true;
     }
+  }
+
+  /** Frees the node's port, on which probes are answered until the node itself can listen. */
+  @Override
+  public void close() {
+    probes.ifPresent(Listener::close);
+    probes = Optional.empty();
   }
 
   /** Returns whether the previous process left the marker, which an orderly exit deletes. */
@@ -96,11 +106,16 @@ final class NodeWarmUp {
 
   private boolean runUnlessStopped(HttpSettings http) {
     Runtime.getRuntime().addShutdownHook(new Thread(this::cancel));
-    log.info("Warming up for about {} s at most.", timeLimit.toSeconds());
-    Runnable unmute = LoggingSetup.muteAllBut(log);
     // The JDK's server otherwise delays each response by tens of milliseconds.
     System.setProperty("sun.net.httpserver.nodelay", "true");
-    try (var _ = new Listener(http.host(), http.port(), NodeWarmUp::answerProbe)) {
+    try {
+      probes = Optional.of(new Listener(http.host(), http.port(), NodeWarmUp::answerProbe));
+    } catch (IOException _) {
+      return true; // The node's own start reports what is wrong with the port.
+    }
+    log.info("Warming up. No further calls are sent after {} s.", timeLimit.toSeconds());
+    Runnable unmute = LoggingSetup.muteAllBut(log);
+    try {
       Map<String, Integer> answered = sendToPrivateGateway();
       log.info("The warm-up took {} ms and completed {}.", elapsed().toMillis(), answered);
     } catch (IOException | InvalidConfigurationException | RuntimeException e) {
@@ -223,8 +238,10 @@ final class NodeWarmUp {
           exchange,
           503,
           """
-          {"status":"down","checks":[{"name":"api","status":"down","detail":"The node is warming up."}]}\
-          """);
+          {"status":"down","checks":[{"name":"api","status":"down","detail":"%1$s"}],\
+          "code":"not_ready","detail":"%1$s","error":{"code":"not_ready","message":"%1$s"}}\
+          """
+              .formatted("The node is warming up. Retry in a few seconds."));
     }
   }
 

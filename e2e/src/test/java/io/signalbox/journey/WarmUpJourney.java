@@ -46,6 +46,8 @@ class WarmUpJourney {
         Client probe = new Client(URI.create("http://127.0.0.1:" + port), "none");
         await(() -> probe.get("/health/live").status() == 200);
         assertThat(probe.get("/health/ready").expect(503).response().body()).contains("warming up");
+        assertThat(probe.get("/v1/models").expect(503).json().at("/error/message").asText())
+            .contains("warming up");
 
         Client admin = server.ready();
         assertThat(log(data))
