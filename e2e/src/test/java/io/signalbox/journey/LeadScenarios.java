@@ -215,6 +215,7 @@ record LeadScenarios(Client admin, RecordingService outside) {
       Client dev = admin.keyFor("user:pay-dev", "");
       dev.post("/v1/tools/refund/call", "{arguments: {order: 1}}").expect(202);
       String first = awaitOpen(lead);
+      await(mail, 1); // No mail is sent for a request that has already been decided.
       other.post(first + "/decisions", "{decision: approve}").problem(404);
       dev.post(first + "/decisions", "{decision: approve}").problem(403);
       lead.post(first + "/decisions", "{decision: approve}").expect(200);
@@ -222,7 +223,6 @@ record LeadScenarios(Client admin, RecordingService outside) {
       Eventually.get(
           "no open request", () -> column(lead, "/v1/approvals?status=open", "id"), List::isEmpty);
 
-      await(mail, 1);
       dev.post("/v1/tools/refund/call", "{arguments: {order: 2}}").expect(202);
       String second = awaitOpen(lead);
       admin
