@@ -100,6 +100,8 @@ final class TransitionCoverage {
     return asked
         + switch (a.work()) {
           case TaskState.Calling w when w.kind() == CallKind.AGENT -> kind + " agent";
+          // A job's own call sends nothing. The calls that its agent makes are tasks below it.
+          case TaskState.Calling w when w.kind() == CallKind.JOB -> kind + " job";
           case TaskState.Calling w -> kind + " " + w.stage();
           case TaskState.Trying w when w.backoff().isPresent() -> kind + " pausing";
           case TaskState.Trying w -> kind + (w.handling().isPresent() ? " handling" : " body");
