@@ -208,6 +208,7 @@ class LauncherJourney {
   void optionalPartsAreOnTheServersClassPathButNotInTheStartupCache() throws Exception {
     Path part = Files.createDirectories(folder.resolve("parts/documents"));
     Files.createFile(part.resolve("reader.jar"));
+    Files.copy(folder.resolve("lib/release"), part.resolve("release"));
     startWithCacheBuildWaiting();
 
     assertThat(Files.readAllLines(folder.resolve("commands")))

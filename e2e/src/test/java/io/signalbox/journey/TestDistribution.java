@@ -1,5 +1,7 @@
 package io.signalbox.journey;
 
+import io.signalbox.protocol.support.platform.BuildInfo;
+import io.signalbox.protocol.support.platform.Platform;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +35,8 @@ final class TestDistribution {
     }
     Files.write(lib.resolve("cluster-config.jars"), names);
     Files.write(lib.resolve("cli.jars"), names);
+    Files.writeString(
+        lib.resolve("release"), BuildInfo.VERSION + " " + Platform.current().id() + "\n");
     return folder;
   }
 }
