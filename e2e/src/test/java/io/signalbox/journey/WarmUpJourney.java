@@ -7,9 +7,11 @@ import io.signalbox.journey.RecordingService.Said;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -17,6 +19,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -24,11 +28,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class WarmUpJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final String NAME = "signalbox-warm-up";
+  private static final String ADMIN_KEY = "sbk_the-key-of-the-starting-node";
 
   @Test
   void theTrafficSucceedsAndLeavesNothing() throws Exception {
     Path data = TestDataFolders.make("warm");
     int port = freePort();
+    Path keyFile = data.resolve("admin.key");
+    assertThat(new ProcessBuilder("mkfifo", keyFile.toString()).start().waitFor()).isZero();
     try (RecordingService outside = RecordingService.open()) {
       outside.on("/", _ -> Said.json(200, "{}"));
       Map<String, String> environment =
@@ -45,9 +52,16 @@ class WarmUpJourney {
       try (ServerProcess server = ServerProcess.start(data, environment, arguments)) {
         Client probe = new Client(URI.create("http://127.0.0.1:" + port), "none");
         await(() -> probe.get("/health/live").status() == 200);
-        assertThat(probe.get("/health/ready").expect(503).response().body()).contains("warming up");
-        assertThat(probe.get("/v1/models").expect(503).json().at("/error/message").asText())
-            .contains("warming up");
+        assertOnlyLive(probe);
+
+        // The node reads its key after the warm-up and before it listens, so the pipe holds it there.
+        try (OutputStream pipe = awaitReader(keyFile)) {
+          Files.delete(keyFile);
+          Files.writeString(keyFile, ADMIN_KEY);
+          pipe.write(ADMIN_KEY.getBytes(StandardCharsets.UTF_8));
+          assertThat(log(data)).contains("The warm-up took");
+          assertOnlyLive(probe);
+        }
 
         Client admin = server.ready();
         assertThat(log(data))
@@ -98,6 +112,20 @@ class WarmUpJourney {
       assertThat(log(data)).contains("the process ended during the previous one");
       server.kill();
     }
+  }
+
+  private static void assertOnlyLive(Client probe) throws Exception {
+    probe.get("/health/live").expect(200);
+    assertThat(probe.get("/health/ready").expect(503).response().body()).contains("warming up");
+    assertThat(probe.get("/v1/models").expect(503).json().at("/error/message").asText())
+        .contains("warming up");
+  }
+
+  /** Opens a named pipe for writing, which waits until another process opens it for reading. */
+  private static OutputStream awaitReader(Path pipe) throws Exception {
+    FutureTask<OutputStream> opened = new FutureTask<>(() -> Files.newOutputStream(pipe));
+    Thread.ofPlatform().daemon().start(opened);
+    return opened.get(3, TimeUnit.MINUTES);
   }
 
   private static ServerProcess startLongWarmUp(Path data) throws IOException {
