@@ -168,6 +168,9 @@ final class WarmUpTraffic {
           int rounds = 0;
           do {
             for (Work work : round.get()) {
+              if (rounds > 0 && ended.get()) {
+                break;
+              }
               require("POST", work.path(), key, work.body().apply(rounds), work.proof());
               answered.merge(work.kind(), 1, Integer::sum);
             }

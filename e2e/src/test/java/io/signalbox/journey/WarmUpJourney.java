@@ -54,7 +54,8 @@ class WarmUpJourney {
         await(() -> probe.get("/health/live").status() == 200);
         assertOnlyLive(probe);
 
-        // The node reads its key after the warm-up and before it listens, so the pipe holds it there.
+        // The node reads its key after the warm-up and before it listens, so the pipe holds it
+        // there.
         try (OutputStream pipe = awaitReader(keyFile)) {
           Files.delete(keyFile);
           Files.writeString(keyFile, ADMIN_KEY);
