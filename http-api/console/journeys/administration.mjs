@@ -27,7 +27,7 @@ export const administrationJourneys = {
   async 'an agent is created, messaged and edited, and its reply is rendered as plain text'({ env, user, open, name }) {
     const page = await open('/agents')
     const script = [{ tool: 'echo', arguments: {} }, { reply: '<b>Done</b>' }]
-    await user.fill(page, 'New agent …', [[/^Name/, name], [/^Model\s*$/, 'scripted/x'], [/^Tools/, 'echo'], [/^Script/, JSON.stringify(script)]], 'Save')
+    await user.fill(page, 'New agent …', [[/^Name/, name], [/^Model\s*$/, 'scripted/x'], [/^Tools\s*optional/, 'echo'], [/^Script/, JSON.stringify(script)]], 'Save')
     await page.goto(`${env.url}/agents/${name}`)
     await user.write(page, 'Message', 'Go')
     await user.press(page, 'button', 'Send')
