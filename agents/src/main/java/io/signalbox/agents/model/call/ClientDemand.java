@@ -32,6 +32,7 @@ import java.util.stream.Stream;
  * which the response announces.
  *
  * @param heldInputTokens the input that the provider adds from earlier responses
+ * @param clientLimit is read only on demand, because reading refuses an invalid value
  */
 record ClientDemand(
     ModelCallServices services,
@@ -39,7 +40,7 @@ record ClientDemand(
     PromptProfile size,
     ModelPriceTable prices,
     Supplier<Long> heldInputTokens,
-    Optional<Integer> requestedLimit) {
+    Supplier<Optional<Integer>> clientLimit) {
   /** Assumed for a model whose maximum is not known. */
   private static final int LARGEST_OUTPUT = 128_000;
 
@@ -58,9 +59,13 @@ record ClientDemand(
         size,
         prices,
         heldInputTokens,
-        request.api().isConversation() || request.api() == ModelApi.COMPLETIONS
-            ? new OutputDemand(request).limit()
-            : Optional.of(0));
+        Suppliers.memoize(new OutputDemand(request)::limit));
+  }
+
+  private Optional<Integer> requestedLimit() {
+    return request.api().isConversation() || request.api() == ModelApi.COMPLETIONS
+        ? clientLimit.get()
+        : Optional.of(0);
   }
 
   /** Returns the route's output limit, if the client has none or a higher one. */

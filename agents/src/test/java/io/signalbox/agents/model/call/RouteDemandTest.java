@@ -1,6 +1,7 @@
 package io.signalbox.agents.model.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.signalbox.agents.TestGuardrails;
 import io.signalbox.agents.UnavailableAgentServices;
@@ -35,6 +36,10 @@ class RouteDemandTest {
   }
 
   private static AttemptDemand demand(ModelApi api, String request, String parameters) {
+    return demandOf(api, request).of(target(parameters), Optional.empty());
+  }
+
+  private static ClientDemand demandOf(ModelApi api, String request) {
     RawJson body = GuardedModelFixture.json(request);
     ModelCallServices services =
         new ModelCallServices(
@@ -47,8 +52,16 @@ class RouteDemandTest {
             new ClientRequest(api, "m", false, body, Map.of()),
             PromptProfile.of(body),
             PRICES,
-            () -> 0L)
-        .of(target(parameters), Optional.empty());
+            () -> 0L);
+  }
+
+  @Test
+  void anInvalidOutputLimitIsRefusedOnlyWhenARouteOrABudgetNeedsIt() {
+    ClientDemand demand = demandOf(ModelApi.ANTHROPIC, "{'max_tokens':-1}");
+
+    assertThat(demand.routeLimit(target("{}"))).isEmpty();
+    assertThatThrownBy(() -> demand.of(target("{}"), Optional.empty()))
+        .hasMessageContaining("must be a whole number");
   }
 
   @Test
