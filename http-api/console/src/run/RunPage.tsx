@@ -28,7 +28,7 @@ import { ResumeButton } from './ResumeButton'
 import { states } from './states'
 import { StepPanel } from './StepPanel'
 import { useHistory } from './useHistory'
-import { pointer, describeStatus, type Run } from './describe'
+import { canRetry, pointer, describeStatus, type Run } from './describe'
 
 // Most runs have no conversation, so the Markdown parser is loaded only when one is shown.
 const CrewConversation = lazy(() => import('../crews/Conversation'))
@@ -173,7 +173,7 @@ function RunActions({ run, approval }: { run: Run; approval?: string }) {
           <TextField value={reason} onChange={setReason}><Label>Reason <span>optional</span></Label><Input /></TextField>
         </ActionDialog>
       )}
-      {run.status === 'faulted' && !isCompensated && <Button look="main" isDisabled={retry.isPending} onPress={() => retry.mutate()}>Retry failed step</Button>}
+      {canRetry(run) && <Button look="main" isDisabled={retry.isPending} onPress={() => retry.mutate()}>Retry failed step</Button>}
       {consent && <ButtonLink look="main" href={`/connections?connect=${consent.server}`}>Connect {consent.server}</ButtonLink>}
       {approval && <ButtonLink look="main" href={`/approvals/${approval}`}>Review request</ButtonLink>}
     </>

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { formatError, formatMessage } from './describe'
+import { canRetry, formatError, formatMessage, type Run } from './describe'
 
 it('formats timestamps and principals and leaves other text unchanged', () => {
   const soon = new Date()
@@ -11,4 +11,9 @@ it('formats timestamps and principals and leaves other text unchanged', () => {
 it('titles a budget refusal by its code', () => {
   expect(formatError({ title: 'Communication error', detail: 'budget tiny has a limit', code: 'budget_exceeded' })).toBe('Refused by a budget: budget tiny has a limit.')
   expect(formatError({ title: 'Communication error', code: 'rate_limited' })).toBe('Communication error.')
+})
+
+it('offers a retry for a faulted run, but not for a job', () => {
+  const faulted = (namespace: string, name: string) => ({ status: 'faulted', workflow: { namespace, name, version: '1.0.0' } }) as Run
+  expect([faulted('shop', 'job'), faulted('signalbox', 'call-tool'), faulted('signalbox', 'job')].map(canRetry)).toEqual([true, true, false])
 })

@@ -1,7 +1,7 @@
 import type { Schemas } from '../api/gateway'
 import { parseConsentWait } from '../connections/consent'
 import { formatRequester, name, votes } from '../pages/decision'
-import { BUILT_IN_NAMESPACE } from '../ui/runs'
+import { BUILT_IN_NAMESPACE, isJob } from '../ui/runs'
 import { moment, span } from '../ui/time'
 import { heading, formatApprovers, formatPrincipal, joinWords } from '../workflow/names'
 import type { Fault, HistoryEvent } from './history'
@@ -15,6 +15,9 @@ export const pointer = ({ path }: { path: readonly (string | number)[] }) => pat
 
 export const stepHeading = (pointer: string) => heading(pointer.split('/').at(-1)?.replaceAll('~1', '/').replaceAll('~0', '~') ?? '')
 
+/** A job would repeat its calls, and a compensated run has undone its steps, so the gateway retries neither. */
+export const canRetry = (run: Run): boolean => run.status === 'faulted' && !run.compensation?.cause && !isJob(run)
+
 /** Describes the status of a run as a page title and an explanatory sentence. */
 export function describeStatus(run: Run, approval: Approval | undefined, now: number, hasWarnings = false): { title: string; lead: string } {
   const took = run.endedAt ? span(Date.parse(run.endedAt) - Date.parse(run.startedAt)) : ''
@@ -27,8 +30,7 @@ export function describeStatus(run: Run, approval: Approval | undefined, now: nu
     case 'pending': return { title: 'Starting', lead: '' }
     case 'running': case 'waiting': break
   }
-  const isJob = run.workflow.namespace === BUILT_IN_NAMESPACE && run.workflow.name === 'job'
-  if (!hold) return { title: isJob ? `${subject(run)} is open` : run.workflow.namespace === 'crews' ? `${subject(run)} is running` : run.currentTasks.length ? `Running “${joinWords(run.currentTasks.filter((task) => !run.currentTasks.some((other) => other.startsWith(`${task}/`))).map(stepHeading))}”` : 'Running', lead: `Started ${span(now - Date.parse(run.startedAt))} ago. ${hasWarnings ? 'Check the warning below.' : 'No action is needed.'}` }
+  if (!hold) return { title: isJob(run) ? `${subject(run)} is open` : run.workflow.namespace === 'crews' ? `${subject(run)} is running` : run.currentTasks.length ? `Running “${joinWords(run.currentTasks.filter((task) => !run.currentTasks.some((other) => other.startsWith(`${task}/`))).map(stepHeading))}”` : 'Running', lead: `Started ${span(now - Date.parse(run.startedAt))} ago. ${hasWarnings ? 'Check the warning below.' : 'No action is needed.'}` }
   const until = hold.until ? ` until ${moment(hold.until)}` : ''
   switch (hold.kind) {
     case 'approval': {

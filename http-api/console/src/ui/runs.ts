@@ -12,6 +12,8 @@ export const BUILT_IN_NAMESPACE = 'signalbox'
 /** Every run of a replay has this label. Its value is the ID of the replay's first run. */
 export const REPLAY_LABEL = 'signalbox.replay'
 
+export const isJob = ({ workflow }: Schemas['Run']): boolean => workflow.namespace === BUILT_IN_NAMESPACE && workflow.name === 'job'
+
 export const isJobId = (run: string): boolean => /[._]job$/.test(run)
 
 /** Parses the kind and step pointer of everything that a run is waiting for. */

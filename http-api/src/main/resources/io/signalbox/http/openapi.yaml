@@ -668,7 +668,7 @@ paths:
     post:
       operationId: retryRun
       summary: Retry a failed run
-      description: Continues a faulted run from the task that failed.
+      description: Continues a faulted run from the task that failed. Returns 409 for a job, which would repeat its calls.
       tags: [runs]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {task: {type: string, format: json-pointer}}}}}}

@@ -48,11 +48,11 @@ class RouteDemandTest {
             UnavailableAgentServices.ONE.replays(),
             Duration.ofSeconds(20));
     return new ClientDemand(
-            services,
-            new ClientRequest(api, "m", false, body, Map.of()),
-            PromptProfile.of(body),
-            PRICES,
-            () -> 0L);
+        services,
+        new ClientRequest(api, "m", false, body, Map.of()),
+        PromptProfile.of(body),
+        PRICES,
+        () -> 0L);
   }
 
   @Test
