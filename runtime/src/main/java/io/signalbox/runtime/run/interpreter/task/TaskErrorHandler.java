@@ -136,7 +136,7 @@ public record TaskErrorHandler(
 
   private static String sharedLimitMessage(String scope, long max, String key) {
     return ("and %s on this node together more than %d MiB (signalbox.runtime.runs.memory.%s);"
-            + " retry it when fewer runs are active")
+            + " try again when fewer runs are active")
         .formatted(scope, max >> 20, key);
   }
 
