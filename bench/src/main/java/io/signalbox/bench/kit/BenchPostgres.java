@@ -108,6 +108,11 @@ public final class BenchPostgres implements AutoCloseable {
 
   /** One database on the server. */
   public record DatabaseHandle(String url, String user, String password) {
+    /** Returns the value of a gateway's {@code --db-url}. */
+    public String gatewayUrl() {
+      return "postgresql://" + user + ":" + password + "@127.0.0.1:" + port() + "/" + name();
+    }
+
     public Connection connect() throws SQLException {
       return DriverManager.getConnection(url, user, password);
     }

@@ -72,17 +72,7 @@ public final class GatewayProcess implements AutoCloseable {
       String... arguments)
       throws IOException {
     List<String> command = javaCommand(classPath, flags, MAIN_CLASS);
-    command.addAll(
-        List.of(
-            "--db-url",
-            "postgresql://"
-                + database.user()
-                + ":"
-                + database.password()
-                + "@127.0.0.1:"
-                + database.port()
-                + "/"
-                + database.name()));
+    command.addAll(List.of("--db-url", database.gatewayUrl()));
     return launch(new ProcessBuilder(command), data, arguments);
   }
 

@@ -6,12 +6,16 @@ import static io.signalbox.bench.model.ModelBenchPlan.SIGNALBOX;
 
 import io.signalbox.bench.kit.AlternatingRounds;
 import io.signalbox.bench.kit.BenchCluster;
+import io.signalbox.bench.kit.BenchPostgres;
 import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.bench.kit.JudgedTarget;
 import io.signalbox.bench.kit.ProgressLog;
+import io.signalbox.bench.traffic.CallTally;
 import io.signalbox.bench.traffic.ChatTrafficClient;
 import io.signalbox.bench.traffic.StandInModelServer;
 import io.signalbox.bench.traffic.TrafficGenerator;
+import io.signalbox.protocol.support.crypto.EntityKeyExchange;
+import io.signalbox.runtime.encryption.ContentKeyStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +27,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Starts and warms up each gateway once, and measures the planned workloads. The gateways take
@@ -30,6 +39,9 @@ import java.util.Optional;
  */
 final class ModelBenchRunner {
   private static final String WARM_UP = "signalbox.warm-up.enabled = true";
+
+  // The same delay as in the Helm chart.
+  private static final Duration PRE_STOP = Duration.ofSeconds(5);
 
   private final ModelBenchPlan plan;
   private final StandInModelServer model;
@@ -48,7 +60,8 @@ final class ModelBenchRunner {
   ModelBenchReport run() throws InterruptedException {
     List<ModelWorkload> own =
         plan.workloads().stream().filter(it -> plan.includes(SIGNALBOX, it)).toList();
-    boolean loaded = own.stream().anyMatch(it -> !it.measuresGrowth());
+    boolean loaded = own.stream().anyMatch(ModelWorkload::sharesNode);
+    boolean joins = own.contains(ModelWorkload.JOIN);
     try {
       // This warms up the clients and the stand-in model.
       warmUp(DIRECT, new DirectCalls(model), shortWarmUp());
@@ -57,8 +70,11 @@ final class ModelBenchRunner {
       } else {
         compare(Map.of());
       }
+      if (joins) {
+        measureRollingRestart(plan.recording().filter(_ -> !loaded));
+      }
       if (own.stream().anyMatch(ModelWorkload::measuresGrowth)) {
-        measureGrowth(plan.recording().filter(_ -> !loaded));
+        measureGrowth(plan.recording().filter(_ -> !loaded && !joins));
       }
     } catch (IOException e) {
       judge(JudgedTarget.of("The benchmark completes", false, e.toString()));
@@ -70,19 +86,17 @@ final class ModelBenchRunner {
       throws IOException, InterruptedException {
     Path folder = scratch.resolve("load");
     boolean cold = workloads.contains(ModelWorkload.COLD);
-    boolean joins = workloads.contains(ModelWorkload.JOIN);
     if (cold) {
       // This start creates the key, so that the next one is measured from its first request.
       SignalboxUnderTest.start(folder, model.address(), Optional.empty()).close();
     }
     SignalboxUnderTest.configure(folder, model.address(), cold ? WARM_UP : "");
-    int port = BenchCluster.findFreePorts(2);
     ProgressLog.print("signalbox: starting");
     try (SignalboxUnderTest node =
-        SignalboxUnderTest.startNode(
-            folder, plan.recording(), joins ? clusterArguments(port, 1) : List.of())) {
+        SignalboxUnderTest.startNode(folder, plan.recording(), List.of())) {
       if (cold) {
-        measureStart(ModelWorkload.COLD, node, 1);
+        measureAlone(ModelWorkload.COLD, new WorkloadDriver(SIGNALBOX, node, model, plan));
+        judge(ModelTargets.ofWarmUp(ModelWorkload.COLD, node.findWarmUp(1), node.startup()));
       }
       note("signalbox ran with " + node.jvmOptions() + ".");
       if (workloads.contains(ModelWorkload.IDLE)) {
@@ -91,29 +105,86 @@ final class ModelBenchRunner {
       if (workloads.stream().anyMatch(ModelWorkload::needsWarmNode)) {
         measureWarm(warmUp(SIGNALBOX, node, plan.warmUp()), workloads);
       }
-      if (joins) {
-        ProgressLog.print("signalbox: a second node joins");
-        SignalboxUnderTest.configure(folder, model.address(), WARM_UP);
-        SignalboxUnderTest second =
-            SignalboxUnderTest.startNode(folder, Optional.empty(), clusterArguments(port, 2));
-        // Only the node is stopped here, because the database belongs to the first one.
-        try (GatewayProcess _ = second.server()) {
-          measureStart(ModelWorkload.JOIN, second, 2);
-        }
-      }
       checkBudget(node);
     }
   }
 
-  private static List<String> clusterArguments(int port, int index) {
-    return List.of(
-        "--port", Integer.toString(port), "--nodes", "2", "--node-index", Integer.toString(index));
+  /** Starts a warm node and replaces it. The database is external, because it must outlive it. */
+  private void measureRollingRestart(Optional<Path> recording)
+      throws IOException, InterruptedException {
+    Path folder = scratch.resolve("join");
+    Path key = scratch.resolve("join-master.key");
+    ContentKeyStore.createKeyFile(key);
+    String encryption = "%s = \"%s\"".formatted(EntityKeyExchange.KEY_FILE, key);
+    int port = BenchCluster.findFreePorts(2);
+    ProgressLog.print("signalbox: starting the node that will be replaced");
+    try (BenchPostgres postgres = BenchPostgres.start(folder)) {
+      String database = postgres.database("signalbox").gatewayUrl();
+      SignalboxUnderTest.configure(folder, model.address(), encryption);
+      SignalboxUnderTest old =
+          SignalboxUnderTest.startNode(
+              folder, Optional.empty(), clusterArguments(database, port, 1));
+      try (GatewayProcess _ = old.server()) {
+        SignalboxUnderTest.configure(folder, model.address(), encryption, WARM_UP);
+        replace(old, recording, clusterArguments(database, port, 2));
+      }
+    }
   }
 
-  private void measureStart(ModelWorkload workload, SignalboxUnderTest node, int index)
+  private static List<String> clusterArguments(String database, int port, int index) {
+    return List.of(
+        "--db-url", database, "--port", "" + port, "--nodes", "2", "--node-index", "" + index);
+  }
+
+  /** Moves the calls to a new node as soon as it is ready, and then stops the old node. */
+  private void replace(SignalboxUnderTest old, Optional<Path> recording, List<String> arguments)
       throws IOException, InterruptedException {
-    measureAlone(workload, new WorkloadDriver(SIGNALBOX, node, model, plan));
-    judge(ModelTargets.ofWarmUp(workload, node.findWarmUp(index), node.startup()));
+    WorkloadDriver oldDriver = warmUp(SIGNALBOX, old, plan.warmUp());
+    ProgressLog.print("signalbox: a new node starts");
+    AtomicBoolean starting = new AtomicBoolean(true);
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      Future<CallTally.Totals> oldCalls = threads.submit(() -> oldDriver.serveWhile(starting::get));
+      SignalboxUnderTest next;
+      try {
+        next = SignalboxUnderTest.startNode(old.folder(), recording, arguments);
+      } finally {
+        starting.set(false);
+      }
+      try (GatewayProcess _ = next.server()) {
+        Future<Duration> leaving = threads.submit(() -> stopAfterPreStop(old.server()));
+        WorkloadResult result =
+            new WorkloadDriver(SIGNALBOX, next, model, plan)
+                .measure(ModelWorkload.JOIN, 1, () -> !leaving.isDone());
+        report(ModelWorkload.JOIN, new AlternatingRounds<>(Map.of(SIGNALBOX, List.of(result))));
+        judge(ModelTargets.ofWarmUp(ModelWorkload.JOIN, next.findWarmUp(2), next.startup()));
+        noteOldNode(oldCalls.get(), leaving.get());
+        checkBudget(next);
+      }
+    } catch (ExecutionException e) {
+      throw new IOException("The old node could not be measured: " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns the time from SIGTERM to the node's exit. */
+  private static Duration stopAfterPreStop(GatewayProcess node)
+      throws IOException, InterruptedException {
+    Thread.sleep(PRE_STOP);
+    long begin = System.nanoTime();
+    node.close();
+    return Duration.ofNanos(System.nanoTime() - begin);
+  }
+
+  private void noteOldNode(CallTally.Totals calls, Duration leaving) {
+    note(
+        String.format(
+            Locale.ROOT,
+            "join: while the new node started, the old one answered %d calls with a p99 of %.0f ms"
+                + " and failed %d. It exited %.1f s after SIGTERM.",
+            calls.answered(),
+            calls.p99Ms(),
+            calls.failed(),
+            leaving.toMillis() / 1e3));
+    calls.failures().forEach((reason, count) -> note("    " + count + " x " + reason));
   }
 
   private void measureIdle(MeasuredGateway node) throws IOException, InterruptedException {

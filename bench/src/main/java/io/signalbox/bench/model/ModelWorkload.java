@@ -12,7 +12,8 @@ enum ModelWorkload {
   SUSTAINED("1 kB at 1,000 calls/s"),
   OPEN("Open streams of slow tokens, added time to the first token"),
   OVERLOAD("1 kB at twice the rate that the node can serve"),
-  JOIN("1 kB at 150 calls/s from the moment a node that joins a cluster is ready"),
+  JOIN(
+      "1 kB at 150 calls/s from the moment a node is ready, while the node that it replaces leaves"),
   STORAGE("Database growth of unrelated calls"),
   TURNS("Database growth of one conversation");
 
@@ -36,9 +37,14 @@ enum ModelWorkload {
     return this == SMALL || this == LARGE || this == AGENTS;
   }
 
-  /** Whether it needs a node that earlier traffic has warmed up. */
+  /** Whether it runs on the node that most workloads share, instead of starting its own. */
+  boolean sharesNode() {
+    return this != JOIN && !measuresGrowth();
+  }
+
+  /** Whether it needs the shared node after earlier traffic has warmed it up. */
   boolean needsWarmNode() {
-    return this != COLD && this != IDLE && !measuresGrowth();
+    return this != COLD && this != IDLE && sharesNode();
   }
 
   /** Whether it measures the size of the database instead of times. */

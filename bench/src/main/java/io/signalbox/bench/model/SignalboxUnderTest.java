@@ -109,8 +109,15 @@ record SignalboxUnderTest(
         .collect(Collectors.joining(" "));
   }
 
+  private void requireAlive() throws IOException {
+    if (!server.isAlive()) {
+      throw new IOException("The node exited during the measurement.");
+    }
+  }
+
   /** Returns the US dollars that the budget has counted. */
   double spent() throws IOException {
+    requireAlive();
     return BudgetedModelAccess.spentByTeam(new RetryingClusterClient(() -> List.of(server)));
   }
 
@@ -129,7 +136,8 @@ record SignalboxUnderTest(
   public void settle() throws IOException, InterruptedException {
     long deadline = System.nanoTime() + SETTLE_TIMEOUT.toNanos();
     while (database.queryLongs(UNREAD_ROWS)[0] > 0) {
-      if (!server.isAlive() || System.nanoTime() > deadline) {
+      requireAlive();
+      if (System.nanoTime() > deadline) {
         throw new IOException("The views did not catch up with the journal.");
       }
       Thread.sleep(500);

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
 
 /** Sends the workloads to one gateway and measures their cost. All gateways get the same calls. */
 final class WorkloadDriver {
@@ -79,7 +80,19 @@ final class WorkloadDriver {
     return capacity;
   }
 
+  /** Sends the calls of {@code join} to the old node for as long as the new one is starting. */
+  CallTally.Totals serveWhile(BooleanSupplier starting) throws IOException, InterruptedException {
+    return new TrafficGenerator(gateway.target(), model, -2)
+        .fixedRate(COLD_RATE, SMALL_BYTES, Duration.ZERO, starting);
+  }
+
   WorkloadResult measure(ModelWorkload workload, int round)
+      throws IOException, InterruptedException {
+    return measure(workload, round, () -> false);
+  }
+
+  /** Measures a workload. The calls after a start last at least as long as the old node runs. */
+  WorkloadResult measure(ModelWorkload workload, int round, BooleanSupplier oldNodeRuns)
       throws IOException, InterruptedException {
     // No conversation is repeated, because the seed depends on the workload and the round.
     long seed = (long) workload.id().hashCode() << Integer.SIZE | round;
@@ -88,7 +101,7 @@ final class WorkloadDriver {
     double databaseBefore = gateway.databaseCpuMs();
     Duration ownBefore = ownCpuTime();
     long begin = System.nanoTime();
-    CallTally.Totals calls = send(workload, traffic);
+    CallTally.Totals calls = send(workload, traffic, oldNodeRuns);
     double seconds = (System.nanoTime() - begin) / 1e9;
     double generatorCores = ownCpuTime().minus(ownBefore).toMillis() / 1e3 / seconds;
     double residentMiB = gateway.usage().residentMiB();
@@ -123,10 +136,11 @@ final class WorkloadDriver {
     return result;
   }
 
-  private CallTally.Totals send(ModelWorkload workload, TrafficGenerator traffic)
+  private CallTally.Totals send(
+      ModelWorkload workload, TrafficGenerator traffic, BooleanSupplier oldNodeRuns)
       throws IOException, InterruptedException {
     return switch (workload) {
-      case COLD, JOIN -> traffic.fixedRate(COLD_RATE, SMALL_BYTES, rounds(2));
+      case COLD, JOIN -> traffic.fixedRate(COLD_RATE, SMALL_BYTES, rounds(2), oldNodeRuns);
       case SUSTAINED -> traffic.fixedRate(SUSTAINED_RATE, SMALL_BYTES, rounds(12));
       case OVERLOAD -> traffic.fixedRate(2 * capacity, SMALL_BYTES, rounds(4));
       case SMALL -> traffic.fixedRate(SMALL_RATE, SMALL_BYTES, plan.round());

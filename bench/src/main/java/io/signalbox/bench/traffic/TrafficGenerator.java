@@ -8,6 +8,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -44,18 +45,25 @@ public final class TrafficGenerator {
    */
   public CallTally.Totals fixedRate(int rate, int bytes, Duration duration)
       throws IOException, InterruptedException {
-    ProseGenerator prose = new ProseGenerator(random.nextLong());
-    ChatHistory shared = ChatHistory.generate(prose, bytes);
-    return fixedRate(rate, duration, () -> shared.with("user", prose.next(40)));
+    return fixedRate(rate, bytes, duration, () -> false);
   }
 
-  private CallTally.Totals fixedRate(int rate, Duration duration, Supplier<ChatHistory> histories)
+  /** Makes the same calls for at least the duration, and then for as long as a condition holds. */
+  public CallTally.Totals fixedRate(int rate, int bytes, Duration duration, BooleanSupplier goesOn)
+      throws IOException, InterruptedException {
+    ProseGenerator prose = new ProseGenerator(random.nextLong());
+    ChatHistory shared = ChatHistory.generate(prose, bytes);
+    return fixedRate(rate, duration, goesOn, () -> shared.with("user", prose.next(40)));
+  }
+
+  private CallTally.Totals fixedRate(
+      int rate, Duration duration, BooleanSupplier goesOn, Supplier<ChatHistory> histories)
       throws IOException, InterruptedException {
     return run(
         Duration.ZERO,
         (client, threads) -> {
           long begin = System.nanoTime();
-          for (long i = 0; i < rate * duration.toMillis() / 1000; i++) {
+          for (long i = 0; i < rate * duration.toMillis() / 1000 || goesOn.getAsBoolean(); i++) {
             ChatHistory history = histories.get();
             long due = begin + i * 1_000_000_000L / rate;
             DueTime.await(due);
@@ -68,7 +76,7 @@ public final class TrafficGenerator {
   public CallTally.Totals unrelated(int rate, int bytes, Duration duration)
       throws IOException, InterruptedException {
     ProseGenerator prose = new ProseGenerator(random.nextLong());
-    return fixedRate(rate, duration, () -> ChatHistory.generate(prose, bytes));
+    return fixedRate(rate, duration, () -> false, () -> ChatHistory.generate(prose, bytes));
   }
 
   /** Has each caller make plain calls one after another, which have no text in common. */
