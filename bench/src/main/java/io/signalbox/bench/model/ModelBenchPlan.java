@@ -12,6 +12,8 @@ import java.util.stream.Stream;
  *
  * @param warmUp how long each system that compiles its code while it runs gets unmeasured traffic
  * @param round how long a system is measured in a round; the other durations are multiples of it
+ * @param oldRate the calls per second at the old node of {@code join}, which shares the processors
+ *     with the new node's warm-up
  * @param quick whether the open streams and the long conversation are shortened
  * @param recording the file for a flight recording of Signalbox
  */
@@ -23,6 +25,7 @@ record ModelBenchPlan(
     Duration round,
     int agents,
     int openStreams,
+    int oldRate,
     boolean quick,
     Optional<Path> recording) {
   static final String SIGNALBOX = "signalbox";
@@ -44,6 +47,7 @@ record ModelBenchPlan(
         Duration.ofSeconds(options.atLeast(1, "seconds", quick ? 2 : 5)),
         options.atLeast(1, "agents", quick ? 100 : 500),
         options.atLeast(1, "streams", quick ? 200 : 2000),
+        options.atLeast(1, "old-rate", WorkloadDriver.COLD_RATE),
         quick,
         options.text("record").map(it -> Path.of(it).toAbsolutePath()));
   }

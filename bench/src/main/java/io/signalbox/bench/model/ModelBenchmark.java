@@ -20,7 +20,15 @@ public final class ModelBenchmark implements Benchmark {
   @Override
   public Set<String> options() {
     return Set.of(
-        "workloads", "only", "rounds", "seconds", "warmup", "agents", "streams", "record");
+        "workloads",
+        "only",
+        "rounds",
+        "seconds",
+        "warmup",
+        "agents",
+        "streams",
+        "old-rate",
+        "record");
   }
 
   @Override

@@ -23,7 +23,7 @@ final class WorkloadDriver {
   private static final int LARGE_BYTES = 100_000;
   private static final int SMALL_RATE = 350;
   private static final int LARGE_RATE = 50;
-  private static final int COLD_RATE = 150;
+  static final int COLD_RATE = 150;
   private static final int SUSTAINED_RATE = 1_000;
   private static final int WARM_UP_CALLERS = 4;
   private static final int WARM_UP_AGENTS = 80;
@@ -83,7 +83,7 @@ final class WorkloadDriver {
   /** Sends the calls of {@code join} to the old node for as long as the new one is starting. */
   CallTally.Totals serveWhile(BooleanSupplier starting) throws IOException, InterruptedException {
     return new TrafficGenerator(gateway.target(), model, -2)
-        .fixedRate(COLD_RATE, SMALL_BYTES, Duration.ZERO, starting);
+        .fixedRate(plan.oldRate(), SMALL_BYTES, Duration.ZERO, starting);
   }
 
   WorkloadResult measure(ModelWorkload workload, int round)
