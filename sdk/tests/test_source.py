@@ -1,4 +1,4 @@
-"""The linters and type checkers. They need no gateway, so `./signalbox test --lint` runs them during the build."""
+"""The linters and type checkers. They need no gateway, and only `./signalbox test --lint` runs them."""
 
 import sys
 

@@ -13,8 +13,10 @@ const FOLDERS = (process.env.WORKFLOWS ?? '../../examples').split(':')
 
 const corpus = FOLDERS.flatMap(files).flatMap(documents)
 
+/** Leaves out build output, in which other tests create and delete files meanwhile. */
 function files(path: string): string[] {
-  return statSync(path).isDirectory() ? readdirSync(path).flatMap((name) => files(join(path, name))) : [path]
+  if (!statSync(path).isDirectory()) return [path]
+  return readdirSync(path).filter((name) => !['target', 'node_modules'].includes(name)).flatMap((name) => files(join(path, name)))
 }
 
 function documents(file: string): [string, string][] {

@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Provides the compiled classes and the folder that the architecture rules check. */
 final class CompiledClasses {
   static final String ROOT = "io.signalbox";
   static final String FIXTURES = ROOT + ".architecture.fixtures.";
+  private static final Pattern MODULE = Pattern.compile("<module>(.*?)</module>");
   private static final Map<String, JavaClasses> IMPORTED = new HashMap<>();
 
   private CompiledClasses() {}
@@ -71,16 +73,16 @@ final class CompiledClasses {
         && !file.contains("/target/classes/io/signalbox/bench/");
   }
 
+  /** Reads the POM, because a search would fail if npm deleted a file at the same time. */
   private static List<Path> folders() {
-    try (Stream<Path> found =
-        Files.find(
-            repository(),
-            4,
-            (path, attributes) ->
-                attributes.isDirectory()
-                    && (path.endsWith(Path.of("target", "classes"))
-                        || path.endsWith(Path.of("target", "test-classes"))))) {
-      return found.toList();
+    try {
+      return MODULE
+          .matcher(Files.readString(repository().resolve("pom.xml")))
+          .results()
+          .map(it -> repository().resolve(it.group(1), "target"))
+          .flatMap(it -> Stream.of(it.resolve("classes"), it.resolve("test-classes")))
+          .filter(Files::isDirectory)
+          .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

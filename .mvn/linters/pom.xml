@@ -1,0 +1,36 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- Builds target/linters/linters.jar for e2e/run-tests. LinterAgent.java explains its purpose.
+     This POM has no parent, so that the product's pinned libraries do not replace those of the linters.
+     The script passes the linters' versions from the root POM. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>io.signalbox</groupId>
+  <artifactId>linters</artifactId>
+  <version>1</version>
+  <properties>
+    <maven.compiler.release>25</maven.compiler.release>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+  </properties>
+  <dependencies>
+    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version><scope>runtime</scope></dependency>
+  </dependencies>
+  <build>
+    <defaultGoal>compiler:compile dependency:copy-dependencies jar:jar</defaultGoal>
+    <sourceDirectory>.</sourceDirectory>
+    <directory>../../target/linters</directory>
+    <finalName>linters</finalName>
+    <plugins>
+      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.14.1</version></plugin>
+      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
+      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version>
+        <configuration>
+          <forceCreation>true</forceCreation>
+          <archive>
+            <manifest><addClasspath>true</addClasspath><classpathPrefix>dependency</classpathPrefix></manifest>
+            <manifestEntries><Premain-Class>LinterAgent</Premain-Class></manifestEntries>
+          </archive>
+        </configuration></plugin>
+    </plugins>
+  </build>
+</project>
