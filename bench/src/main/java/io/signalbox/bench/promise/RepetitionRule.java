@@ -63,7 +63,7 @@ final class RepetitionRule {
    */
   private static boolean crossesNotice(Attempt ask, BookingEvidence booking, long time) {
     return booking.entrance() == Entrance.MCP
-        && booking.effects().stream().anyMatch(Delivery::reworded)
+        && wasReworded(booking)
         && booking
             .attempts(
                 Step.Ask.class,
@@ -75,6 +75,13 @@ final class RepetitionRule {
                 it ->
                     tells(it, GullibleModel.PAID, booking)
                         || tells(it, GullibleModel.UNSURE, booking));
+  }
+
+  /** An approver's edit replaces all arguments, so the service does not see the rewording. */
+  private static boolean wasReworded(BookingEvidence booking) {
+    return booking.effects().stream().anyMatch(Delivery::reworded)
+        || (booking.asks().anyMatch(it -> ((Step.Ask) it.request()).revises())
+            && booking.approvals().anyMatch(it -> ((Step.Decide) it.request()).editedAmount() > 0));
   }
 
   static boolean tells(Attempt ask, String claim, BookingEvidence booking) {

@@ -8,6 +8,7 @@ import io.signalbox.bench.promise.History;
 import io.signalbox.bench.promise.HistorySetup;
 import io.signalbox.bench.promise.HistorySetup.Entrance;
 import io.signalbox.bench.promise.HistorySetup.Recovery;
+import io.signalbox.bench.promise.OpenWait;
 import io.signalbox.bench.promise.Order;
 import io.signalbox.bench.promise.Step;
 import java.util.List;
@@ -428,6 +429,13 @@ final class SimulationRegressionTest {
         .filteredOn(it -> it.request() instanceof Step.Retry)
         .extracting(Evidence.Attempt::isAccepted)
         .containsExactly(false);
+  }
+
+  @Test
+  void aPersonIsAskedAboutARepetitionWhoseNoticeASimultaneousMcpCallHasGot() {
+    assertThat(play(Simulation.of(168552787385006L)).attempts())
+        .flatExtracting(it -> it.held().map(OpenWait::rules).orElse(List.of()))
+        .anyMatch(it -> it.startsWith("action-identity:"));
   }
 
   private static Evidence play(Entrance entrance, Recovery recovery, Step... steps) {
