@@ -176,7 +176,10 @@ record SessionState(
     copy.memory = checkpoint.memory();
     copy.transcript = checkpoint.transcript();
     copy.home = home.or(checkpoint::home);
-    copy.earlier = Optional.of(checkpoint.earlier());
+    // A turn that a rewind drops can still have an action, so the chat goes on loading them.
+    CompactedHistory past = checkpoint.earlier();
+    boolean loadsActions = history().actions().isPresent();
+    copy.earlier = Optional.of(loadsActions ? past.withActions(past.notes(), false) : past);
     return copy.build();
   }
 

@@ -438,6 +438,12 @@ final class SimulationRegressionTest {
         .anyMatch(it -> it.startsWith("action-identity:"));
   }
 
+  @Test
+  void aRewoundChatShowsTheLatePaymentOfTheTurnThatItDropped() {
+    assertThat(play(Simulation.of(168552787414082L)).deliveries())
+        .anyMatch(Evidence.Delivery::paid);
+  }
+
   private static Evidence play(Entrance entrance, Recovery recovery, Step... steps) {
     return play(
         new Simulation(new History(0, setup(entrance, recovery), List.of(steps)), Set.of()));
