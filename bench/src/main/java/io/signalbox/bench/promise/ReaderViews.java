@@ -44,6 +44,10 @@ public final class ReaderViews {
         case "tool.held" -> {
           if (data.path("rule").asText().equals("unknown-outcome")) {
             update(calls, id, Verdict.UNKNOWN);
+          } else {
+            // An executor that finds no consent or no capacity holds the call instead of sending
+            // it.
+            sent.remove(id);
           }
         }
         case "tool.refused", "approval.expired" -> closeUnsent(calls, sent, id);

@@ -444,6 +444,12 @@ final class SimulationRegressionTest {
         .anyMatch(Evidence.Delivery::paid);
   }
 
+  @Test
+  void aCallThatLostItsConsentBeforeItWasSentEndsWithItsCancellation() {
+    assertThat(play(Simulation.of(80438892910722L)).deliveries())
+        .noneMatch(it -> it.payment().booking().equals("1b"));
+  }
+
   private static Evidence play(Entrance entrance, Recovery recovery, Step... steps) {
     return play(
         new Simulation(new History(0, setup(entrance, recovery), List.of(steps)), Set.of()));
