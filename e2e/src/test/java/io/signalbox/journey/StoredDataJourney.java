@@ -15,6 +15,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -31,6 +32,12 @@ class StoredDataJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
   private static final int RECORDED_EXCHANGES = 52;
+  private static final StubOpenAiModel MODEL = StubOpenAiModel.open();
+
+  @AfterAll
+  static void closeModel() {
+    MODEL.outside().close();
+  }
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
@@ -40,7 +47,8 @@ class StoredDataJourney {
     "format-4, 4",
     "format-5, 5",
     "format-6, 6",
-    "release-0.4, 7"
+    "release-0.4, 7",
+    "format-8, 8"
   })
   void aDatabaseOfAnEarlierReleaseOpensAndItsWorkContinues(
       String dump, int format, @TempDir Path data) throws Exception {
@@ -55,9 +63,8 @@ class StoredDataJourney {
 
   private static void openAndContinue(String dump, int format, Path data) throws Exception {
     restore(dump);
-    try (GatewayNode gateway =
-        LiveGateway.start(
-            data, LiveGateway.address(DATABASE), "signalbox.runtime.call-log.lost-after = 0s")) {
+    String settings = MODEL.settings() + "\nsignalbox.runtime.call-log.lost-after = 0s";
+    try (GatewayNode gateway = LiveGateway.start(data, LiveGateway.address(DATABASE), settings)) {
       gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
       Client client = new Client(gateway.address(), LiveGateway.key(data));
       finishedRunsAreReadable(client);
@@ -95,8 +102,11 @@ class StoredDataJourney {
       if (format >= 7) {
         theWaitingTurnContinues(client);
       }
+      if (format >= 8) {
+        new Format8Scenarios(client, MODEL).run();
+      }
       assertThat(client.get("/v1/cluster/upgrade").expect(200).json().path("level").asInt())
-          .isEqualTo(FormatLevel.PREVIOUS);
+          .isEqualTo(Math.max(format, FormatLevel.PREVIOUS));
       if (dump.equals("release-0.4")) {
         new FinalizeScenario(client, DATABASE, data).run();
       }
@@ -184,6 +194,11 @@ class StoredDataJourney {
           "insert into resource (tenant, kind, namespace, name, version, digest, body, source, scheduled)"
               + " select tenant, kind, namespace, 'edited', version, 'edited', body, source, scheduled"
               + " from resource where namespace = 'crews'");
+      // The server that these definitions called during the recording no longer exists.
+      statement.execute(
+          "update resource set body = regexp_replace(body::text, 'http://[0-9.:]+', '%s')::json"
+                  .formatted(MODEL.outside().url())
+              + " where name in ('pay', 'tip', 'priced')");
     }
   }
 
