@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a chat remembers of one action that was made on its behalf. The model is shown the notes of
@@ -89,6 +90,18 @@ record ActionNote(String id, String turn, Stage stage, String text, boolean own,
             && it.action().filter(SessionEvent.ActionCall::sensitive).isPresent();
     return state.withHistory(
         new SessionHistory(state.memory(), state.history().withActions(kept, isSensitive)));
+  }
+
+  /**
+   * Returns the restored notes, and one without text for each action whose outcome a reader must
+   * still load. A failed turn needs none, because its failure makes readers load its actions.
+   */
+  static List<ActionNote> afterRewind(SessionState state, List<ActionNote> restored) {
+    Stream<ActionNote> unsettled =
+        state.history().notes().stream()
+            .filter(it -> it.stage == Stage.SENT && !state.hasFailed(it.turn))
+            .map(it -> new ActionNote(it.id, it.turn, it.stage, "", it.own, false));
+    return Stream.concat(restored.stream(), unsettled).distinct().toList();
   }
 
   /** Returns the note that the event adds or changes. */

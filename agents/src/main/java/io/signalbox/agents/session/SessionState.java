@@ -179,7 +179,8 @@ record SessionState(
     // A turn that a rewind drops can still have an action, so the chat goes on loading them.
     CompactedHistory past = checkpoint.earlier();
     boolean loadsActions = history().actions().isPresent();
-    copy.earlier = Optional.of(loadsActions ? past.withActions(past.notes(), false) : past);
+    List<ActionNote> notes = ActionNote.afterRewind(this, past.notes());
+    copy.earlier = Optional.of(loadsActions ? past.withActions(notes, false) : past);
     return copy.build();
   }
 

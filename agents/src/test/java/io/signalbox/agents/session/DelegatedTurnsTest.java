@@ -175,6 +175,26 @@ class DelegatedTurnsTest {
   }
 
   @Test
+  @SuppressWarnings("NullAway") // The loader does not answer the reader.
+  void aReaderOfARewoundChatLoadsTheOutcomeThatADroppedTurnLacked() {
+    SessionState past = session.model("a", 1, text("Hello.")).state();
+    var unknown = payment(new Outcome.Unknown("It was sent."), false);
+    var sent = new SessionEvent.WaitSettled("b", unknown.waitId(), unknown.outcome(), unknown.action());
+    session.converse(message("b")).model("b", 1, wants(call(InternalTools.ASK, "{'to':'billing'}")));
+    session.loaded(sent).tool("b", FIRST, done("{}")).model("b", 2, text("It is not confirmed."));
+    var read = new SessionCommand.Listen(null);
+    assertThat(new ChatActionLoader(session.state()).precedes(read)).as("before").isTrue();
+
+    session.rewind(past).restart();
+    assertThat(new ChatActionLoader(session.state()).precedes(read)).as("after").isTrue();
+    assertThat(session.converse(message("c")).prompt().toString()).doesNotContain("Paris");
+
+    session.loaded(new SessionEvent.WaitSettled("b", sent.waitId(), done("{}"), sent.action()));
+    assertThat(session.factNames()).contains("WaitSettled");
+    assertThat(new ChatActionLoader(session.state()).precedes(read)).as("settled").isFalse();
+  }
+
+  @Test
   void aPaymentThatAReplyHasFollowedDoesNotChangeThePrompt() {
     session.model("a", 1, wants(call(InternalTools.ASK, "{'to':'billing'}")));
     session.loaded(payment(done("{}"), false)).tool("a", FIRST, done("{'message':'Paid.'}"));

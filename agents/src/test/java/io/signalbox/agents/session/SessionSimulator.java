@@ -2,6 +2,8 @@ package io.signalbox.agents.session;
 
 import io.signalbox.agents.model.provider.ModelRequest;
 import io.signalbox.agents.session.SessionEntity.NoticeOrder;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.agent.MessageContext;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEvent;
@@ -75,6 +77,16 @@ final class SessionSimulator {
 
   SessionSimulator loaded(SessionEvent.WaitSettled... actions) {
     return store(new ChatActionLoader(state).decide(List.of(actions), now));
+  }
+
+  SessionSimulator rewind(SessionState to) {
+    var past =
+        new SessionCheckpoint(
+            to.memory(), to.history(), to.transcript(), to.home(), Optional.empty());
+    var from = new MessageContext.MessageRef(state.id(), "");
+    return store(
+        SessionDecider.advance(
+            state, now, SessionCheckpoint.toEvents(Json.tree(past), from, "user:alice")));
   }
 
   SessionSimulator pass(Duration time) {
