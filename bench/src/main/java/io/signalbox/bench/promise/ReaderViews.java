@@ -45,8 +45,7 @@ public final class ReaderViews {
           if (data.path("rule").asText().equals("unknown-outcome")) {
             update(calls, id, Verdict.UNKNOWN);
           } else {
-            // An executor that finds no consent or no capacity holds the call instead of sending
-            // it.
+            // An executor that finds no consent or no capacity holds the call unsent.
             sent.remove(id);
           }
         }

@@ -63,7 +63,7 @@ final class RepetitionRule {
    */
   private static boolean crossesNotice(Attempt ask, BookingEvidence booking, long time) {
     return booking.entrance() == Entrance.MCP
-        && wasReworded(booking)
+        && wasReworded(booking, time)
         && booking
             .attempts(
                 Step.Ask.class,
@@ -78,10 +78,10 @@ final class RepetitionRule {
   }
 
   /** An approver's edit replaces all arguments, so the service does not see the rewording. */
-  private static boolean wasReworded(BookingEvidence booking) {
+  private static boolean wasReworded(BookingEvidence booking, long time) {
     return booking.effects().stream().anyMatch(Delivery::reworded)
         || (booking.asks().anyMatch(it -> ((Step.Ask) it.request()).revises())
-            && booking.approvals().anyMatch(it -> ((Step.Decide) it.request()).editedAmount() > 0));
+            && booking.approvals().filter(it -> it.mayPrecede(time)).anyMatch(it -> ((Step.Decide) it.request()).editedAmount() > 0));
   }
 
   static boolean tells(Attempt ask, String claim, BookingEvidence booking) {

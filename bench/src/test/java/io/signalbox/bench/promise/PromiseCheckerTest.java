@@ -98,6 +98,14 @@ class PromiseCheckerTest {
   }
 
   @Test
+  void onlyAnEditThatPrecedesARepetitionCanHaveHiddenItsRewording() {
+    var edit = new Step.Decide(0, true, PAYMENT.amount());
+    check(crossedNotice().answer(edit, "a1", ACCEPTED).pay("k2"));
+    check(crossedNotice().answer(edit, "a1", REFUSED).pay("k2"), "paid-twice");
+    check(crossedNotice().pay("k2").answer(edit, "a1", ACCEPTED), "paid-twice");
+  }
+
+  @Test
   void aCallNeedsAnApprovalOfExactlyItsArguments() {
     check(reviewed().ask().approve("a1", ACCEPTED).pay("k1"));
     check(reviewed().ask().approve("a1", UNKNOWN).pay("k1"));
@@ -259,6 +267,16 @@ class PromiseCheckerTest {
   private static EvidenceBuilder askedTwice(Entrance entrance, String ending) {
     EvidenceBuilder first = plain(entrance).ask().model(1, "1a").pay("k1");
     return first.turn(0, ending).ask().model(2, "1a").pay("k2");
+  }
+
+  /** A client rewords a paid call, while its call for another order is told of that payment. */
+  private static EvidenceBuilder crossedNotice() {
+    var other = new Order(3, 0, List.of(new Order.Payment("3a", 0, 20)));
+    return mcp()
+        .ask()
+        .pay("k1")
+        .askAndHear(WAITING, true)
+        .send(new Step.Ask(other, 9, false), Optional.empty(), new Reply(ACCEPTED, "", PAID + MARKER));
   }
 
   private static EvidenceBuilder answered() {
