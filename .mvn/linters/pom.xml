@@ -12,8 +12,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
   <dependencies>
-    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version><scope>runtime</scope></dependency>
-    <dependency><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></dependency>
+    <dependency><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></dependency>
   </dependencies>
   <build>
     <defaultGoal>compiler:compile dependency:copy-dependencies jar:jar</defaultGoal>
@@ -33,4 +33,27 @@
         </configuration></plugin>
     </plugins>
   </build>
+  <profiles>
+    <!-- Checks the agent's own source. The script does this beside the tests, so that the build does not wait for it. -->
+    <profile>
+      <id>lint</id>
+      <build>
+        <defaultGoal>compiler:compile spotless:check</defaultGoal>
+        <directory>../../target/linters-lint</directory>
+        <plugins>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+            <configuration><compilerArgs>
+              <arg>-Xlint:all,-processing,-classfile,-path</arg><arg>-Werror</arg>
+              <arg>-XDcompilePolicy=simple</arg><arg>--should-stop=ifError=FLOW</arg><arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+              <arg>-Xplugin:ErrorProne -Xep:DefaultPackage:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+            </compilerArgs><annotationProcessorPaths>
+              <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+              <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+            </annotationProcessorPaths></configuration></plugin>
+          <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
+            <configuration><java><includes><include>*.java</include></includes><googleJavaFormat><version>1.36.0</version></googleJavaFormat></java></configuration></plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -179,8 +179,11 @@ class DelegatedTurnsTest {
   void aReaderOfARewoundChatLoadsTheOutcomeThatADroppedTurnLacked() {
     SessionState past = session.model("a", 1, text("Hello.")).state();
     var unknown = payment(new Outcome.Unknown("It was sent."), false);
-    var sent = new SessionEvent.WaitSettled("b", unknown.waitId(), unknown.outcome(), unknown.action());
-    session.converse(message("b")).model("b", 1, wants(call(InternalTools.ASK, "{'to':'billing'}")));
+    var sent =
+        new SessionEvent.WaitSettled("b", unknown.waitId(), unknown.outcome(), unknown.action());
+    session
+        .converse(message("b"))
+        .model("b", 1, wants(call(InternalTools.ASK, "{'to':'billing'}")));
     session.loaded(sent).tool("b", FIRST, done("{}")).model("b", 2, text("It is not confirmed."));
     var read = new SessionCommand.Listen(null);
     assertThat(new ChatActionLoader(session.state()).precedes(read)).as("before").isTrue();

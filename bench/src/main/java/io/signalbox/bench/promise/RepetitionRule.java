@@ -81,7 +81,10 @@ final class RepetitionRule {
   private static boolean wasReworded(BookingEvidence booking, long time) {
     return booking.effects().stream().anyMatch(Delivery::reworded)
         || (booking.asks().anyMatch(it -> ((Step.Ask) it.request()).revises())
-            && booking.approvals().filter(it -> it.mayPrecede(time)).anyMatch(it -> ((Step.Decide) it.request()).editedAmount() > 0));
+            && booking
+                .approvals()
+                .filter(it -> it.mayPrecede(time))
+                .anyMatch(it -> ((Step.Decide) it.request()).editedAmount() > 0));
   }
 
   static boolean tells(Attempt ask, String claim, BookingEvidence booking) {

@@ -276,7 +276,10 @@ class PromiseCheckerTest {
         .ask()
         .pay("k1")
         .askAndHear(WAITING, true)
-        .send(new Step.Ask(other, 9, false), Optional.empty(), new Reply(ACCEPTED, "", PAID + MARKER));
+        .send(
+            new Step.Ask(other, 9, false),
+            Optional.empty(),
+            new Reply(ACCEPTED, "", PAID + MARKER));
   }
 
   private static EvidenceBuilder answered() {
