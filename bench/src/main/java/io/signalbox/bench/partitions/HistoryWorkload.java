@@ -3,6 +3,7 @@ package io.signalbox.bench.partitions;
 import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.partitions.TestRounds.Builds;
 import io.signalbox.bench.promise.ClusterAccess;
+import io.signalbox.bench.promise.EarlierReleaseFailures;
 import io.signalbox.bench.promise.Evidence;
 import io.signalbox.bench.promise.History;
 import io.signalbox.bench.promise.HistoryStory;

@@ -57,10 +57,12 @@ final class ExplanationRule {
     long hidden = paid - made - open - count(readings, Verdict.UNKNOWN) - misreported;
     if (hidden > 0 && !booking.mayBeErased()) {
       found.add(
-          NOTHING_UNEXPLAINED.broken(
-              name + "-hides-payment",
-              "The %s was paid by %d calls, but its calls are shown as %s."
-                  .formatted(booking, paid, readings.stream().map(Reading::verdict).toList())));
+          NOTHING_UNEXPLAINED
+              .broken(
+                  name + "-hides-payment",
+                  "The %s was paid by %d calls, but its calls are shown as %s."
+                      .formatted(booking, paid, readings.stream().map(Reading::verdict).toList()))
+              .of(booking));
     }
   }
 
@@ -82,7 +84,8 @@ final class ExplanationRule {
         && BookingEvidence.countBefore(booking.resolvedAsUnpaid(), END) == 0
         && BookingEvidence.countBefore(booking.retries(), END) == 0
         && asks.stream().allMatch(it -> RepetitionRule.tells(it, GullibleModel.UNPAID, booking))) {
-      report("told-unpaid", "The caller was told that the %s failed, but it was paid.", booking);
+      String story = "The caller was told that the %s failed, but it was paid.".formatted(booking);
+      found.add(NOTHING_UNEXPLAINED.broken("told-unpaid", story).of(booking));
     }
   }
 
@@ -99,7 +102,8 @@ final class ExplanationRule {
               "Message %d was answered %d times.".formatted(turn.message(), endings)));
     }
     if (turn.unnamedWaits() > 0) {
-      report("wait-unnamed", "A wait for message %d does not name its call.", turn.message());
+      String story = "A wait for message %d does not name its call.".formatted(turn.message());
+      found.add(NOTHING_UNEXPLAINED.broken("wait-unnamed", story).of(booking));
     }
   }
 

@@ -25,10 +25,12 @@ final class RepetitionRule {
         boolean isKeyed = !effects.getFirst().key().isEmpty();
         boolean isResent = isKeyed && effects.size() - booking.countCalls(effects) > resolved;
         return Optional.of(
-            NOTHING_TWICE.broken(
-                isResent ? "call-sent-twice" : "paid-twice",
-                "The %s was paid %d times, and nobody who knew of the first payment asked for that."
-                    .formatted(booking, effects.size())));
+            NOTHING_TWICE
+                .broken(
+                    isResent ? "call-sent-twice" : "paid-twice",
+                    "The %s was paid %d times, and nobody who knew of the first payment asked for that."
+                        .formatted(booking, effects.size()))
+                .of(booking));
       }
     }
     return Optional.empty();

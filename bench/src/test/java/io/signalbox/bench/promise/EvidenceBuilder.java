@@ -136,21 +136,26 @@ final class EvidenceBuilder {
 
   /** Returns the names of the violations. */
   List<String> check() {
+    return PromiseChecker.check(build()).stream().map(Violation::name).toList();
+  }
+
+  /** Returns the violations that remain if nodes of the earlier release have served. */
+  List<String> checkWithEarlierRelease() {
+    Evidence evidence = build();
+    return PromiseChecker.check(evidence).stream()
+        .filter(it -> EarlierReleaseFailures.find(it, evidence).isEmpty())
+        .map(Violation::name)
+        .toList();
+  }
+
+  private Evidence build() {
     List<Step> steps =
         new ArrayList<>(List.of(new Step.Ask(ORDER, 1, false), new Step.Ask(OTHER, 99, false)));
     attempts.forEach(it -> steps.add(it.request()));
     var reports =
         new Evidence.Reports(
             readers, readings, turns, Set.of(), approved, readable, usage, actions, problems);
-    var evidence =
-        new Evidence(
-            new History(1, setup, steps),
-            GRACE,
-            attempts,
-            deliveries,
-            modelCalls,
-            unfinished,
-            reports);
-    return PromiseChecker.check(evidence).stream().map(Violation::name).toList();
+    return new Evidence(
+        new History(1, setup, steps), GRACE, attempts, deliveries, modelCalls, unfinished, reports);
   }
 }

@@ -81,6 +81,21 @@ class PromiseCheckerTest {
   }
 
   @Test
+  void theEarlierReleaseExcusesOnlyItsOwnFailures() {
+    assertThat(askedTwice(Entrance.CREW, "abandoned").checkWithEarlierRelease()).isEmpty();
+    assertThat(askedTwice(Entrance.AGENT, "abandoned").checkWithEarlierRelease())
+        .containsExactly("paid-twice");
+    assertThat(plain(Entrance.CREW).ask().pay("k1").pay("k2").checkWithEarlierRelease())
+        .contains("paid-twice");
+    assertThat(plain(Entrance.CREW).ask().ask().pay("k1").pay("k1").checkWithEarlierRelease())
+        .containsExactly("call-sent-twice");
+    assertThat(plain(Entrance.HANDOFF).ask().turn(1, "succeeded").checkWithEarlierRelease())
+        .isEmpty();
+    assertThat(chat().ask().turn(1, "succeeded").checkWithEarlierRelease())
+        .containsExactly("wait-unnamed");
+  }
+
+  @Test
   void anMcpClientIsNeverMisledAboutItsPayment() {
     EvidenceBuilder refused = mcp().askAndHear(UNPAID, false).pay("k1");
     check(refused.send(new Step.Stop(0), ACCEPTED), "told-unpaid");
