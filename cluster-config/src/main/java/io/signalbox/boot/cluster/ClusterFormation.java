@@ -42,6 +42,13 @@ public final class ClusterFormation {
         Stream.concat(
                 settings.roles().stream().sorted(), FormatLevel.ROLES_OF_PREVIOUS_RELEASE.stream())
             .toList());
+    // Running sockets on the actors' threads saves a thread switch for each read and each accepted
+    // connection. A node with peers must not do so, because its heartbeats would wait behind its
+    // work, and the others would remove it from the cluster when it is busy.
+    if (settings.isAlone()) {
+      overrides.put("pekko.io.tcp.worker-dispatcher", "pekko.actor.default-dispatcher");
+      overrides.put("pekko.io.tcp.management-dispatcher", "pekko.actor.default-dispatcher");
+    }
     DiscoverySettings discovery = settings.discovery();
     overrides.put(
         "pekko.discovery.method",
