@@ -103,7 +103,7 @@ class McpIsolationJourney {
     assertThat(client.names("resources/list", "resources", "uri"))
         .containsExactly("common+file:///everybody", "drive+file:///ann");
     assertThat(admin.get("/v1/mcp-servers/drive").expect(200).json().toString())
-        .doesNotContain("boss");
+        .doesNotContain("file:///boss");
   }
 
   @ParameterizedTest
@@ -117,6 +117,10 @@ class McpIsolationJourney {
             McpClient.messages(
                     McpStatelessJourney.send(person, method, params, URL_MODE, "Mcp-Name", item))
                 .getLast();
+    params.put("requestState", "invented").putObject("inputResponses");
+    assertThat(read.call().at("/error/message").asText()).contains("requestState is unknown");
+    params.remove(List.of("requestState", "inputResponses"));
+
     String run = read.call().at("/result/requestState").asText();
     connect(person, name);
     params

@@ -54,6 +54,8 @@ record McpCallHandler(
   private static final Logger LOG = LoggerFactory.getLogger(McpCallHandler.class);
   static final Set<String> METHODS =
       Set.of("tools/call", "prompts/get", "resources/read", "tasks/result");
+  private static final String UNKNOWN_STATE =
+ "This requestState is unknown. Send the request again without it.";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   CompletionStage<ApiResponse> begin(
@@ -130,10 +132,16 @@ record McpCallHandler(
       RunView task = tasks.find(request.call(), request.params().path("taskId").asText());
       return McpRunProgress.withRelatedTask(follow(request, task), task);
     }
-    if (request.isStateless() && request.params().has("requestState")) {
+    boolean isResumed = request.isStateless() && request.params().has("requestState");
+    if (isResumed && request.isToolCall()) {
       return follow(request, findResumedRun(request));
     }
-    return findEarlierRun(request)
+    Optional<RunView> earlier = findEarlierRun(request);
+    // A resumed request may have bypassed admission control, so it must not start a run.
+    if (isResumed && earlier.isEmpty()) {
+      throw McpRequestException.invalid(UNKNOWN_STATE);
+    }
+    return earlier
         .map(run -> McpPendingResults.noteIfStale(follow(request, run), run, NodeClock.now()))
         .orElseGet(() -> start(request));
   }
@@ -335,7 +343,7 @@ record McpCallHandler(
                   400,
                   id,
                   McpJsonRpc.INVALID_PARAMS,
-                  "This requestState is unknown. Send the request again without it.");
+UNKNOWN_STATE);
             });
   }
 
