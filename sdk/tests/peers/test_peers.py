@@ -222,11 +222,19 @@ def federated(gateway, server):
 
 
 def test_the_first_call_after_each_restart_is_made_once(admin, server, federated):
+    count = f"{federated}.count"
+    call(admin, count)
     for _ in range(3):
         server.restart()
-        for expected in "1", "2":
-            run = call(admin, f"{federated}.count")
-            assert run.get("output", {}).get("content") == [{"type": "text", "text": expected}], run
+        # The caller learns of the lost session, either from a refusal or from a note in the result.
+        run = call(admin, count)
+        if "error" in run:
+            assert "upstream_session_lost" in json.dumps(run["error"]), run
+            run = call(admin, count)
+        else:
+            assert run["output"]["_meta"]["io.signalbox/newSession"], run
+        assert run["output"]["content"][0]["text"] == "1", run
+        assert call(admin, count)["output"]["content"] == [{"type": "text", "text": "2"}]
 
 
 def test_a_write_during_which_the_server_restarts_has_an_unknown_outcome(gateway, admin, server, federated):

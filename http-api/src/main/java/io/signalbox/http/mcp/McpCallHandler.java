@@ -55,7 +55,7 @@ record McpCallHandler(
   static final Set<String> METHODS =
       Set.of("tools/call", "prompts/get", "resources/read", "tasks/result");
   private static final String UNKNOWN_STATE =
- "This requestState is unknown. Send the request again without it.";
+      "This requestState is unknown. Send the request again without it.";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   CompletionStage<ApiResponse> begin(
@@ -339,11 +339,7 @@ record McpCallHandler(
                 return sessions.statelessResponse(stream);
               }
               sessions.discard(stream);
-              return McpResponse.error(
-                  400,
-                  id,
-                  McpJsonRpc.INVALID_PARAMS,
-UNKNOWN_STATE);
+              return McpResponse.error(400, id, McpJsonRpc.INVALID_PARAMS, UNKNOWN_STATE);
             });
   }
 
