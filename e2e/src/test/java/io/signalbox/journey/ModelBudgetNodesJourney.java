@@ -35,6 +35,11 @@ class ModelBudgetNodesJourney {
         data.resolve("models.conf").toString());
   }
 
+  /** While calls in flight hold the rest of the budget, a refusal asks the caller to retry. */
+  private static boolean isRefusedForGood(Client.Reply reply) {
+    return reply.status() == 429 && reply.response().headers().firstValue("Retry-After").isEmpty();
+  }
+
   @Test
   void nodesSpendTheWholeBudgetAndNoMore() throws Exception {
     Path data = TestDataFolders.make("three");
@@ -78,7 +83,7 @@ class ModelBudgetNodesJourney {
                                                   + "/v1/chat/completions",
                                               "{model: route/team, messages: [{role: user, content: %s}]}"
                                                   .formatted(UUID.randomUUID())),
-                                  it -> it.status() == 429)
+                                  ModelBudgetNodesJourney::isRefusedForGood)
                               .json()
                               .at("/error/code")
                               .asText())
