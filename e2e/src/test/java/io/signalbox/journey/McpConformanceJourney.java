@@ -34,7 +34,10 @@ class McpConformanceJourney {
     String definition = "{transport: http, url: 'http://127.0.0.1:%d/%s', prefix: '%s'}";
     McpClient.federate(
         GATEWAY.client(), "fixture", definition.formatted(fixture.port(), "prefixed", "test_"));
-    McpClient.federate(GATEWAY.client(), "rest", definition.formatted(fixture.port(), "rest", ""));
+    // The suite cancels this tool and then calls it again. For a write, the gateway would first
+    // report the outcome of the cancelled call.
+    String readOnly = definition.replace("}", ", tools: {slow_compute: {risk: read}}}");
+    McpClient.federate(GATEWAY.client(), "rest", readOnly.formatted(fixture.port(), "rest", ""));
   }
 
   @AfterAll
