@@ -103,7 +103,7 @@ class McpIsolationJourney {
     assertThat(client.names("resources/list", "resources", "uri"))
         .containsExactly("common+file:///everybody", "drive+file:///ann");
     assertThat(admin.get("/v1/mcp-servers/drive").expect(200).json().toString())
-        .doesNotContain("file:///boss");
+        .doesNotContain("file:///boss", "token-of-boss");
   }
 
   @ParameterizedTest
