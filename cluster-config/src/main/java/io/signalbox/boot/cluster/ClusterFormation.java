@@ -44,8 +44,9 @@ public final class ClusterFormation {
             .toList());
     // Running sockets on the actors' threads saves a thread switch for each read and each accepted
     // connection. A node with peers must not do so, because its heartbeats would wait behind its
-    // work, and the others would remove it from the cluster when it is busy.
-    if (settings.isAlone()) {
+    // work, and the others would remove it from the cluster when it is busy. A node without seeds
+    // can have peers too, unless its port is random.
+    if (settings.port() == 0) {
       overrides.put("pekko.io.tcp.worker-dispatcher", "pekko.actor.default-dispatcher");
       overrides.put("pekko.io.tcp.management-dispatcher", "pekko.actor.default-dispatcher");
     }

@@ -17,16 +17,19 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.testkit.javadsl.TestKit;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterFormationTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int THREADS = 2;
 
-  @Test
-  void aNodeWhoseActorsAreAllBusyStillAnswersOtherNodes() throws Exception {
-    ActorSystem asking = startNode();
-    ActorSystem busy = startNode();
+  /** A node without seeds has peers too if they name its port as their seed. */
+  @ParameterizedTest
+  @ValueSource(strings = {"--nodes 2 --node-index 1", "--cluster-port 25520"})
+  void aNodeWhoseActorsAreAllBusyStillAnswersOtherNodes(String flags) throws Exception {
+    ActorSystem asking = startNode(flags);
+    ActorSystem busy = startNode(flags);
     CountDownLatch occupied = new CountDownLatch(THREADS);
     CountDownLatch released = new CountDownLatch(1);
     try {
@@ -58,11 +61,11 @@ class ClusterFormationTest {
         .join();
   }
 
-  /** Starts an actor system with the settings of a node that has peers. It joins no cluster. */
-  private static ActorSystem startNode() throws Exception {
+  /** Starts an actor system with the settings of these flags, on a free port. It joins no cluster. */
+  private static ActorSystem startNode(String flags) throws Exception {
     Config config =
         ConfigLoader.load(
-            ServerArguments.parse(List.of("--nodes", "2", "--node-index", "1")), Map.of());
+            ServerArguments.parse(List.of(flags.split(" "))), Map.of());
     Config forTest =
         ConfigFactory.parseMap(
             Map.of(
