@@ -6,7 +6,9 @@ import java.util.Optional;
 /**
  * The ways in which release 0.4 breaks the promise without any upgrade. This build has fixed them,
  * so they explain a violation only in a round in which nodes of that release served, and only in a
- * history that has their cause. Delete them when 0.4 is no longer the previous release.
+ * history that has their cause. The evidence does not say which node served a request, so the same
+ * failure of this build would be excused in such a round too. Delete them when 0.4 is no longer the
+ * previous release.
  */
 public final class EarlierReleaseFailures {
   private EarlierReleaseFailures() {}
@@ -32,13 +34,10 @@ public final class EarlierReleaseFailures {
   }
 
   private static boolean wasAskedAgain(Violation violation, Evidence evidence) {
-    return evidence.attempts().stream()
-            .filter(
-                it ->
-                    it.request() instanceof Step.Ask ask
-                        && violation.order().equals(Optional.of(ask.order())))
-            .count()
-        > 1;
+    Order order = violation.order().orElseThrow();
+    return order.payments().stream()
+        .map(it -> new BookingEvidence(evidence, order, it))
+        .allMatch(RepetitionRule::hasRequestForEachEffect);
   }
 
   private static boolean mayEndATurnEarly(Evidence evidence) {

@@ -96,6 +96,20 @@ class PromiseCheckerTest {
   }
 
   @Test
+  void theEarlierReleaseExcusesOnlyAPaymentThatHadARequestOfItsOwn() {
+    var again = new Step.Ask(EvidenceBuilder.ORDER, 2, false);
+    assertThat(mcp().ask().pay("").ask().pay("").checkWithEarlierRelease())
+        .doesNotContain("paid-twice");
+    for (EvidenceBuilder unasked :
+        List.of(
+            mcp().ask().pay("").pay("").ask(),
+            mcp().ask().pay("").send(again, REFUSED).pay(""),
+            mcp().ask().pay("").ask().pay("").pay(""))) {
+      assertThat(unasked.checkWithEarlierRelease()).contains("paid-twice");
+    }
+  }
+
+  @Test
   void anMcpClientIsNeverMisledAboutItsPayment() {
     EvidenceBuilder refused = mcp().askAndHear(UNPAID, false).pay("k1");
     check(refused.send(new Step.Stop(0), ACCEPTED), "told-unpaid");

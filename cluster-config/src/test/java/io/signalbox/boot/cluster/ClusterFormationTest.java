@@ -61,11 +61,11 @@ class ClusterFormationTest {
         .join();
   }
 
-  /** Starts an actor system with the settings of these flags, on a free port. It joins no cluster. */
+  /**
+   * Starts an actor system with the settings of these flags, on a free port. It joins no cluster.
+   */
   private static ActorSystem startNode(String flags) throws Exception {
-    Config config =
-        ConfigLoader.load(
-            ServerArguments.parse(List.of(flags.split(" "))), Map.of());
+    Config config = ConfigLoader.load(ServerArguments.parse(List.of(flags.split(" "))), Map.of());
     Config forTest =
         ConfigFactory.parseMap(
             Map.of(
