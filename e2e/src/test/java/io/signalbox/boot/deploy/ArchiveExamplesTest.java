@@ -45,7 +45,9 @@ class ArchiveExamplesTest {
     assertThat(named).contains("examples/get-started/stub.py");
     assertThat(named.stream().distinct().filter(it -> !it.startsWith(NEEDS_CHECKOUT)))
         .filteredOn(
-            it -> shipped.stream().noneMatch(archive.getFileSystem().getPathMatcher("glob:" + it)::matches))
+            it ->
+                shipped.stream()
+                    .noneMatch(archive.getFileSystem().getPathMatcher("glob:" + it)::matches))
         .as("paths that the archive lacks")
         .isEmpty();
   }
