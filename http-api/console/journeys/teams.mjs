@@ -97,4 +97,32 @@ export const teamJourneys = {
       await env.request('PUT', '/v1/access-settings', { separation: 'off' })
     }
   },
+
+  async 'a member sees the status of a job, and finds a call that waits for the lead'({ env, user, open, name }) {
+    const baseUrl = await startOpenAiStandIn('stand-in-key', ['large'])
+    await env.request('PUT', `/v1/secrets/${name}`, { value: 'stand-in-key' })
+    await env.request('PUT', `/v1/providers/${name}`, { kind: 'openai', baseUrl, apis: ['chat'], apiKeySecret: name, prices: { large: { input: 50, output: 200 } } })
+    await env.request('PUT', `/v1/tools/${name}`, { kind: 'http', description: 'Refunds', risk: 'destructive', approvers: ['role:owner:lead'], config: { method: 'post', url: `${env.url}/health/live` } })
+    await env.request('PUT', `/v1/teams/${name}`, { leads: [`user:${name}-lead`], members: [`user:${name}-member`], models: [`${name}/*`], tools: [name] })
+    await env.request('PUT', '/v1/access-settings', { separation: 'teams' })
+    try {
+      const key = (await env.request('POST', '/v1/keys', { principal: `user:${name}-member`, roles: ['external'] })).secret
+      await env.request('POST', '/jobs/daily/v1/chat/completions', { model: `${name}/large`, messages: [{ role: 'user', content: QUESTION }] }, key)
+      await env.request('DELETE', '/jobs/daily', undefined, key)
+      const { run } = await env.request('POST', `/v1/tools/${name}/call`, { arguments: { order: '4711' } }, key)
+      const page = await open('/runs', key)
+      const runs = page.getByRole('region', { name: 'Runs' })
+      await runs.getByText('Completed').waitFor()
+      await page.getByRole('heading', { name: '1 active run' }).waitFor()
+      await user.press(page, 'link', 'Runs or standalone calls are awaiting approval')
+      await runs.getByText('Awaiting approval').waitFor()
+      await user.press(page, 'link', 'Approvals')
+      await page.getByText('No approvals are waiting for your decision.').waitFor()
+      await user.press(page, 'link', 'List runs awaiting approval')
+      await runs.getByText('Awaiting approval').waitFor()
+      await env.request('POST', `/v1/runs/${run}/cancel`, {})
+    } finally {
+      await env.request('PUT', '/v1/access-settings', { separation: 'off' })
+    }
+  },
 }

@@ -25,6 +25,7 @@ import { PlanDifferences } from './PlanDifferences'
 import { Delegate, StandingGrant } from './ApprovalDialogs'
 import { LocalCallArguments } from './LocalCallArguments'
 import { RecentDecisions } from './RecentDecisions'
+import { AWAITING_APPROVAL } from './statusFilter'
 
 /** Lists are eventually consistent, so they are refetched this many milliseconds after a decision. */
 const LIST_REFRESH_DELAY_MS = 1_500
@@ -35,12 +36,13 @@ export default function ApprovalsPage() {
   const { run } = useSearch({ strict: false }) as { run?: string }
   const id = chosen ?? (run ? undefined : questions[0]?.id)
   const now = useNow()
+  const may = usePermissions()
   return (
     <Page>
       <div className={css.pair} data-chosen={chosen || run ? true : undefined}>
         <nav aria-label="Pending approvals">
           <h1>Approvals</h1>
-          {questions.length === 0 && <p className={css.none}>No pending approvals.</p>}
+          {questions.length === 0 && <p className={css.none}>No approvals are waiting for your decision.</p>}
           <ul className={css.list}>
             {questions.map((each) => (
               <li key={each.id}>
@@ -52,6 +54,7 @@ export default function ApprovalsPage() {
               </li>
             ))}
           </ul>
+          {may('run:read') && <p className={css.runs}><Link to="/runs" search={AWAITING_APPROVAL as never}>List runs awaiting approval</Link></p>}
           <RecentDecisions />
         </nav>
         {id && <ApprovalDetails key={id} id={id} />}

@@ -1,5 +1,5 @@
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query'
-import { useNavigate, useSearch } from '@tanstack/react-router'
+import { Link, useNavigate, useSearch } from '@tanstack/react-router'
 import { useWindowVirtualizer } from '@tanstack/react-virtual'
 import { lazy, Suspense, useEffect, useLayoutEffect, useRef, useState } from 'react'
 import { ToggleButton, ToggleButtonGroup } from 'react-aria-components'
@@ -15,7 +15,7 @@ import { Page } from '../ui/Shell'
 import { NoRuns } from './NoRuns'
 import { RunFilters, normalizeSearch, type Search } from './RunFilters'
 import css from './RunsPage.module.css'
-import { selectStatus, showsTrials } from './statusFilter'
+import { AWAITING_APPROVAL, selectStatus, showsTrials } from './statusFilter'
 
 const SaveToSuite = lazy(() => import('../suites/SaveToSuite'))
 
@@ -40,6 +40,8 @@ export default function RunsPage() {
   const standalone = search.hidden === 'true'
   const trials = showsTrials(search)
   const counts = useCounts()
+  // The summary omits standalone calls, and the approvals that the user cannot decide.
+  const held = useQuery({ ...read('/v1/runs', { query: { status: 'waiting', waitingFor: 'approval', hidden: true, limit: 100 } }), refetchInterval: 5_000 }).data?.items.length ?? 0
   const pages = useInfiniteQuery({
     queryKey: ['/v1/runs', 'pages', search],
     queryFn: ({ pageParam: cursor, signal }) => unwrap(gateway.GET('/v1/runs', { params: { query: { ...search, hidden: standalone, trials, limit: 100, cursor } }, signal })),
@@ -58,9 +60,9 @@ export default function RunsPage() {
 
   const cases = caseSearchOf({ ...search })
   const hasCases = cases && lines.some(({ id, labels }) => (cases.crew || isJobId(id)) && !labels[REPLAY_LABEL])
-  const way = counts && counts.running + counts.waiting + counts.suspended
+  const way = counts && counts.running + Math.max(counts.waiting, held) + counts.suspended
   return (
-    <Page title={way === undefined ? 'Runs' : way === 0 ? 'No active runs' : way === 1 ? '1 active run' : `${way.toLocaleString('en')} active runs`} lead={counts && <Problems counts={counts} />}
+    <Page title={way === undefined ? 'Runs' : way === 0 ? 'No active runs' : way === 1 ? '1 active run' : `${way.toLocaleString('en')} active runs`} lead={counts && <Problems counts={counts} held={held} />}
       actions={hasCases && <Suspense><SaveToSuite what={cases.crew ? 'these runs' : 'the jobs in this list'} sources={{ search: cases }} /></Suspense>}>
       <div className={css.filter}>
         <ToggleButtonGroup aria-label="Filter by status" selectedKeys={chosen ? [chosen] : []} onSelectionChange={(keys) => choose([...keys][0])}>
@@ -92,8 +94,11 @@ function useCounts(): Summary | undefined {
   return counts && { ...counts, suspended: Math.max(counts.suspended, paused) }
 }
 
-function Problems({ counts }: { counts: Summary }) {
-  return <>{describeProblems(counts, useAffectedRuns() !== undefined)}</>
+function Problems({ counts, held }: { counts: Summary; held: number }) {
+  const problems = describeProblems(counts, useAffectedRuns() !== undefined)
+  return held > 0 && counts.approvals === 0
+    ? <>{problems} <Link to="/runs" search={AWAITING_APPROVAL as never}>Runs or standalone calls are awaiting approval</Link>.</>
+    : problems || 'No runs need your attention.'
 }
 
 function describeProblems({ faulted, unknownOutcomes, approvals }: Summary, affected: boolean): string {
@@ -103,5 +108,5 @@ function describeProblems({ faulted, unknownOutcomes, approvals }: Summary, affe
     unknownOutcomes > 0 && `${unknownOutcomes === 1 ? '1 call has' : `${unknownOutcomes.toLocaleString('en')} calls have`} an unknown outcome`,
     approvals > 0 && `${approvals === 1 ? '1 approval is' : `${approvals} approvals are`} waiting for you`,
   ].filter(Boolean).join('. ')
-  return said ? `${said.charAt(0).toUpperCase()}${said.slice(1)}.` : 'No runs need attention.'
+  return said && `${said.charAt(0).toUpperCase()}${said.slice(1)}.`
 }

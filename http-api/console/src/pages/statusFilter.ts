@@ -12,6 +12,8 @@ export function selectStatus(before: StatusFilter, selected: StatusFilter): Stat
   return { status: waitingFor ? undefined : status, waitingFor, hidden: hidden ? 'true' : undefined }
 }
 
+export const AWAITING_APPROVAL = selectStatus({}, { waitingFor: 'approval' })
+
 /** Trials would push real work out of the list, so they are hidden unless the user searches, or chooses a status whose count includes them. */
 export const showsTrials = ({ trials, q, label, status }: Search): boolean =>
   (trials === undefined ? !!q || !!label || (!!status && status !== 'completed' && status !== 'cancelled') : trials === 'true')

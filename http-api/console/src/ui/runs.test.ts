@@ -17,6 +17,12 @@ it('labels a paused run that waits for nothing else as paused', () => {
   expect(sections({ status: 'suspended', waitingFor: [] } as never, undefined)).toEqual([{ name: 'Paused', state: 'waits' }])
 })
 
+it('shows the status of a run whose workflow the user may not read', () => {
+  expect(sections({ status: 'completed', waitingFor: [] } as never, undefined)).toEqual([{ name: 'Completed', state: 'done' }])
+  expect(sections({ status: 'waiting', waitingFor: ['approval /do/0/pay'] } as never, undefined)).toEqual([{ name: 'Awaiting approval', state: 'asks' }])
+  expect(sections({ status: 'faulted', waitingFor: [] } as never, undefined, ['/do/1/ship'])).toEqual([{ name: 'Failed', state: 'failed' }])
+})
+
 it('keeps the fractions of a cent in an amount below one dollar', () => {
   expect([0, 0.000012, 0.0032, 0.025, 0.4, 1234.567].map(dollars)).toEqual(['$0.00', '$0.000012', '$0.0032', '$0.025', '$0.40', '$1,234.57'])
 })

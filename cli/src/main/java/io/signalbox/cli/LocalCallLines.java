@@ -17,6 +17,10 @@ final class LocalCallLines {
   /** Returns the command or path of an approval's local call, or else all arguments as JSON. */
   static String summary(JsonNode approval) {
     JsonNode arguments = approval.path("arguments");
+    // A list has only the hash of another person's arguments, because reading them is audited.
+    if (arguments.isMissingNode() && approval.hasNonNull("argumentsHash")) {
+      return "(withheld; see `approvals ID`)";
+    }
     return MAIN_ARGUMENTS.stream()
         .map(arguments::path)
         .filter(it -> it.isTextual() && approval.path("local").asBoolean())

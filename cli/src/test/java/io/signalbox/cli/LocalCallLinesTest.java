@@ -21,6 +21,10 @@ class LocalCallLinesTest {
   void aListShowsALocalCallsCommandAndAllArgumentsOfOtherCalls() {
     ObjectNode approval = CliJson.object();
     assertThat(LocalCallLines.summary(approval)).isEmpty();
+    approval.put("argumentsHash", "sha256:1");
+    assertThat(LocalCallLines.summary(approval)).isEqualTo("(withheld; see `approvals ID`)");
+    approval.putObject("arguments");
+    assertThat(LocalCallLines.summary(approval)).isEmpty();
     approval.putObject("arguments").put("to", "x").put("command", "ls");
     assertThat(LocalCallLines.summary(approval)).isEqualTo("{\"to\":\"x\",\"command\":\"ls\"}");
     assertThat(LocalCallLines.summary(approval.put("local", true))).isEqualTo("ls");
