@@ -10,6 +10,7 @@ import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.quota.TenantLimits;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunEvent;
@@ -31,6 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The kill switch, as a run obeys it. */
 class FreezeRulesTest {
@@ -268,6 +271,50 @@ class FreezeRulesTest {
     assertThat(play.state.phase()).isInstanceOf(RunPhase.Frozen.class);
     play.give(control(Verb.CANCEL));
     assertThat(play.status()).isEqualTo(RunStatus.CANCELLED);
+  }
+
+  private static RunSimulator useMemory(String arguments, TenantLimits limits) {
+    String task = "- use: {call: memory, with: {scope: 'namespace:hr', " + arguments + "}}";
+    return RunCallersTest.start(
+        curbed(RunSimulator.of(task), limits), RunCallersTest.only("memory:namespace:hr:*"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"query: leave", "text: leave"})
+  void aCallToTheMemoryOfAFrozenNamespaceWaitsForTheThaw(String arguments) {
+    RunSimulator play = useMemory(arguments, frozen(Freeze.NAMESPACE, "hr"));
+    play.pass(Duration.ofHours(1)).crash();
+    assertThat(play.sent()).isEmpty();
+    assertThat(play.view().waitingFor())
+        .singleElement()
+        .satisfies(it -> assertThat(it.id()).contains("freeze:f1"));
+
+    curbed(play, frozen(Freeze.NAMESPACE, "sales")).pass(Duration.ofSeconds(1));
+    play.succeed(play.lastSent().key(), play.lastSent().attempt(), "{}");
+    assertThat(play.sent()).hasSize(1);
+    assertThat(play.status()).isEqualTo(RunStatus.COMPLETED);
+  }
+
+  @Test
+  void aSearchThatAFreezeOvertookIsNotSentAgainBeforeTheThaw() {
+    RunSimulator play = useMemory("query: leave", TenantLimits.NONE);
+    answerBusy(curbed(play, frozen(Freeze.NAMESPACE, "hr"))).pass(Duration.ofHours(1));
+    assertThat(play.sent()).hasSize(1);
+    curbed(play, TenantLimits.NONE).pass(Duration.ofSeconds(1));
+    assertThat(play.sent()).hasSize(2);
+  }
+
+  @Test
+  void aSearchThatIsRefusedAsBusyAgainBacksOff() {
+    RunSimulator play = answerBusy(answerBusy(useMemory("query: leave", TenantLimits.NONE)));
+    assertThat(play.sent()).hasSize(2);
+    assertThat(play.pass(Duration.ofSeconds(6)).sent()).hasSize(3);
+  }
+
+  private static RunSimulator answerBusy(RunSimulator play) {
+    return play.give(
+        new RunInput.Performed(
+            play.lastSent().key(), play.lastSent().attempt(), new Outcome.Unknown("busy")));
   }
 
   private static RunInput control(Verb verb) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class RunCallersTest {
   private static final String ASK_CLERK = "- ask: {call: agent, with: {agent: clerk, message: go}}";
 
-  private static Optional<Permissions> only(String... permissions) {
+  static Optional<Permissions> only(String... permissions) {
     return Optional.of(
         new Permissions(
             List.of(
@@ -71,7 +71,7 @@ class RunCallersTest {
                 RunSimulator.TAG));
   }
 
-  private static RunSimulator start(RunSimulator run, Optional<Permissions> scopes) {
+  static RunSimulator start(RunSimulator run, Optional<Permissions> scopes) {
     return start(run, Optional.of(key(scopes)), "{}");
   }
 

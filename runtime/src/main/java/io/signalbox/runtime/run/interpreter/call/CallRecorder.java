@@ -75,7 +75,7 @@ public record CallRecorder(DecisionContext context) {
     Optional<Freeze> freeze =
         call.kind().durable() || call.tool().filter(ClientTool::runsInClient).isPresent()
             ? Optional.empty()
-            : findFreeze(execution, call.kind(), call.target());
+            : findFreeze(execution, call.kind(), call.target(), call.tool(), call.arguments());
     if (freeze.isPresent()) {
       hold(execution, call, freeze.get().rule(), reason(freeze.get()), Optional.empty());
       return;
@@ -99,10 +99,16 @@ public record CallRecorder(DecisionContext context) {
   }
 
   /** A frozen run still gets the requests of its agents, so its own freeze holds calls too. */
-  private Optional<Freeze> findFreeze(TaskExecution execution, CallKind kind, String target) {
+  private Optional<Freeze> findFreeze(
+      TaskExecution execution,
+      CallKind kind,
+      String target,
+      Optional<ToolDefinition> tool,
+      JsonNode arguments) {
     String agent = FreezeRules.requestingAgent(execution);
     return FreezeRules.findFreeze(context.rules(), kind, target, agent)
-        .or(() -> FreezeRules.findFreeze(context.rules(), context.state().startInfo()));
+        .or(() -> FreezeRules.findFreeze(context.rules(), context.state().startInfo()))
+        .or(() -> FreezeRules.findMemoryFreeze(context, tool, arguments));
   }
 
   /** Holds a tool call if a freeze covers it, and keeps the approvals that it already has. */
@@ -129,7 +135,7 @@ public record CallRecorder(DecisionContext context) {
       OnUnknownOutcome policy,
       Optional<List<String>> granted,
       Optional<String> cleared) {
-    Optional<Freeze> freeze = findFreeze(execution, kind, target);
+    Optional<Freeze> freeze = findFreeze(execution, kind, target, tool, arguments);
     freeze.ifPresent(
         it ->
             context.record(

@@ -47,7 +47,7 @@ public record UnknownOutcomeHandler(
    */
   void onResponseLost(
       TaskExecution execution, TaskState.Calling call, String reason, ErrorCode code) {
-    boolean repeated = call.doubts() > 0 && reliesOnKey(call);
+    boolean repeated = call.doubts() > 0 && (call.kind() == CallKind.TOOL || reliesOnKey(call));
     applyPolicy(
         execution, call, reason, code, repeated ? backoff(call, Optional.empty()) : Duration.ZERO);
   }

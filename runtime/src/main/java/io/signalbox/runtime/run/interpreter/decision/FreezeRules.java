@@ -1,8 +1,12 @@
 package io.signalbox.runtime.run.interpreter.decision;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunStartInfo;
@@ -15,7 +19,7 @@ import java.util.Optional;
 
 /**
  * Applies the kill switch to a run. A frozen run records incoming results but starts no work. A
- * call to a frozen tool or agent, or from a frozen agent, waits.
+ * call to a frozen tool, agent or memory, or from a frozen agent, waits.
  */
 public final class FreezeRules {
   private FreezeRules() {}
@@ -71,6 +75,22 @@ public final class FreezeRules {
         };
     return targetFreeze.or(
         () -> agent.isEmpty() ? Optional.empty() : rules.limits().findFreeze(Freeze.AGENT, agent));
+  }
+
+  /** Returns the freeze on the namespace of a scope that a memory tool is about to use. */
+  public static Optional<Freeze> findMemoryFreeze(
+      DecisionContext context, Optional<ToolDefinition> tool, JsonNode arguments) {
+    if (tool.filter(InternalTools::usesMemory).isEmpty()) {
+      return Optional.empty();
+    }
+    return arguments
+        .path("scopes")
+        .valueStream()
+        .map(JsonNode::asText)
+        .filter(MemoryScope::isValidName)
+        .flatMap(it -> new MemoryScope(context.run().tenant(), it).namespace().stream())
+        .flatMap(it -> context.rules().limits().findFreeze(Freeze.NAMESPACE, it).stream())
+        .findFirst();
   }
 
   /** Returns the agent that requested this tool call; empty for a workflow's own call. */

@@ -132,7 +132,8 @@ public record HeldCallHandler(
       return;
     }
     Optional<Freeze> freeze =
-        FreezeRules.findFreeze(context.rules(), call.kind(), call.target(), agent);
+        FreezeRules.findFreeze(context.rules(), call.kind(), call.target(), agent)
+            .or(() -> FreezeRules.findMemoryFreeze(context, call.tool(), call.arguments()));
     if (freeze.isPresent()) {
       if (call.until().isPresent()) {
         recorder.holdUntilThaw(execution, call, freeze.get());
