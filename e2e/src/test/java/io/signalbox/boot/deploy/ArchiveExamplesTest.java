@@ -91,6 +91,20 @@ class ArchiveExamplesTest {
         .contains("examples/**/.*", "examples/**/node_modules");
   }
 
+  @Test
+  void untrackedFilesOfAGitCheckoutStayOut(@TempDir Path checkout) throws Exception {
+    Files.createDirectories(checkout.resolve("sdk/typescript/src"));
+    Path example = Files.createDirectories(checkout.resolve("examples/chat"));
+    Files.createFile(example.resolve("a b.yaml"));
+    run("git", "-C", checkout.toString(), "init");
+    run("git", "-C", checkout.toString(), "add", ".");
+    Files.createFile(example.resolve("credentials.json"));
+    copyExamples(checkout);
+
+    assertThat(archive.resolve("examples/chat/a b.yaml")).exists();
+    assertThat(archive.resolve("examples/chat/credentials.json")).doesNotExist();
+  }
+
   private static List<String> examplesInCode(String page) {
     return CODE.matcher(page)
         .results()
@@ -107,10 +121,11 @@ class ArchiveExamplesTest {
 
   private void copyExamples(Path home) throws Exception {
     Path script = CHECKOUT.resolve("deploy/distribution/copy-examples");
-    Process process =
-        new ProcessBuilder(script.toString(), home.toString(), archive.toString())
-            .redirectErrorStream(true)
-            .start();
+    run(script.toString(), home.toString(), archive.toString());
+  }
+
+  private static void run(String... command) throws Exception {
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(output).isZero();
   }
