@@ -23,6 +23,15 @@ it('shows the status of a run whose workflow the user may not read', () => {
   expect(sections({ status: 'faulted', waitingFor: [] } as never, undefined, ['/do/1/ship'])).toEqual([{ name: 'Failed', state: 'failed' }])
 })
 
+it('says that a run is frozen while a freeze holds its call', () => {
+  const frozen = { status: 'running', waitingFor: ['freeze /do/1/look'] }
+  const definition = { do: [{ plan: {} }, { look: {} }, { report: {} }] }
+  expect(sections(frozen as never, definition, ['/do/1/look'])).toEqual([{ name: 'Plan', state: 'done' }, { name: 'Frozen at “Look”', state: 'waits' }, { name: 'Report', state: 'ahead' }])
+  expect(sections(frozen as never, definition, [])).toEqual([{ name: 'Frozen', state: 'waits' }])
+  expect(sections(frozen as never, undefined)).toEqual([{ name: 'Frozen', state: 'waits' }])
+  expect(sections({ ...frozen, waitingFor: [...frozen.waitingFor, 'approval /do/1/look'] } as never, undefined)).toEqual([{ name: 'Awaiting approval', state: 'asks' }])
+})
+
 it('keeps the fractions of a cent in an amount below one dollar', () => {
   expect([0, 0.000012, 0.0032, 0.025, 0.4, 1234.567].map(dollars)).toEqual(['$0.00', '$0.000012', '$0.0032', '$0.025', '$0.40', '$1,234.57'])
 })

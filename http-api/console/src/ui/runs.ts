@@ -33,11 +33,14 @@ export function stateOf(line: Line): State {
 /** Returns the state of each top-level step. Without `at`, the current step is taken from the list entry. If the steps are unknown, one section has the run's status. */
 export function sections(line: Line, definition: Definition | undefined, at = holds(line).map(({ task }) => task)): Section[] {
   const steps = (definition?.do ?? []).map((step) => Object.keys(step)[0] ?? '')
-  const state = stateOf(line)
-  if (steps.length === 0 || (at.length === 0 && state !== 'done')) return [{ name: line.status === 'cancelled' ? 'Cancelled' : line.status === 'suspended' ? 'Paused' : STATE_LABELS[state], state }]
+  const runState = stateOf(line)
+  // A run keeps the status `running` while a freeze holds one of its calls.
+  const isFrozen = (runState === 'running' || runState === 'waits') && holds(line).some(({ kind }) => kind === 'freeze')
+  const state = isFrozen ? 'waits' : runState
+  if (steps.length === 0 || (at.length === 0 && state !== 'done')) return [{ name: line.status === 'cancelled' ? 'Cancelled' : line.status === 'suspended' ? 'Paused' : isFrozen ? 'Frozen' : STATE_LABELS[state], state }]
   if (state === 'done') return steps.map((name) => ({ name, state: 'done' }))
   const now = Math.max(...at.map((pointer) => Number(/^\/do\/(\d+)/.exec(pointer)?.[1] ?? 0)), 0)
-  return steps.map((name, i) => ({ name: heading(name), state: i < now ? 'done' : i > now ? 'ahead' : state }))
+  return steps.map((name, i) => ({ name: isFrozen && i === now ? `Frozen at “${heading(name)}”` : heading(name), state: i < now ? 'done' : i > now ? 'ahead' : state }))
 }
 
 /** Returns the evaluation or model comparison of a trial's own run, from the ID that the gateway reserves for it. */
