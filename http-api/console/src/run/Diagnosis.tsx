@@ -14,12 +14,12 @@ export function Advice({ text }: { text: string }) {
 }
 
 /** Shows the root cause of a failed or stalled run, the chain of events, and a suggested action. */
-export function Diagnosis({ id, status, compensated, find }: { id: string; status: string; compensated: boolean; find: (task: string) => void }) {
+export function Diagnosis({ id, status, compensated, find }: { id: string; status: string; compensated: boolean; find?: (task: string) => void }) {
   const wanted = ['faulted', 'waiting', 'suspended', 'completed', 'cancelled'].includes(status)
   const found = useQuery({ ...diagnosis(id), enabled: wanted }).data
   const [first, ...others] = found?.causes ?? []
   if (!wanted || !found || found.state === 'well' || !first) return null
-  const place = (task: string) => (task ? <button type="button" className={css.place} onClick={() => find(task)}>Show “{stepHeading(task)}”</button> : null)
+  const place = (task: string) => (task && find ? <button type="button" className={css.place} onClick={() => find(task)}>Show “{stepHeading(task)}”</button> : null)
   return (
     <section className={css.panel}>
       <h2>{TITLES[found.state]}</h2>

@@ -95,6 +95,7 @@ export function Timeline({ blocks, history, run, state }: { blocks: Block[]; his
   const waiting = run.waitingFor.some(({ kind }) => kind === 'approval') ? end - (history.events.findLast(({ type }) => type === 'approval.requested') ? Date.parse(history.events.findLast(({ type }) => type === 'approval.requested')!.time) : end) : 0
   const people = history.people + Math.max(0, waiting)
   const { inputTokens = 0, outputTokens = 0, costMicros = 0 } = run.usage
+  if (blocks.length === 0 && !asked && inputTokens + outputTokens === 0) return null
   return (
     <section className={css.panel}>
       <h2>Timeline</h2>

@@ -26,7 +26,7 @@ import css from './RunPage.module.css'
 import { ResolveOutcome } from './ResolveOutcome'
 import { ResumeButton } from './ResumeButton'
 import { states } from './states'
-import { StepPanel } from './StepPanel'
+import { RunRecord, StepPanel } from './StepPanel'
 import { useHistory } from './useHistory'
 import { canRetry, pointer, describeStatus, type Run } from './describe'
 
@@ -92,6 +92,11 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
   const conversations = [...new Set([...(isCrew || STARTS_CREW.test(text) ? ['main'] : []), ...named])].slice(0, 3)
   const modelCalls = (isJob || history.calls.some(({ model }) => model)) && <RunConversation run={run.id} isJob={isJob} events={history.events} />
   const spoken = conversations.map((name) => <CrewConversation key={name} run={run.id} name={name} live={!ENDED.includes(run.status)} events={history.events} />)
+  const showStep = (task: string) => {
+    const block = blocks.filter((each) => task.startsWith(pointer(each))).at(-1)
+    if (block) select(key(block.path))
+    setWantsSteps(true)
+  }
   const note = (block: Block) => {
     const step = history.steps.get(pointer(block))
     return step && stateOf(block) !== 'skipped' ? span((step.to ?? now) - step.from) : null
@@ -123,16 +128,17 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
           <Suspense>{isCrew && run.status === 'completed' && run.output !== undefined && <CrewResult run={run.id} output={run.output} />}</Suspense>
           <Suspense>{isCrew && spoken}</Suspense>
           {isCrew && <div><Button aria-expanded={showsSteps} onPress={() => setWantsSteps(!showsSteps)}>{showsSteps ? 'Hide' : 'Show'} the crew’s workflow</Button></div>}
-          {showsSteps && (
+          {showsSteps && !workflow.main && <RunRecord run={run} events={history.events} />}
+          {showsSteps && workflow.main && (
             <section className={css.board} aria-label="Steps" data-theme="dark">
-              {workflow.main && <Blocks list={workflow.main} start={`Started at ${clock(run.startedAt)}${started?.data.startedBy ? ` by ${by(String(started.data.startedBy))}` : ''}`} end={run.endedAt ? `Ended at ${clock(run.endedAt)}` : 'End'}
-                selected={selected ? key(selected.path) : null} select={({ path }) => select(key(path))} state={stateOf} note={note} />}
+              <Blocks list={workflow.main} start={`Started at ${clock(run.startedAt)}${started?.data.startedBy ? ` by ${by(String(started.data.startedBy))}` : ''}`} end={run.endedAt ? `Ended at ${clock(run.endedAt)}` : 'End'}
+                selected={selected ? key(selected.path) : null} select={({ path }) => select(key(path))} state={stateOf} note={note} />
             </section>
           )}
           <Suspense>{!isBuiltIn && modelCalls}</Suspense>
         </div>
         <div className={css.side}>
-          {!erasure && <Diagnosis id={run.id} status={run.status} compensated={!!run.compensation?.cause} find={(task) => { const block = blocks.filter((each) => task.startsWith(pointer(each))).at(-1); if (block) select(key(block.path)); setWantsSteps(true) }} />}
+          {!erasure && <Diagnosis id={run.id} status={run.status} compensated={!!run.compensation?.cause} find={workflow.main ? showStep : undefined} />}
           {showsSteps && selected && <StepPanel run={run} block={selected} state={stateOf(selected)} history={history} />}
           <ExternalCalls calls={history.calls.filter(({ target, model }) => !target.startsWith('conversation.') && !(isJob && model))} />
           {named.length === 0 && <AgentMessages calls={history.calls} workflow={run.workflow.name} />}

@@ -21,19 +21,13 @@ export function StepPanel({ run, block, state, history }: { run: Run; block: Blo
   const at = pointer(block)
   const step = history.steps.get(at)
   const events = history.events.filter(({ task }) => task === at || task.startsWith(`${at}/`))
-  const story = events.slice(-MAX_EVENTS * 3).flatMap((event) => { const said = describeEvent(event); return said ? [{ event, ...said }] : [] })
   return (
     <section className={css.panel}>
       <header><h2>{heading(block.name)}</h2><StatusBadge state={state} small /></header>
       <Tabs>
         <TabList aria-label="Step details" className={css.tabs!}><Tab id="story">History</Tab><Tab id="values">Input and output</Tab><Tab id="raw">Raw events</Tab></TabList>
         <TabPanel id="story" className={css.tab!}>
-          {story.length === 0 ? <p className="quiet">The run has not reached this step.</p> : (
-            <ol className={css.story}>
-              {story.slice(-MAX_EVENTS).map(({ event, who, what }) => <li key={event.seq}><time className="figures" dateTime={event.time}>{clock(event.time)}</time><p><b>{who}</b> {what}</p></li>)}
-            </ol>
-          )}
-          {(story.length > MAX_EVENTS || events.length > MAX_EVENTS * 3) && <p className="quiet">Showing the most recent of {events.length.toLocaleString('en')} events.</p>}
+          <EventList events={events} empty="The run has not reached this step." />
         </TabPanel>
         <TabPanel id="values" className={css.tab!}>
           {step?.error && <p className={css.fault}>{formatError(step.error)}</p>}
@@ -44,6 +38,33 @@ export function StepPanel({ run, block, state, history }: { run: Run; block: Blo
       </Tabs>
       {step && history.events.at(-1)?.type !== 'workflow.erased' && <Fork run={run} before={history.events.findLast(({ seq, time }) => seq < events[0]!.seq && time !== events[0]!.time)} />}
     </section>
+  )
+}
+
+/** Shows the input, output and history of a whole run, in place of steps that the user cannot see. */
+export function RunRecord({ run, events }: { run: Run; events: HistoryEvent[] }) {
+  return (
+    <section className={css.panel} aria-label="Input and history">
+      <h2>Input and history</h2>
+      <p className="quiet">Only the owners of this workflow can see its steps.</p>
+      <h3>Input</h3><Value value={run.input} />
+      {run.output !== undefined && <><h3>Output</h3><Value value={run.output} /></>}
+      <h3>History</h3><EventList events={events} empty="No events have been loaded yet." />
+    </section>
+  )
+}
+
+function EventList({ events, empty }: { events: HistoryEvent[]; empty: string }) {
+  const story = events.slice(-MAX_EVENTS * 3).flatMap((event) => { const said = describeEvent(event); return said ? [{ event, ...said }] : [] })
+  return (
+    <>
+      {story.length === 0 ? <p className="quiet">{empty}</p> : (
+        <ol className={css.story}>
+          {story.slice(-MAX_EVENTS).map(({ event, who, what }) => <li key={event.seq}><time className="figures" dateTime={event.time}>{clock(event.time)}</time><p><b>{who}</b> {what}</p></li>)}
+        </ol>
+      )}
+      {(story.length > MAX_EVENTS || events.length > MAX_EVENTS * 3) && <p className="quiet">Showing the most recent of {events.length.toLocaleString('en')} events.</p>}
+    </>
   )
 }
 
