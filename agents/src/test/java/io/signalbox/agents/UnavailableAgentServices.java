@@ -18,22 +18,26 @@ import java.lang.reflect.Proxy;
 
 /** Reports conversations and memory as unavailable, for tests without a database. */
 public final class UnavailableAgentServices {
-  public static final SharedAgentServices ONE =
-      new SharedAgentServices(
-          away(ConversationStore.class),
-          away(SessionJournalReader.class),
-          away(MemoryService.class),
-          away(KnowledgeDirectory.class),
-          away(ThreadStore.class),
-          away(CallLog.class),
-          away(CallJournal.class),
-          away(PolicyLinter.class),
-          away(ReplayStore.class),
-          away(PersonDirectory.class),
-          away(ConnectionService.class),
-          away(ActionLog.class));
+  public static final SharedAgentServices ONE = except(away(ActionLog.class));
 
   private UnavailableAgentServices() {}
+
+  /** Returns services of which only the record of actions is available. */
+  public static SharedAgentServices except(ActionLog actions) {
+    return new SharedAgentServices(
+        away(ConversationStore.class),
+        away(SessionJournalReader.class),
+        away(MemoryService.class),
+        away(KnowledgeDirectory.class),
+        away(ThreadStore.class),
+        away(CallLog.class),
+        away(CallJournal.class),
+        away(PolicyLinter.class),
+        away(ReplayStore.class),
+        away(PersonDirectory.class),
+        away(ConnectionService.class),
+        actions);
+  }
 
   private static <T> T away(Class<T> type) {
     return type.cast(

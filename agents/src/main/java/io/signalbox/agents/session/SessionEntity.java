@@ -21,6 +21,7 @@ import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.crypto.EntityEncryption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +67,9 @@ public final class SessionEntity
   private static final Duration SHORT_INTERVAL = Duration.ofMillis(500);
   private static final Duration LONG_INTERVAL = Duration.ofSeconds(20);
 
+  /** A command that finds this many others waiting for a load gets its own load at once. */
+  private static final int MAX_AWAITING_LOAD = 1_000;
+
   private final ActorContext<SessionCommand> context;
   private final ActionLog actions;
   private final SessionId id;
@@ -79,6 +83,12 @@ public final class SessionEntity
   private final SessionJournalWriter writer;
   private final SessionInputHandler inputs;
   private final NoticeOrder notices = new NoticeOrder();
+
+  /**
+   * The commands that wait for the chat's actions, except reads. Only the first one has a load in
+   * progress, so that the end of a call cannot overtake the notice that says how its wait ended.
+   */
+  private final Queue<SessionCommand> awaitingLoad = new ArrayDeque<>();
 
   /**
    * The request that waits until its turn's model call is in the call log. Until then the journal
@@ -175,7 +185,10 @@ public final class SessionEntity
         runs.tell(it.run(), new RunCommand.Performed(it.key(), it.attempt(), failure));
         yield Effect().noReply();
       }
-      case ActionsLoaded it -> onStackOverflow(state, it.command(), error);
+      case ActionsLoaded it -> {
+        loadForNext(state);
+        yield onStackOverflow(state, it.command(), error);
+      }
       case SessionInputHandler.InputChecked it -> onStackOverflow(state, it.request(), error);
       case SessionModelCaller.ModelCallCompleted it ->
           onStackOverflow(
@@ -228,17 +241,21 @@ public final class SessionEntity
     }
     if (command instanceof ActionsLoaded it) {
       SessionDecider.Decision decision = new ChatActionLoader(state).decide(it.events(), now);
-      return decision.events().isEmpty()
-          ? dispatch(state, it.command(), now)
-          : writer
-              .decisionEffect(state, decision, now)
-              .thenReply(context.getSelf(), _ -> new ActionsLoaded(List.of(), it.command()));
+      if (!decision.events().isEmpty()) {
+        return writer
+            .decisionEffect(state, decision, now)
+            .thenReply(context.getSelf(), _ -> new ActionsLoaded(List.of(), it.command()));
+      }
+      if (!(it.command() instanceof SessionCommand.Listen)) {
+        loadForNext(state);
+      }
+      return dispatch(state, it.command(), now);
     }
-    return loadActions(state, command, now) ? Effect().noReply() : dispatch(state, command, now);
+    return awaitsLoad(state, command, now) ? Effect().noReply() : dispatch(state, command, now);
   }
 
-  /** Starts a load of the chat's actions if the command needs one, and returns whether it does. */
-  private boolean loadActions(SessionState state, SessionCommand command, Instant now) {
+  /** Defers a command that needs a load of the chat's actions, and returns whether it does. */
+  private boolean awaitsLoad(SessionState state, SessionCommand command, Instant now) {
     var loader = new ChatActionLoader(state);
     boolean isRead = command instanceof SessionCommand.Listen;
     Duration interval = now.isBefore(activeAt.plus(ACTIVE_TIME)) ? SHORT_INTERVAL : LONG_INTERVAL;
@@ -247,8 +264,24 @@ public final class SessionEntity
     }
     activeAt = isRead ? activeAt : now;
     loadedAt = isRead ? now : Instant.EPOCH;
+    boolean isQueued = !isRead && awaitingLoad.size() < MAX_AWAITING_LOAD;
+    if (isQueued) {
+      awaitingLoad.add(command);
+    }
+    if (!isQueued || awaitingLoad.size() == 1) {
+      load(state, command);
+    }
+    return true;
+  }
+
+  private void loadForNext(SessionState state) {
+    awaitingLoad.poll();
+    Optional.ofNullable(awaitingLoad.peek()).ifPresent(it -> load(state, it));
+  }
+
+  private void load(SessionState state, SessionCommand command) {
     context.pipeToSelf(
-        Blocking.runOnVirtualThread(() -> loader.load(actions, command)),
+        Blocking.runOnVirtualThread(() -> new ChatActionLoader(state).load(actions, command)),
         (events, failure) -> {
           if (failure == null) {
             return new ActionsLoaded(events, command);
@@ -258,9 +291,8 @@ public final class SessionEntity
               .log()
               .warn("Could not load the actions of session {}.", id.text(), failure);
           // An edit must not drop turns whose actions are not known. Its run sends it again.
-          return ChatActionLoader.isEdit(command) ? WAKE : new ActionsLoaded(List.of(), command);
+          return new ActionsLoaded(List.of(), ChatActionLoader.isEdit(command) ? WAKE : command);
         });
-    return true;
   }
 
   private ReplyEffect<JournalRow<SessionEventBatch>, SessionState> dispatch(
@@ -432,6 +464,8 @@ public final class SessionEntity
     context.setReceiveTimeout(settings.passivateAfter(), Idle.IDLE);
     models.onRecovered(state);
     abandonment = Optional.empty();
+    // A failed write may have lost the first command that waited for a load.
+    loadForNext(state);
     if (state.inProgress().findAny().isPresent()) {
       context.getSelf().tell(WAKE);
     }

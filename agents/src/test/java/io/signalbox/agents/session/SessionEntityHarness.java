@@ -18,6 +18,7 @@ import io.signalbox.agents.tool.egress.EgressSettings;
 import io.signalbox.agents.tool.secrets.TestSecrets;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.quota.ModelCallRules;
 import io.signalbox.protocol.run.Outcome;
@@ -92,6 +93,11 @@ final class SessionEntityHarness implements AutoCloseable {
   }
 
   Behavior<SessionCommand> entity(ModelClient model, SessionSettings settings) {
+    return entity(model, settings, UnavailableAgentServices.ONE);
+  }
+
+  Behavior<SessionCommand> entity(
+      ModelClient model, SessionSettings settings, SharedAgentServices services) {
     return SessionEntity.create(
         SESSION,
         new SessionDependencies(
@@ -101,7 +107,7 @@ final class SessionEntityHarness implements AutoCloseable {
             (_, command) -> run.getRef().tell(command),
             TestGuardrails.standard(),
             new InMemoryBlobStore(),
-            UnavailableAgentServices.ONE),
+            services),
         shard.getRef());
   }
 

@@ -19,10 +19,12 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -40,6 +42,7 @@ public final class SimulatedSession extends SimulatedEntity<SessionState, Sessio
   private final SessionDependencies dependencies;
   private final SessionDecider decider;
   private final List<Map.Entry<String, Consumer<Heeded>>> withdrawals = new ArrayList<>();
+  private final Queue<Runnable> awaitingLoad = new ArrayDeque<>();
   private NoticeOrder notices = new NoticeOrder();
   private Optional<SimulatedModelCaller> models = Optional.empty();
 
@@ -58,20 +61,32 @@ public final class SimulatedSession extends SimulatedEntity<SessionState, Sessio
     afterActions(command, () -> dispatch(command));
   }
 
-  /** Loads the chat's actions first, if the command needs them. Other commands may overtake it. */
+  /** Loads the chat's actions first, if the command needs them. One that does not may overtake. */
   private void afterActions(SessionCommand command, Runnable handler) {
-    var loader = new ChatActionLoader(state());
-    if (!loader.precedes(command)) {
+    if (!new ChatActionLoader(state()).precedes(command)) {
       handler.run();
       return;
     }
-    var loaded = loader.load(dependencies.services().actions(), command);
+    awaitingLoad.add(() -> loadActions(command, handler));
+    if (awaitingLoad.size() == 1) {
+      awaitingLoad.element().run();
+    }
+  }
+
+  private void loadActions(SessionCommand command, Runnable handler) {
+    var loaded = new ChatActionLoader(state()).load(dependencies.services().actions(), command);
+    Runnable handleAndLoadNext =
+        () -> {
+          awaitingLoad.remove();
+          Optional.ofNullable(awaitingLoad.peek()).ifPresent(Runnable::run);
+          handler.run();
+        };
     queue.within(
         5,
         whileLoaded(
             () -> {
               var decision = new ChatActionLoader(state()).decide(loaded, queue.instant());
-              decide(decision, () -> queue.within(1, whileLoaded(handler)));
+              decide(decision, () -> queue.within(1, whileLoaded(handleAndLoadNext)));
             }));
   }
 
@@ -295,6 +310,7 @@ public final class SimulatedSession extends SimulatedEntity<SessionState, Sessio
   @Override
   protected void onRecovered() {
     notices = new NoticeOrder();
+    awaitingLoad.clear();
     withdrawals.clear();
     models = Optional.of(new SimulatedModelCaller(cluster, this, dependencies));
     if (state().inProgress().findAny().isPresent()) {
