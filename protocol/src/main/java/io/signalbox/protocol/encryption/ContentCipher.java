@@ -24,6 +24,12 @@ public final class ContentCipher {
   private static final int TAG_BYTES = 16;
 
   /**
+   * The JVM uses the processor's AES instructions only after thousands of calls. Encrypting large
+   * values in parts makes a new node reach that number sooner.
+   */
+  private static final int PART_BYTES = 16 * 1024;
+
+  /**
    * Creating a cipher takes longer than encrypting a row. The pool is not thread-local because most
    * threads are virtual.
    */
@@ -58,7 +64,12 @@ public final class ContentCipher {
     System.arraycopy(nonce, 0, ciphertext, 0, NONCE_BYTES);
     try {
       Cipher cipher = borrowCipher(Cipher.ENCRYPT_MODE, nonce);
-      cipher.doFinal(plaintext, 0, plaintext.length, ciphertext, NONCE_BYTES);
+      int read = 0;
+      int written = NONCE_BYTES;
+      for (; plaintext.length - read > PART_BYTES; read += PART_BYTES) {
+        written += cipher.update(plaintext, read, PART_BYTES, ciphertext, written);
+      }
+      cipher.doFinal(plaintext, read, plaintext.length - read, ciphertext, written);
       CIPHER_POOL.offer(cipher);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(CIPHER + " is not available in this Java runtime.", e);
