@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.rest.access.PermissionActions;
+import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.access.PermissionKinds;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Compares the routes of the core and the shipped extensions with the OpenAPI document. */
@@ -46,6 +50,28 @@ interface ApiDocumentScenarios {
                 .flatMap(it -> PermissionActions.describe(it.permission()).stream()))
         .as("permissions whose action is missing from PermissionActions")
         .isEmpty();
+  }
+
+  @Test
+  default void theReferenceListsThePermissionOfEveryRoute() throws Exception {
+    List<String> page = Files.readAllLines(Path.of("../docs/reference/permissions.md"));
+    assertThat(
+            gateway().routes().stream()
+                .filter(it -> it.hasPermission() && it.access() != HttpEndpoint.Access.OWN)
+                .map(HttpEndpoint::permission)
+                .filter(it -> page.stream().noneMatch(line -> lists(line, it)))
+                .distinct())
+        .as("permissions that are missing from docs/reference/permissions.md")
+        .isEmpty();
+  }
+
+  /** In the reference, {@code X} stands for each kind that the same line names. */
+  private static boolean lists(String line, String permission) {
+    String kind = PermissionKinds.kindOf(permission);
+    String expanded = line.contains("`" + kind + "`") ? line.replace("X:", kind + ":") : line;
+    return Stream.of(expanded.split("`", -1))
+        .filter(it -> it.contains(kind + ":"))
+        .anyMatch(it -> GlobPattern.matches(it.replaceAll("NAME|SCOPE", "*"), permission));
   }
 
   private List<String> served(Predicate<HttpEndpoint> filter) {

@@ -47,7 +47,7 @@ class DetectorRegistryTest {
     @Override
     public List<DetectorMatch> detect(Input input) {
       String prefix = Pattern.quote(input.options().path("prefix").asText());
-      return Pattern.compile(prefix + "-\\d+")
+      return Pattern.compile("\\b" + prefix + "-\\d+")
           .matcher(input.text())
           .results()
           .map(it -> new DetectorMatch("ticket-number", "ticket-id", it.start(), it.end(), 1))
@@ -111,7 +111,7 @@ class DetectorRegistryTest {
     assertThat(matchedRules(BUILT_IN, "ticket-number", "See OPS-12."))
         .containsExactly("unknown-detector");
     assertThat(matchedRules(extended, "ticket-number", "See OPS-12.")).containsExactly("ticket-id");
-    assertThat(matchedRules(extended, "ticket-number", "See DEV-12.")).isEmpty();
+    assertThat(matchedRules(extended, "ticket-number", "See DEV-12 and DEVOPS-12.")).isEmpty();
     assertThat(extended.specs()).containsKey("ticket-number");
   }
 
