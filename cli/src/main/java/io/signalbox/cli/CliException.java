@@ -147,7 +147,7 @@ public final class CliException extends Exception {
       case 401 ->
           "Set SIGNALBOX_KEY to a valid API key, or pass --data with the directory that contains"
               + " admin.key.";
-      case 403 -> "Use an API key whose owner has the required role.";
+      case 403 -> "Use the API key of a person or service that is allowed to do this.";
       case 404 ->
           "Check the name. `signalbox runs` and `signalbox approvals` list the existing IDs.";
       case 409 -> "Check the current state of the resource, which conflicts with this request.";

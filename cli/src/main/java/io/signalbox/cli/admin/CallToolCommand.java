@@ -38,6 +38,12 @@ public final class CallToolCommand extends ServerCommand {
           "The call waits for an approval: signalbox approve ",
           response.path("approvalId").asText());
     }
+    for (JsonNode wait : response.path("waitingFor")) {
+      String kind = wait.path("kind").asText();
+      if (!kind.equals("approval")) {
+        out.println("The call waits (", kind, "): ", wait.path("what").asText());
+      }
+    }
     out.println("Follow the call with: signalbox watch ", response.path("run").asText());
     return 0;
   }
