@@ -115,9 +115,10 @@ def test_an_agent_answers_from_the_result_of_its_tool(llama, gateway):
 
 def test_the_debate_example_ends_with_every_vote_counted(llama, gateway):
     example = HOME / "examples/crews/debate"
+    # A reply that reaches its limit fails the turn, and this model ignores the length that it is asked for.
+    gateway.ask("PUT", "/v1/model-routes/one-paragraph", {"models": [{"model": "llama/smollm2", "parameters": {"stop": ["\n\n"]}}]})
     for file in sorted(example.glob("agents/*.json")):
-        # A reply that reaches its limit fails the turn, and this model is wordy.
-        agent = json.loads(file.read_text()) | {"model": "llama/smollm2", "limits": {"maxOutputTokens": 512}}
+        agent = json.loads(file.read_text()) | {"model": "route/one-paragraph", "limits": {"maxOutputTokens": 512}}
         gateway.ask("PUT", f"/v1/agents/{agent['name']}", agent)
     gateway.ask("PUT", "/v1/crews/debate", json.loads((example / "crew.json").read_text()))
     run = completed(gateway, "crews", "debate", topic="Shall we build or buy a ticket system?")
