@@ -24,6 +24,7 @@ public final class EarlierReleaseFailures {
           // A chat of that release does not record the calls of the agents that work for it.
           case "chat-hides-payment", "wait-unnamed" -> isDelegated;
           // That release tells neither such a chat nor an MCP client of a write that it missed.
+          // This also excuses a reworded delegation, which only a cluster of both releases repeats.
           case "paid-twice" -> (isDelegated || isMcp) && wasAskedAgain(violation, evidence);
           case "told-unpaid" -> isMcp && mayEndATurnEarly(evidence);
           // It sends a write in a new session of an MCP server without notice.
