@@ -12,6 +12,7 @@ import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.calllog.CallJournal;
 import io.signalbox.protocol.calllog.DirectModelCalls;
 import io.signalbox.protocol.catalog.Catalog;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.connection.TenantConnectionSource;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.guardrail.PseudonymStore;
@@ -196,7 +197,7 @@ public final class RuntimeModule {
             "events");
     RunDependencies parts =
         new RunDependencies(
-            new RunInterpreter(settings.limits(), secrets),
+            new RunInterpreter(settings.limits(), secrets, FormatLevel.of(system)::current),
             catalog.definitions(),
             catalog.tenantRules(),
             inlineExecutor,

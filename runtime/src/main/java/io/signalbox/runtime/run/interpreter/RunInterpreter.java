@@ -4,6 +4,7 @@ import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.catalog.TenantRules;
@@ -21,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -28,8 +30,15 @@ import java.util.function.Predicate;
  * and time. It reads no clock or network, and never throws because of a definition or a caller.
  *
  * @param secretExists tests whether a secret of this name currently exists
+ * @param formatLevel returns the newest format that a decision may store
  */
-public record RunInterpreter(RunBounds bounds, Predicate<String> secretExists) {
+public record RunInterpreter(
+    RunBounds bounds, Predicate<String> secretExists, IntSupplier formatLevel) {
+
+  /** Creates an interpreter that may use every format. */
+  public RunInterpreter(RunBounds bounds, Predicate<String> secretExists) {
+    this(bounds, secretExists, () -> FormatLevel.NEWEST);
+  }
 
   /** The events to journal, the state after them, and possibly a refusal for the caller. */
   public record Decision(
@@ -99,13 +108,31 @@ public record RunInterpreter(RunBounds bounds, Predicate<String> secretExists) {
           try {
             return dispatch(
                 new DecisionContext(
-                    run, definition, own, bounds, secretExists, state, now, shouldYield, actions),
+                    run,
+                    definition,
+                    own,
+                    bounds,
+                    secretExists,
+                    formatLevel.getAsInt(),
+                    state,
+                    now,
+                    shouldYield,
+                    actions),
                 input);
           } catch (StackOverflowError _) {
             // Deciding is pure, so the unfinished decision has left nothing behind.
             return onStackOverflow(
                 new DecisionContext(
-                    run, definition, rules, bounds, secretExists, state, now, () -> true, actions),
+                    run,
+                    definition,
+                    rules,
+                    bounds,
+                    secretExists,
+                    formatLevel.getAsInt(),
+                    state,
+                    now,
+                    () -> true,
+                    actions),
                 input);
           }
         });

@@ -41,6 +41,7 @@ public final class DecisionContext {
   private final ActionLedger actions;
 
   private final Predicate<String> secretExists;
+  private final int formatLevel;
   private final List<RunEvent> events = new ArrayList<>();
   private final Deque<Long> scheduled = new ArrayDeque<>();
   private final JsonMemoryEstimator weight = new JsonMemoryEstimator();
@@ -54,6 +55,7 @@ public final class DecisionContext {
       TenantRules rules,
       RunBounds bounds,
       Predicate<String> secretExists,
+      int formatLevel,
       RunState state,
       Instant now,
       BooleanSupplier shouldYield,
@@ -65,6 +67,7 @@ public final class DecisionContext {
     this.rules = rules;
     this.bounds = bounds;
     this.secretExists = secretExists;
+    this.formatLevel = formatLevel;
     this.state = state;
     this.now = now;
   }
@@ -96,6 +99,11 @@ public final class DecisionContext {
   /** Returns the earlier actions that the batch knows, and its claims. */
   public ActionLedger actions() {
     return actions;
+  }
+
+  /** Returns whether this decision may store the formats of that level. */
+  public boolean formatAtLeast(int required) {
+    return formatLevel >= required;
   }
 
   public boolean isReplay() {
