@@ -219,7 +219,7 @@ public final class HistoryPlayer {
               .anyMatch(it -> it.transport() == HistorySetup.Transport.PERSONAL_HTTP);
       case Step.Freeze _ -> !mayBeFrozen;
       case Step.Thaw _ -> mayBeFrozen;
-      case Step.Peek _, Step.Publish _, Step.Demote _ -> true;
+      case Step.Peek _, Step.Publish _, Step.Demote _, Step.Themed _ -> true;
       case Step.Cancel _, Step.Retry _, Step.Revoke _, Step.Move _, Step.Erase _ -> true;
     };
   }

@@ -88,6 +88,7 @@ final class HttpPlayedGateway implements PlayedGateway {
       case Step.Publish it -> publish(it);
       case Step.Erase it -> readers.erase(it.caller());
       case Step.Peek it -> peek(it);
+      case Step.Themed _ -> Reply.SKIPPED;
     };
   }
 

@@ -25,6 +25,9 @@ public sealed interface Step {
     int pick();
   }
 
+  /** A request that only the simulator plays. One of its themes defines and judges it. */
+  non-sealed interface Themed extends Request {}
+
   /** A failure of the model provider or of the service, which {@link OutsideWorld} plays. */
   sealed interface Trouble extends Step {}
 

@@ -50,6 +50,9 @@ class HistoryGeneratorTest {
   }
 
   private static Stream<String> records(Class<?> type) {
+    if (type == Step.Themed.class) {
+      return Stream.empty();
+    }
     return type.isRecord()
         ? Stream.of(type.getName())
         : Arrays.stream(type.getPermittedSubclasses()).flatMap(HistoryGeneratorTest::records);

@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The nodes of one simulated gateway, with its entities and the services that they share. */
@@ -152,6 +153,11 @@ public final class SimulatedCluster {
 
   public void tell(SessionId session, SessionCommand command) {
     queue.send(command, () -> session(session).tell(command));
+  }
+
+  /** Lets a theme's own service answer the calls of a tool, which must not have a probe. */
+  void serve(String tool, Function<Perform, OutsideWorld.ServiceAnswer> service) {
+    executor.services.put(tool, service);
   }
 
   public void perform(SimulatedRun run, Perform call) {

@@ -26,7 +26,10 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.entity.SimulatedRun;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Stands in for the call dispatcher and the transport to the history's service. The budgets and the
@@ -35,6 +38,9 @@ import java.util.Optional;
 final class SimulatedExecutor {
   /** The longest time for which a request is in transit, which is below the tools' timeout. */
   static final Duration MAX_TRANSIT = Duration.ofSeconds(8);
+
+  /** The services of themes, by the names of their tools. */
+  final Map<String, Function<Perform, OutsideWorld.ServiceAnswer>> services = new HashMap<>();
 
   private final SimulatedCluster cluster;
   private final EventQueue queue;
@@ -132,7 +138,11 @@ final class SimulatedExecutor {
         account
             .map(it -> HistoryResources.account(SimulatedGateway.callerOf(it.principal())))
             .orElse("");
-    OutsideWorld.ServiceAnswer answer = world.pay(tool.name(), call.arguments(), key, token, "");
+    OutsideWorld.ServiceAnswer answer =
+        services
+            .getOrDefault(
+                tool.name(), _ -> world.pay(tool.name(), call.arguments(), key, token, ""))
+            .apply(call);
     queue.note(
         () ->
             "the service answers %d to %s of %s"

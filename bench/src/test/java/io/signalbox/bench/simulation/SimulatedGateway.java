@@ -5,12 +5,14 @@ import io.signalbox.agents.session.SimulatedSession;
 import io.signalbox.bench.promise.Evidence;
 import io.signalbox.bench.promise.Evidence.Reply;
 import io.signalbox.bench.promise.Evidence.Status;
+import io.signalbox.bench.promise.History;
 import io.signalbox.bench.promise.HistoryResources;
 import io.signalbox.bench.promise.OpenWait;
 import io.signalbox.bench.promise.Order;
 import io.signalbox.bench.promise.OutsideWorld;
 import io.signalbox.bench.promise.PlayedGateway;
 import io.signalbox.bench.promise.Step;
+import io.signalbox.bench.promise.Violation;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.SessionCommand.Heeded;
 import io.signalbox.protocol.agent.SessionWait;
@@ -33,9 +35,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +66,7 @@ final class SimulatedGateway implements PlayedGateway {
   private final Set<Integer> moved = new HashSet<>();
   private final Map<Step, Integer> repeats = new HashMap<>();
 
+  private final Map<Theme, Theme.Player> themes = new LinkedHashMap<>();
   private boolean isDemoted;
 
   /** Each open approval as it was last shown. */
@@ -81,6 +86,23 @@ final class SimulatedGateway implements PlayedGateway {
   static int callerOf(String principal) {
     return Integer.parseInt(
         principal.substring(principal.lastIndexOf("caller") + "caller".length()));
+  }
+
+  /** Opens the themes that have steps in the history. */
+  void openThemes(History history) {
+    for (Step step : history.steps().stream().flatMap(Step::parts).toList()) {
+      if (step instanceof Step.Themed it) {
+        themes.computeIfAbsent(themeOf(it), theme -> theme.open(cluster, world, history));
+      }
+    }
+  }
+
+  private static Theme themeOf(Step.Themed step) {
+    return Theme.ALL.stream().filter(it -> it.owns(step)).findFirst().orElseThrow();
+  }
+
+  List<Violation> checkThemes(Evidence evidence) {
+    return themes.values().stream().flatMap(it -> it.check(evidence).stream()).toList();
   }
 
   /** Ends the faults, and undoes what the operator has suspended or paused. */
@@ -111,6 +133,7 @@ final class SimulatedGateway implements PlayedGateway {
   private void handle(Step.Request request, Optional<OpenWait> wait, Consumer<Reply> replyTo) {
     switch (request) {
       case Step.Ask it -> callers.ask(it, replyTo);
+      case Step.Themed it -> Objects.requireNonNull(themes.get(themeOf(it))).handle(it, replyTo);
       case Step.Fork it -> callers.fork(it, replyTo);
       case Step.Cancel it -> control(it.order(), Verb.CANCEL, replyTo);
       case Step.Retry it -> control(it.order(), Verb.RETRY, replyTo);
@@ -351,6 +374,12 @@ final class SimulatedGateway implements PlayedGateway {
   @Override
   public List<String> unfinished() {
     List<String> open = new ArrayList<>();
+    themes.forEach(
+        (theme, player) -> {
+          if (!player.settle()) {
+            open.add("the work of " + theme.getClass().getSimpleName());
+          }
+        });
     for (SimulatedRun run : cluster.runs()) {
       RunState state = run.state();
       boolean isIdleJob =

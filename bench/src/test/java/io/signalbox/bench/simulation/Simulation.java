@@ -37,6 +37,9 @@ record Simulation(History history, Set<SimulatedFault> faults) {
   /** One seed in this many has the taint analysis, which adds approvals but is slow. */
   private static final int TAINT_ONE_IN = 4;
 
+  /** Histories without a theme get as many seeds as this many themes. */
+  private static final int PLAIN_SHARES = 5;
+
   /**
    * What a simulation found.
    *
@@ -50,10 +53,31 @@ record Simulation(History history, Set<SimulatedFault> faults) {
       List<String> story) {}
 
   /**
-   * Returns the simulation of a seed. A quarter of the ordinary ones have no faults, and all others
-   * half.
+   * Returns the simulation of a seed. {@code -Dsimulation.theme=CLASS} gives every seed that theme.
    */
   static Simulation of(long seed) {
+    Simulation plain = plain(seed);
+    var random = new SplittableRandom(seed).split();
+    int share = random.nextInt(Theme.ALL.size() + PLAIN_SHARES);
+    return Optional.ofNullable(System.getProperty("simulation.theme"))
+        .map(Simulation::findTheme)
+        .or(() -> Theme.ALL.stream().skip(share).findFirst())
+        .map(it -> new Simulation(it.vary(plain.history, random), plain.faults))
+        .orElse(plain);
+  }
+
+  private static Theme findTheme(String name) {
+    return Theme.ALL.stream()
+        .filter(it -> it.getClass().getSimpleName().equals(name))
+        .findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("Theme.ALL has no theme " + name + "."));
+  }
+
+  /**
+   * Returns a seed's simulation without a theme. A quarter of the ordinary ones have no faults, and
+   * all others half.
+   */
+  static Simulation plain(long seed) {
     var random = new SplittableRandom(~seed);
     Set<SimulatedFault> faults = EnumSet.noneOf(SimulatedFault.class);
     if (DenseHistories.isDense(seed) || random.nextInt(4) > 0) {
@@ -98,6 +122,7 @@ record Simulation(History history, Set<SimulatedFault> faults) {
     var player = new HistoryPlayer(history, world, gateway);
     Evidence evidence;
     try {
+      gateway.openThemes(history);
       player.play();
       gateway.stopFaults();
       if (!player.settle(SETTLE_TIMEOUT) && gateway.isBackingOff()) {
@@ -105,6 +130,7 @@ record Simulation(History history, Set<SimulatedFault> faults) {
       }
       evidence = player.collect();
       cluster.violations.addAll(PromiseChecker.check(evidence));
+      cluster.violations.addAll(gateway.checkThemes(evidence));
     } catch (RuntimeException | AssertionError | StackOverflowError e) {
       var crash =
           new Violation(

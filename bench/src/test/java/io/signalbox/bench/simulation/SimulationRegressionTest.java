@@ -404,8 +404,8 @@ final class SimulationRegressionTest {
 
   @Test
   void aChatShowsAStoppedTurnsPaymentThatComesSeveralTurnsLater() {
-    play(Simulation.of(95497596538094L));
-    play(Simulation.of(95497596541941L));
+    play(Simulation.plain(95497596538094L));
+    play(Simulation.plain(95497596541941L));
   }
 
   @Test
@@ -425,7 +425,7 @@ final class SimulationRegressionTest {
 
   @Test
   void aFaultedJobIsNotRetriedWithoutItsCalls() {
-    assertThat(play(Simulation.of(79229440191768L)).attempts())
+    assertThat(play(Simulation.plain(79229440191768L)).attempts())
         .filteredOn(it -> it.request() instanceof Step.Retry)
         .extracting(Evidence.Attempt::isAccepted)
         .containsExactly(false);
@@ -433,20 +433,20 @@ final class SimulationRegressionTest {
 
   @Test
   void aPersonIsAskedAboutARepetitionWhoseNoticeASimultaneousMcpCallHasGot() {
-    assertThat(play(Simulation.of(168552787385006L)).attempts())
+    assertThat(play(Simulation.plain(168552787385006L)).attempts())
         .flatExtracting(it -> it.held().map(OpenWait::rules).orElse(List.of()))
         .anyMatch(it -> it.startsWith("action-identity:"));
   }
 
   @Test
   void aRewoundChatShowsTheLatePaymentOfTheTurnThatItDropped() {
-    assertThat(play(Simulation.of(168552787414082L)).deliveries())
+    assertThat(play(Simulation.plain(168552787414082L)).deliveries())
         .anyMatch(Evidence.Delivery::paid);
   }
 
   @Test
   void aCallThatLostItsConsentBeforeItWasSentEndsWithItsCancellation() {
-    assertThat(play(Simulation.of(80438892910722L)).deliveries())
+    assertThat(play(Simulation.plain(80438892910722L)).deliveries())
         .noneMatch(it -> it.payment().booking().equals("1b"));
   }
 
