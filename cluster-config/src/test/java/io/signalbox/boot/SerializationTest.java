@@ -199,7 +199,8 @@ class SerializationTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty())),
+                Optional.empty(),
+                List.of())),
         new RunReply.Refused(new Refusal.TooBusy("away", Duration.ofSeconds(3))));
   }
 

@@ -141,7 +141,7 @@ final class FakeAccess
 
   @Override
   public CompletionStage<ApiKey.Issued> rotateKey(
-      String tenant, String id, Duration overlap, boolean byOperator) {
+      String tenant, String id, Duration overlap, boolean byOperator, Optional<String> issuedBy) {
     return failedStage(RefusalException.notFound("no such key"));
   }
 

@@ -117,7 +117,8 @@ final class FakeRun {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   private static RunReply approval(RunId run, String id) {

@@ -100,7 +100,7 @@ class ConsoleSessionTest {
     ApiKey.Issued key = key();
     String session = signIn(key.secret());
     Duration overlap = Duration.ofHours(1);
-    await(here.credentials().rotateKey("acme", key.key().id(), overlap, false));
+    await(here.credentials().rotateKey("acme", key.key().id(), overlap, false, Optional.empty()));
     assertEnds(session);
     assertThat(authenticate(here, key.secret())).isInstanceOf(Authenticated.class);
     assertThat(await(here.signIn().signIn(key.secret())))

@@ -27,6 +27,7 @@ import io.signalbox.protocol.support.crypto.TimeOrderedIds;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -240,7 +241,8 @@ public record RunStarter(
         found.catalog(),
         call.request().getAttribute(ApiCall.SPAN),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   /** Returns the caller that a run records for this request. */

@@ -1,5 +1,6 @@
 package io.signalbox.protocol.access;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import io.signalbox.protocol.connection.SecretValue;
 import java.time.Instant;
 import java.util.List;
@@ -27,8 +28,19 @@ public record ApiKey(
     scopes = scopes.map(Set::copyOf);
   }
 
-  /** The name of a key, and the team that pays if its holder is a person. */
-  public record Label(Optional<String> name, Optional<String> team) {}
+  /**
+   * The name of a key, and the team that pays if its holder is a person.
+   *
+   * @param issuedBy the lead who received the secret of a service's key
+   */
+  public record Label(Optional<String> name, Optional<String> team, Optional<String> issuedBy) {
+    @JsonCreator
+    public Label {}
+
+    public Label(Optional<String> name, Optional<String> team) {
+      this(name, team, Optional.empty());
+    }
+  }
 
   /**
    * The properties of a key to create.

@@ -107,9 +107,27 @@ public record Caller(
         .toList();
   }
 
-  /** Returns a caller whose work belongs to this owner. */
+  /** Returns the people who caused the caller's work, which include a caller who is a person. */
+  public List<CausingPerson> people() {
+    Owner owner = owner();
+    Stream<CausingPerson> requesters =
+        Stream.concat(Stream.of(id), behalf.map(Behalf::id).stream())
+            .map(it -> new CausingPerson(it, CausingPerson.Via.REQUEST, owner.team()));
+    return CausingPerson.distinct(Stream.concat(requesters, owner.causedBy().stream()));
+  }
+
+  /** Returns the names of the {@link #people}. */
+  public List<String> peopleNames() {
+    return people().stream().map(CausingPerson::person).toList();
+  }
+
+  /** Returns a caller whose work belongs to this owner. The people who caused it stay known. */
   public Caller withOwner(Owner owner) {
-    Optional<Owner> stored = Optional.of(owner).filter(it -> !it.equals(Owner.of(id)));
+    List<CausingPerson> causes =
+        CausingPerson.distinct(
+            Stream.concat(owner().causedBy().stream(), owner.causedBy().stream()));
+    Optional<Owner> stored =
+        Optional.of(owner.withCausedBy(causes)).filter(it -> !it.equals(Owner.of(id)));
     return new Caller(id, roles, behalf, scopes, delegated, stored, client, browser);
   }
 

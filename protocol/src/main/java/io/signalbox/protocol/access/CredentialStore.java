@@ -36,7 +36,7 @@ public interface CredentialStore {
 
   /** Issues a new secret for the same holder. The old secret expires after the overlap. */
   CompletionStage<ApiKey.Issued> rotateKey(
-      String tenant, String id, Duration overlap, boolean byOperator);
+      String tenant, String id, Duration overlap, boolean byOperator, Optional<String> issuedBy);
 
   CompletionStage<ApiKey.Page> listKeys(String tenant, KeyFilter filter);
 

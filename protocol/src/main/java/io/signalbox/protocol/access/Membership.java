@@ -20,6 +20,7 @@ import java.util.Set;
  * @param client the name and the grant of the MCP client that signed in for it
  * @param browser the limits of the browser token that the request presents
  * @param groupsOmitted whether its token left its groups out, and SCIM does not know them either
+ * @param keyIssuer the lead who created or last rotated its key
  */
 public record Membership(
     Set<String> groups,
@@ -30,7 +31,8 @@ public record Membership(
     boolean separated,
     Optional<String> client,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<BrowserGrant> browser,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean groupsOmitted) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean groupsOmitted,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> keyIssuer) {
   /** The membership of a principal whose teams have not been resolved. */
   public static final Membership NONE = claimed(Set.of(), Optional.empty());
 
@@ -45,7 +47,8 @@ public record Membership(
           false,
           Optional.empty(),
           Optional.empty(),
-          true);
+          true,
+          Optional.empty());
 
   /** Tells a person what to do about omitted groups. */
   public static final String GROUPS_OMITTED_NOTICE =
@@ -61,6 +64,12 @@ public record Membership(
 
   /** Returns what a credential says, from which {@link Teams#resolve} derives the rest. */
   public static Membership claimed(Set<String> groups, Optional<String> namedTeam) {
+    return ofKey(groups, namedTeam, Optional.empty());
+  }
+
+  /** Returns what an API key says. */
+  public static Membership ofKey(
+      Set<String> groups, Optional<String> namedTeam, Optional<String> keyIssuer) {
     return new Membership(
         groups,
         Set.of(),
@@ -70,7 +79,8 @@ public record Membership(
         false,
         Optional.empty(),
         Optional.empty(),
-        false);
+        false,
+        keyIssuer);
   }
 
   /** Returns the team that pays: the named one, or else the first. */
@@ -104,6 +114,15 @@ public record Membership(
       Optional<String> client,
       Optional<BrowserGrant> browser) {
     return new Membership(
-        groups, teams, led, namedTeam, endUser, separated, client, browser, groupsOmitted);
+        groups,
+        teams,
+        led,
+        namedTeam,
+        endUser,
+        separated,
+        client,
+        browser,
+        groupsOmitted,
+        keyIssuer);
   }
 }

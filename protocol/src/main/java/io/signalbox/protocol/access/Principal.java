@@ -1,5 +1,6 @@
 package io.signalbox.protocol.access;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -64,6 +65,12 @@ public record Principal(
 
   /** Returns the identity that is recorded in runs that the principal starts. */
   public Caller caller() {
+    List<CausingPerson> issuer =
+        membership
+            .keyIssuer()
+            .map(it -> new CausingPerson(it, CausingPerson.Via.KEY, Optional.empty()))
+            .stream()
+            .toList();
     return new Caller(
             id,
             Optional.of(roles),
@@ -73,7 +80,7 @@ public record Principal(
             Optional.empty(),
             membership.client(),
             membership.browser().isPresent())
-        .withOwner(owner());
+        .withOwner(owner().withCausedBy(issuer));
   }
 
   /** Returns the owner of everything that the principal's request creates. */

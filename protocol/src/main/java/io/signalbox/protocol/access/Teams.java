@@ -220,7 +220,8 @@ public final class Teams {
         separated,
         claimed.client(),
         claimed.browser(),
-        claimed.groupsOmitted());
+        claimed.groupsOmitted(),
+        claimed.keyIssuer());
   }
 
   /**

@@ -37,7 +37,7 @@ public record EventAudience(Optional<Owner> owner) {
   public static EventAudience of(Owner owner, Stream<Caller> credentials, TenantRoles roles) {
     boolean isUnbounded =
         !roles.teams().separated()
-            || owner.equals(Owner.ADMINISTRATORS)
+            || owner.withoutCauses().equals(Owner.ADMINISTRATORS)
             || credentials
                 .filter(it -> it.id().equals(owner.principal()) && it.roles().isPresent())
                 .flatMap(it -> it.rights(roles).stream())
@@ -68,7 +68,8 @@ public record EventAudience(Optional<Owner> owner) {
         event.datacontenttype(),
         extensions,
         event.data(),
-        event.bare());
+        event.bare(),
+        event.causedBy());
   }
 
   /** Returns whether the event may reach this receiver. */

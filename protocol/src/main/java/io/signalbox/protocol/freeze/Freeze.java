@@ -33,7 +33,9 @@ public record Freeze(String id, String what, String target, String reason, Strin
    */
   public boolean names(Caller caller) {
     return (what.equals(TEAM) && caller.owner().team().equals(Optional.of(target)))
-        || (what.equals(PERSON) && Owner.isAmong(scope(), caller.principals()));
+        || (what.equals(PERSON)
+            && (Owner.isAmong(scope(), caller.principals())
+                || Owner.isAmong(scope(), caller.peopleNames())));
   }
 
   /** Returns the rule name that journals and refusals report. */

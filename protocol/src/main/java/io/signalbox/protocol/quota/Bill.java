@@ -3,6 +3,7 @@ package io.signalbox.protocol.quota;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.signalbox.protocol.Sent;
+import io.signalbox.protocol.access.CausingPerson;
 import io.signalbox.protocol.access.Owner;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -90,15 +91,19 @@ public record Bill(
 
   /**
    * Returns a copy that is charged to the owner. If another principal started the run, such as an
-   * event, the budgets of that principal still apply too.
+   * event, the budgets of that principal still apply too, and so do those of the people who caused
+   * it. A service has a cap of its own, so the issuer of its key is not charged.
    */
   public Bill paidBy(Owner owner) {
     List<Map<String, String>> owned = paths().map(it -> withOwner(it, owner)).toList();
-    List<Map<String, String>> others =
-        Stream.concat(
-                owned.stream().skip(1),
-                paths().filter(it -> !owner.principal().equals(it.get(Budget.KEY))))
-            .toList();
+    List<Map<String, String>> others = new ArrayList<>(owned.subList(1, owned.size()));
+    paths().filter(it -> !owner.principal().equals(it.get(Budget.KEY))).forEach(others::add);
+    for (CausingPerson cause : owner.causedBy()) {
+      if (cause.via() != CausingPerson.Via.KEY) {
+        Owner person = new Owner(cause.person(), cause.team(), Optional.empty());
+        owned.forEach(it -> others.add(withOwner(it, person)));
+      }
+    }
     return withPaths(owned.getFirst(), others);
   }
 

@@ -4,10 +4,12 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.CausingPerson;
 import io.signalbox.protocol.access.Owner;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /** A run as its owner sees it. The view always comes from the run's own entity. */
@@ -28,10 +30,12 @@ public record RunView(
     Optional<ParentRun> parent,
     Optional<ForkedFrom> forkedFrom,
     Optional<Compensation> compensation,
-    Optional<Owner> owner) {
+    Optional<Owner> owner,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<CausingPerson> causedBy) {
   @JsonCreator
   public RunView {
     labels = Map.copyOf(labels);
+    causedBy = List.copyOf(Objects.requireNonNullElse(causedBy, List.of()));
     waitingFor = List.copyOf(waitingFor);
     currentTasks = List.copyOf(currentTasks);
   }
@@ -55,7 +59,8 @@ public record RunView(
         parent,
         forkedFrom,
         compensation,
-        owner);
+        owner,
+        causedBy);
   }
 
   /** Returns the owner. A node of an earlier version reports none, which must not grant access. */

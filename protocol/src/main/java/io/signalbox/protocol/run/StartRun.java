@@ -1,14 +1,17 @@
 package io.signalbox.protocol.run;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.CausingPerson;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.trace.SpanId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -22,6 +25,7 @@ import java.util.Optional;
  * @param trace the parent span; without one the run has its own trace
  * @param replaces the children of earlier attempts of the parent's task, newest first
  * @param replay present if the run is part of a replay
+ * @param causedBy the people behind the event or the schedule that starts the run
  */
 public record StartRun(
     WorkflowRef workflow,
@@ -35,10 +39,12 @@ public record StartRun(
     Optional<Long> catalog,
     Optional<SpanId> trace,
     Optional<List<String>> replaces,
-    Optional<ReplayMode> replay) {
+    Optional<ReplayMode> replay,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<CausingPerson> causedBy) {
   @JsonCreator
   public StartRun {
     labels = Map.copyOf(labels);
+    causedBy = List.copyOf(Objects.requireNonNullElse(causedBy, List.of()));
     replaces = replaces.filter(it -> !it.isEmpty()).map(List::copyOf);
   }
 
@@ -77,11 +83,18 @@ public record StartRun(
     return copy.build();
   }
 
+  /** Returns a copy that these people have triggered. */
+  public StartRun withCausedBy(List<CausingPerson> people) {
+    var copy = new Draft();
+    copy.causedBy = people;
+    return copy.build();
+  }
+
   /** Returns a copy with the given parent span. */
   public StartRun withParentSpan(Optional<SpanId> span) {
     return new StartRun(
         workflow, digest, input, labels, startedBy, hidden, parent, caller, catalog, span, replaces,
-        replay);
+        replay, causedBy);
   }
 
   /**
@@ -109,7 +122,8 @@ public record StartRun(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   /** Creates a run without a parent. */
@@ -130,11 +144,12 @@ public record StartRun(
     Optional<Long> catalog = StartRun.this.catalog;
     Optional<List<String>> replaces = StartRun.this.replaces;
     Optional<ReplayMode> replay = StartRun.this.replay;
+    List<CausingPerson> causedBy = StartRun.this.causedBy;
 
     StartRun build() {
       return new StartRun(
           workflow, digest, input, labels, startedBy, hidden, parent, caller, catalog, trace,
-          replaces, replay);
+          replaces, replay, causedBy);
     }
   }
 }

@@ -33,15 +33,14 @@ final class ApiKeyTable {
   static final String VALID = "revoked_at is null and (expires_at is null or expires_at > now())";
 
   private static final String DETAILS =
-      "principal, roles, lapsed_roles, expires_at, scopes, name, team, personal, last_used_at";
+      "principal, roles, lapsed_roles, expires_at, scopes, name, team, issued_by, personal, last_used_at";
   private static final String COLUMNS = "id, created_at, " + DETAILS;
   private static final String PAYER =
       "coalesce(team, substring(principal from '" + TeamNames.IN_PRINCIPAL + "'))";
 
   private static final String HOLDERS =
       """
-      select k.id, secret_hash, expires_at, tenant, principal, k.roles, lapsed_roles, personal, scopes, team, mapped_roles,
-        p.groups, p.roles as mapped, coalesce(last_used_at < now() - interval '1 minute', true) as unrecorded
+      select k.id, secret_hash, expires_at, tenant, principal, k.roles, lapsed_roles, personal, scopes, team, issued_by, mapped_roles, p.groups, p.roles as mapped, coalesce(last_used_at < now() - interval '1 minute', true) as unrecorded
       from api_key k left join lateral (
         select groups, roles, disabled_at from person where tenant = k.tenant and %s
         order by principal = k.principal and disabled_at is not null desc, claims_at desc nulls last limit 1) p on true
@@ -94,7 +93,10 @@ final class ApiKeyTable {
             parseScopes(row.getString("scopes")).map(it -> new Permissions(List.of(it))),
             Optional.empty());
     Membership membership =
-        Membership.claimed(PersonTable.texts(row, "groups"), Sql.optionalText(row, "team"));
+        Membership.ofKey(
+            PersonTable.texts(row, "groups"),
+            Sql.optionalText(row, "team"),
+            Sql.optionalText(row, "issued_by"));
     return new Holder(
         principal.with(membership),
         row.getBoolean("unrecorded"),
@@ -161,9 +163,9 @@ final class ApiKeyTable {
             connection,
             """
         insert into api_key (tenant, id, principal, roles, secret_hash, created_at, expires_at, scopes,
-          name, team, personal)
+          name, team, personal, issued_by)
         values (?, ?, ?, ?, ?, ?, nullif(?, '')::timestamptz, nullif(?, '')::jsonb,
-          nullif(?, ''), nullif(?, ''), ?)
+          nullif(?, ''), nullif(?, ''), ?, ?)
         on conflict (secret_hash) do nothing
         """,
             tenant,
@@ -176,7 +178,8 @@ final class ApiKeyTable {
             key.scopes().map(it -> Json.tree(it).toString()).orElse(""),
             key.label().name().orElse(""),
             key.label().team().orElse(""),
-            key.personal())
+            key.personal(),
+            key.label().issuedBy())
         > 0;
   }
 
@@ -258,7 +261,10 @@ final class ApiKeyTable {
         Sql.instant(row, "created_at"),
         Sql.optionalInstant(row, "expires_at"),
         parseScopes(row.getString("scopes")),
-        new ApiKey.Label(Sql.optionalText(row, "name"), Sql.optionalText(row, "team")),
+        new ApiKey.Label(
+            Sql.optionalText(row, "name"),
+            Sql.optionalText(row, "team"),
+            Sql.optionalText(row, "issued_by")),
         row.getBoolean("personal"),
         Sql.optionalInstant(row, "last_used_at"));
   }

@@ -113,7 +113,7 @@ record JdbcCredentialStore(
 
   @Override
   public CompletionStage<ApiKey.Issued> rotateKey(
-      String tenant, String id, Duration overlap, boolean byOperator) {
+      String tenant, String id, Duration overlap, boolean byOperator, Optional<String> issuedBy) {
     return revoke(
         connection -> {
           ApiKey old =
@@ -133,7 +133,7 @@ record JdbcCredentialStore(
                   now(),
                   old.expires(),
                   old.scopes(),
-                  old.label(),
+                  new ApiKey.Label(old.label().name(), old.label().team(), issuedBy),
                   old.personal(),
                   Optional.empty());
           ApiKeyTable.insert(connection, tenant, key, Sha256.hex(generated.secret()));

@@ -12,6 +12,7 @@ import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.action.ActionTable.Stored;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.run.action.ActionRow;
+import io.signalbox.runtime.storage.CausedByColumn;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -156,7 +157,7 @@ public final class ActionProjection {
           connection,
           """
           select v.* from unnest(cast(? as text[]), cast(? as text[])) wanted (tenant, id)
-          cross join lateral (select tenant, id, coalesce(owner, ?) as owner, owner_team, end_user
+          cross join lateral (select tenant, id, coalesce(owner, ?) as owner, owner_team, end_user, caused_by
             from run_view where tenant = wanted.tenant and id = wanted.id offset 0) v
           """,
           row ->
@@ -165,7 +166,8 @@ public final class ActionProjection {
                   new Owner(
                       row.getString("owner"),
                       Sql.optionalText(row, "owner_team"),
-                      Sql.optionalText(row, "end_user"))),
+                      Sql.optionalText(row, "end_user"),
+                      CausedByColumn.read(row))),
           Sql.column(runs, RunId::tenant),
           Sql.column(runs, RunId::id),
           Owner.ADMINISTRATORS.principal());

@@ -69,11 +69,16 @@ public final class ActionStore {
   private static final String IDENTITY =
       "where tenant = ? and identity = ? and %s order by at limit %d"
           .formatted(ActionTable.EFFECTIVE, MAX_OPEN);
-  private static final String WINDOW = "where tenant = ? and subject = ? and tool = ? and at > ?";
+
+  /** The person of an action, as the index {@code action_by_person} has it. */
+  private static final String PERSON =
+      "coalesce(case when end_user is null or caused_by -> 0 ->> 'via' <> 'key' then caused_by -> 0 ->> 'person' end, owner)";
+
+  private static final String WINDOW = "where tenant = ? and %1$s = ? and tool = ? and at > ?";
   private static final String OPEN_IN_WINDOW =
       """
       %s and %s union all select at, %s from action
-      where tenant = ? and subject = ? and tool = ? and at <= ? and cleared
+      where tenant = ? and %%1$s = ? and tool = ? and at <= ? and cleared
         and state in ('requested', 'awaitingDecision', 'held') limit %d
       """
           .formatted(WINDOW, ActionTable.UNSETTLED, ActionTable.COLUMNS, MAX_OPEN);
@@ -230,10 +235,22 @@ public final class ActionStore {
         String tool = it.window().tool();
         Instant since = it.since();
         yield table.select(
-            OPEN_IN_WINDOW, tenant, it.subject(), tool, since, tenant, it.subject(), tool, since);
+            OPEN_IN_WINDOW.formatted(column(it)),
+            tenant,
+            it.subject(),
+            tool,
+            since,
+            tenant,
+            it.subject(),
+            tool,
+            since);
       }
       case ActionQuery.Owed it -> selectOwed(table, tenant, it);
     };
+  }
+
+  private static String column(ActionQuery.History query) {
+    return query.ofPerson() ? PERSON : "subject";
   }
 
   private static List<Stored> selectOwed(ActionTable table, String tenant, ActionQuery.Owed query)
@@ -258,7 +275,8 @@ public final class ActionStore {
     return Sql.single(
         connection,
         "select count(*) as actions, count(amount) as amounts, coalesce(sum(amount), 0) as total"
-            + " from action %s and state = 'succeeded' and id <> all (?)".formatted(WINDOW),
+            + " from action %s and state = 'succeeded' and id <> all (?)"
+                .formatted(WINDOW.formatted(column(query))),
         row ->
             new Totals(
                 row.getLong("actions"),

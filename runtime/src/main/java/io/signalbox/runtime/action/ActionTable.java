@@ -16,6 +16,7 @@ import io.signalbox.runtime.encryption.DecryptingRowReader;
 import io.signalbox.runtime.run.action.ActionRow;
 import io.signalbox.runtime.run.action.ActionRow.Report;
 import io.signalbox.runtime.storage.BulkRows;
+import io.signalbox.runtime.storage.CausedByColumn;
 import io.signalbox.runtime.storage.EntityJournalReader;
 import io.signalbox.runtime.storage.Sql;
 import java.math.BigDecimal;
@@ -46,7 +47,7 @@ public final class ActionTable {
   public static final String COLUMNS =
       "tenant, run, call, tool, agent, owner, owner_team, end_user, request, conversation, delegates,"
           + " arguments, identity, amount, state, cleared, abandoned, seen_row, claimed_row,"
-          + " claimed_state, report, told_in";
+          + " claimed_state, report, told_in, caused_by";
 
   /** Selects the rows whose stored state is not final. */
   static final String UNSETTLED =
@@ -62,14 +63,14 @@ public final class ActionTable {
       """
       insert into action (tenant, run, call, tool, agent, owner, owner_team, end_user, request,
         conversation, delegates, arguments, identity, amount, state, at, cleared, abandoned,
-        seen_row, claimed_row, claimed_state, report)
+        seen_row, claimed_row, claimed_state, report, caused_by)
       select tenant, run, call::bigint, tool, agent, owner, owner_team, end_user, request,
         conversation, delegates::bigint[], arguments, identity, amount::numeric, state,
         at::timestamptz, cleared::boolean, abandoned::boolean, seen_row::bigint,
-        claimed_row::bigint, claimed_state, report
+        claimed_row::bigint, claimed_state, report, caused_by::jsonb
       from %s as row (tenant, run, call, tool, agent, owner, owner_team, end_user, request,
         conversation, delegates, arguments, identity, amount, state, at, cleared, abandoned,
-        seen_row, claimed_row, claimed_state, report)
+        seen_row, claimed_row, claimed_state, report, caused_by)
       order by tenant, run, call
       on conflict (tenant, run, call) do update set tool = excluded.tool,
       """;
@@ -106,7 +107,7 @@ public final class ActionTable {
         and id = substr(wanted.id, strpos(wanted.id, '|') + 1) offset 0) v on true
       """;
 
-  private static final int WIDTH = 22;
+  private static final int WIDTH = 23;
   private static final int PAGE_SIZE = 200;
 
   private final Connection connection;
@@ -193,7 +194,8 @@ public final class ActionTable {
             new Owner(
                 row.getString("owner"),
                 Sql.optionalText(row, "owner_team"),
-                Sql.optionalText(row, "end_user")),
+                Sql.optionalText(row, "end_user"),
+                CausedByColumn.read(row)),
             row.getString("request"),
             Sql.optionalText(row, "conversation").map(ActionScope::new),
             List.of((Long[]) row.getArray("delegates").getArray()),
@@ -393,7 +395,8 @@ public final class ActionTable {
         Long.toString(stored.seenRow()),
         Long.toString(stored.claimedRow()),
         stored.claimedState().map(CallState::text).orElse(null),
-        text(stored.row().delivery().report()));
+        text(stored.row().delivery().report()),
+        CausedByColumn.text(call.owner()).orElse(null));
   }
 
   /** Sets the report of the actions with these ids, unless they are reported for good. */

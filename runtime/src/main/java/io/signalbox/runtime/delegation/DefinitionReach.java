@@ -119,7 +119,8 @@ public record DefinitionReach(DefinitionOwners owners, TenantRoles tenantRoles) 
                 true,
                 Optional.empty(),
                 Optional.empty(),
-                false));
+                false,
+                Optional.empty()));
     return owners.allowsUse(Visibility.of(principal), target);
   }
 }

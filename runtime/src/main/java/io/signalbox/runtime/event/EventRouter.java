@@ -486,9 +486,11 @@ public final class EventRouter {
       Map<String, String> labels = Map.of("event", delivery.event().id());
       String by = "event:" + delivery.event().source();
       return blobs
-          .externalize(delivery.run().tenant(), delivery.input().orElseThrow())
+          .externalize(delivery.run().tenant(), delivery.runInput())
           .thenApply(
-              it -> new StartRun(definition.ref(), definition.digest(), it, labels, by, false))
+              it ->
+                  new StartRun(definition.ref(), definition.digest(), it, labels, by, false)
+                      .withCausedBy(delivery.causedBy()))
           .thenCompose(start -> ask(delivery, to -> new RunCommand.Start(start, to)));
     }
 

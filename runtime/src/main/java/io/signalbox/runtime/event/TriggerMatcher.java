@@ -180,7 +180,7 @@ final class TriggerMatcher {
         buffered.stream().mapToLong(BufferedEvent::ordinal).toArray());
     List<JsonNode> events =
         buffered.stream()
-            .<JsonNode>map(it -> Sql.parseJson(it.body(), CloudEvent.class).toJson())
+            .map(it -> EventDelivery.toInputItem(Sql.parseJson(it.body(), CloudEvent.class)))
             .toList();
     return Optional.of(start(part.arrival(), part.digest(), events));
   }

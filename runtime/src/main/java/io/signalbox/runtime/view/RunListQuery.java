@@ -9,6 +9,7 @@ import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.view.Views.Page;
 import io.signalbox.protocol.view.Views.RunFilter;
 import io.signalbox.protocol.view.Views.RunRow;
+import io.signalbox.runtime.storage.CausedByColumn;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
 import java.sql.Connection;
@@ -38,6 +39,7 @@ final class RunListQuery {
         where e.persistence_id = 'run|' || run_view.tenant || '|' || run_view.id
           and e.seq_nr = 1 and e.action = 'run.start' limit 1),
         case when (namespace, workflow) = ('signalbox', 'ask-model') then owner end) as started_by,
+      (select caused_by from run_view r where (r.tenant, r.id) = (run_view.tenant, run_view.id)) as caused_by,
       (select cast(sum(cost_micros) as bigint) from model_call c
         where c.run = run_view.id and c.tenant || '' = run_view.tenant) as cost_micros
       """;
@@ -164,7 +166,7 @@ final class RunListQuery {
         ViewRows.fromJson(row.getString("waiting_for"), TEXTS),
         Sql.optionalText(row, "started_by"),
         Optional.ofNullable(row.getObject("cost_micros", Long.class)),
-        owner);
+        owner.withCausedBy(CausedByColumn.read(row)));
   }
 
   private static String validateStatus(String text) {

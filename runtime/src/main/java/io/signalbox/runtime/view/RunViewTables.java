@@ -9,6 +9,7 @@ import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Delegation;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.storage.BulkRows;
+import io.signalbox.runtime.storage.CausedByColumn;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -123,7 +124,7 @@ record RunViewTables(Connection connection) {
   record PreparedRows(BulkRows runRows, BulkRows loadApprovals) {}
 
   static PreparedRows prepare(Collection<RunProjection> runs) {
-    BulkRows runRows = new BulkRows(17);
+    BulkRows runRows = new BulkRows(18);
     BulkRows approvals = new BulkRows(8);
     for (RunProjection run : runs) {
       run.row().ifPresent(runRow -> add(runRows, runRow));
@@ -138,19 +139,22 @@ record RunViewTables(Connection connection) {
             connection,
             """
             insert into run_view (tenant, id, namespace, workflow, version, digest, status, labels,
-              started_at, ended_at, waiting_for, hidden, search, open, owner, owner_team, end_user)
+              started_at, ended_at, waiting_for, hidden, search, open, owner, owner_team, end_user,
+              caused_by)
             select tenant, id, namespace, workflow, version, digest, status, cast(labels as jsonb),
               cast(started_at as timestamptz), cast(ended_at as timestamptz),
               cast(waiting_for as jsonb), cast(hidden as boolean), search, cast(open as jsonb),
-              owner, owner_team, end_user
+              owner, owner_team, end_user, cast(caused_by as jsonb)
             from %s as row (tenant, id, namespace, workflow, version, digest, status, labels,
-              started_at, ended_at, waiting_for, hidden, search, open, owner, owner_team, end_user)
+              started_at, ended_at, waiting_for, hidden, search, open, owner, owner_team, end_user,
+              caused_by)
             on conflict (tenant, id) do update set status = excluded.status,
               version = excluded.version, digest = excluded.digest, labels = excluded.labels,
               search = excluded.search, ended_at = excluded.ended_at, waiting_for = excluded.waiting_for, open = excluded.open,
               owner = coalesce(excluded.owner, run_view.owner),
               owner_team = case when excluded.owner is null then run_view.owner_team else excluded.owner_team end,
-              end_user = case when excluded.owner is null then run_view.end_user else excluded.end_user end
+              end_user = case when excluded.owner is null then run_view.end_user else excluded.end_user end,
+              caused_by = case when excluded.owner is null then run_view.caused_by else excluded.caused_by end
             """);
     rows.loadApprovals()
         .execute(
@@ -183,7 +187,8 @@ record RunViewTables(Connection connection) {
         toJsonb(runRow.open()),
         runRow.owner().map(Owner::principal).orElse(null),
         runRow.owner().flatMap(Owner::team).orElse(null),
-        runRow.owner().flatMap(Owner::endUser).orElse(null));
+        runRow.owner().flatMap(Owner::endUser).orElse(null),
+        runRow.owner().flatMap(CausedByColumn::text).orElse(null));
   }
 
   private static void add(BulkRows approvals, String tenant, ApprovalView view) {

@@ -114,6 +114,7 @@ record ApiKeyClient(ModuleClients modules) {
     ObjectNode json = (ObjectNode) Json.tree(key);
     json.remove("label");
     key.label().name().ifPresent(it -> json.put("name", it));
+    key.label().issuedBy().ifPresent(it -> json.put("issuedBy", it));
     key.label()
         .team()
         .or(() -> TeamNames.of(key.principal()))

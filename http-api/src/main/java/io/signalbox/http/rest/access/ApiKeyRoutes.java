@@ -81,7 +81,8 @@ public final class ApiKeyRoutes {
             ? Optional.of(PermissionParser.parse(fields, "scopes", kinds))
             : Optional.empty();
     ApiKey.Label label =
-        new ApiKey.Label(ApiKeyClient.parseName(fields), parseTeam(fields, principal));
+        new ApiKey.Label(
+            ApiKeyClient.parseName(fields), parseTeam(fields, principal), issuer(call));
     Optional<String> secretHash =
         fields.matching(
             "secretHash",
@@ -115,6 +116,13 @@ public final class ApiKeyRoutes {
     return secretHash.isPresent()
         ? keys.importKey(call, request, secretHash.get())
         : keys.issue(call, it -> it.createKey(call.tenant(), request));
+  }
+
+  /** An administrator is not recorded, because one could issue a key under any person's name. */
+  private static Optional<String> issuer(ApiCall call) {
+    return LeadAccess.managesAll(call)
+        ? Optional.empty()
+        : call.caller().caller().peopleNames().stream().findFirst();
   }
 
   private static Optional<String> parseTeam(JsonFieldReader fields, String principal) {
@@ -199,7 +207,8 @@ public final class ApiKeyRoutes {
       requireRotatableByLead(call, keys.find(call, call.visibility()));
     }
     return keys.issue(
-        call, it -> it.rotateKey(call.tenant(), id, overlap, call.caller().operator()));
+        call,
+        it -> it.rotateKey(call.tenant(), id, overlap, call.caller().operator(), issuer(call)));
   }
 
   private void requireRotatableByLead(ApiCall call, ApiKey key) {

@@ -19,6 +19,8 @@ import io.signalbox.http.runs.NamespaceScopeGuard;
 import io.signalbox.http.runs.RunIds;
 import io.signalbox.http.runs.RunStarter;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.CausingPerson;
 import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.mcp.McpRunIds;
 import io.signalbox.protocol.run.ReservedLabels;
@@ -160,7 +162,12 @@ public record RunRoutes(
     item.set("waitingFor", Json.tree(row.waitingFor()));
     row.startedBy().ifPresent(it -> item.put("startedBy", it));
     row.costMicros().ifPresent(it -> item.put("costMicros", it));
-    return item.set("owner", Json.tree(row.owner()));
+    List<CausingPerson> people =
+        Caller.named(row.startedBy().orElse("")).withOwner(row.owner()).people();
+    if (!people.isEmpty()) {
+      item.set("causedBy", Json.tree(people));
+    }
+    return item.set("owner", Json.tree(row.owner().withoutCauses()));
   }
 
   private ApiResponse trace(ApiCall call) {

@@ -41,6 +41,7 @@ public record EventRoutes(ModuleClients modules, InstantSource clock) {
     List<CloudEvent> events =
         CloudEventParser.parse(call, clock.instant()).stream()
             .map(EventAudience.of(call.caller())::address)
+            .map(it -> it.publishedBy(call.caller().caller()))
             .toList();
     return modules
         .events()

@@ -50,6 +50,11 @@ public record ActionHistory(
       return new Totals(count + other.count, sum.flatMap(it -> other.sum.map(it::add)));
     }
 
+    /** Returns the larger count and the larger sum. */
+    public Totals max(Totals other) {
+      return new Totals(Math.max(count, other.count), sum.flatMap(it -> other.sum.map(it::max)));
+    }
+
     /** Returns the totals without one of their actions. */
     public Totals minus(Optional<BigDecimal> amount) {
       return count <= 1

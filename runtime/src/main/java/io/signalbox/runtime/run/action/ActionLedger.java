@@ -141,12 +141,19 @@ public final class ActionLedger {
     Map<Window, Totals> certain = new HashMap<>();
     Map<Window, Totals> possible = new HashMap<>();
     for (Window window : windows) {
-      ActionQuery query = new ActionQuery.History(call.subject(), window, now);
+      ActionQuery query = new ActionQuery.History(call.subject(), false, window, now);
       List<ActionRow> earlier = find(query, call, events, now, waitsSince).toList();
       boolean countsItself = continues && window.tool().equals(call.tool());
       Totals lower = total(query, earlier.stream().filter(ActionRow::hasTakenEffect));
       Totals upper = total(query, earlier.stream());
-      if (!facts.overflowed().contains(query)) {
+      boolean isKnown = !facts.overflowed().contains(query);
+      if (call.person().isPresent()) {
+        // The person's other actions can reach a limit, but they never fulfil a precondition.
+        ActionQuery caused = new ActionQuery.History(call.person().get(), true, window, now);
+        upper = upper.max(total(caused, find(caused, call, events, now, waitsSince)));
+        isKnown &= !facts.overflowed().contains(caused);
+      }
+      if (isKnown) {
         certain.put(window, countsItself ? lower.minus(call.content().amount()) : lower);
         possible.put(window, countsItself ? upper.minus(call.content().amount()) : upper);
       }

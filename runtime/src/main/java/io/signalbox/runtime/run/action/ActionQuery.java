@@ -28,8 +28,10 @@ public sealed interface ActionQuery {
   /**
    * A subject's actions in a window that ends at this time. A delayed action is in every window,
    * because it is sent without another approval.
+   *
+   * @param ofPerson whether the subject is a person, with all that they caused for any end user
    */
-  record History(String subject, ActionHistory.Window window, Instant until)
+  record History(String subject, boolean ofPerson, ActionHistory.Window window, Instant until)
       implements ActionQuery {
     public Instant since() {
       return until.minus(window.duration());
@@ -44,7 +46,9 @@ public sealed interface ActionQuery {
     @Override
     public boolean matches(ActionRow row) {
       return row.call().tool().equals(window.tool())
-          && row.call().subject().equals(subject)
+          && (ofPerson
+              ? row.call().person().equals(Optional.of(subject))
+              : row.call().subject().equals(subject))
           && (row.progress().at().isAfter(since()) || row.isDelayed());
     }
   }

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.action;
 
+import io.signalbox.protocol.access.CausingPerson;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.run.ActionScope;
@@ -45,6 +46,19 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
           .endUser()
           .map(it -> owner.team().orElse("") + "|" + it)
           .orElse(owner.principal());
+    }
+
+    /**
+     * Returns the person against whom the call counts too. The customers of a service are not those
+     * of the lead who issued its key. {@code ActionStore} has the same rule in SQL.
+     */
+    public Optional<String> person() {
+      return owner.causedBy().stream()
+          .findFirst()
+          .filter(it -> it.via() != CausingPerson.Via.KEY || owner.endUser().isEmpty())
+          .map(CausingPerson::person)
+          .or(() -> Optional.of(owner.principal()))
+          .filter(CausingPerson::isIndividual);
     }
   }
 
@@ -266,7 +280,7 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
         call.number(),
         call.tool(),
         call.agent(),
-        call.owner(),
+        call.owner().withoutCauses(),
         call.request(),
         progress.state().orElseThrow(),
         delivery.report() == Report.UNREPORTED,

@@ -79,10 +79,10 @@ record LeafTaskHandler(
                 new RunEvent.EventEmitted(
                     execution.id(),
                     execution.task(),
-                    RunCallers.audience(context)
-                        .address(
-                            CloudEventBuilder.build(
-                                context.run(), execution, task, variables, context.now()))));
+                    RunCallers.publish(
+                        context,
+                        CloudEventBuilder.build(
+                            context.run(), execution, task, variables, context.now()))));
         case WorkflowTask.Listen _ when context.isReplay() -> replays.refuseToListen(execution);
         case WorkflowTask.Listen task -> listeners.begin(execution, task, variables);
         case WorkflowTask.Call task -> beginCall(execution, task, variables);

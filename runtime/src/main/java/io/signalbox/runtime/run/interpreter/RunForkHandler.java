@@ -204,7 +204,7 @@ record RunForkHandler(
               new RunEvent.EventEmitted(
                   execution.id(),
                   execution.task(),
-                  RunCallers.audience(context).address(event(execution, work.event()))));
+                  RunCallers.publish(context, event(execution, work.event()))));
       case TaskState.Approving work ->
           requestApprovalAgain(execution, work.approval(), hasOtherData);
       case TaskState.Calling work when work.kind().durable() -> restart(execution, work);

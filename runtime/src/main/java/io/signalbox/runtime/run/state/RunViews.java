@@ -85,7 +85,8 @@ public final class RunViews {
         startInfo.parent(),
         startInfo.forkedFrom(),
         compensation(state),
-        Optional.of(startInfo.owner()));
+        Optional.of(startInfo.owner().withoutCauses()),
+        startInfo.starter().people());
   }
 
   private static Optional<RunView.Compensation> compensation(RunState state) {

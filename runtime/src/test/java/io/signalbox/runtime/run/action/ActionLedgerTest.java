@@ -109,7 +109,8 @@ class ActionLedgerTest {
   @Test
   void aCallThatABudgetDelaysStaysInTheWindowAndIsDatedWhenItIsSent() {
     Instant now = Instant.EPOCH.plus(Duration.ofDays(1));
-    var hour = new ActionQuery.History("user:ann", new Window("pay", Duration.ofHours(1)), now);
+    var hour =
+        new ActionQuery.History("user:ann", false, new Window("pay", Duration.ofHours(1)), now);
     ActionRow held = earlier(MCP, CallState.HELD, Report.PENDING, RunStatus.WAITING);
     ActionRow sent = earlier(MCP, CallState.SENT, Report.PENDING, RunStatus.RUNNING);
     RunEvent release =

@@ -52,7 +52,23 @@ public final class ApprovalRules {
     }
     if (approval.termsOrDefault().neverBy().stream().anyMatch(principal::matches)) {
       return notAllowed(
-          principal.id() + " is excluded from deciding on this request.", "approval-four-eyes");
+          principal.id()
+              + " is excluded from deciding on this request. That always applies to a person who caused the run with an event, a schedule or a service's key. Ask another approver.",
+          "approval-four-eyes");
+    }
+    for (String person : principal.caller().peopleNames()) {
+      if (Owner.isSame(person, approval.requestedBy())
+          || Owner.isAmong(person, approval.termsOrDefault().neverBy())) {
+        return notAllowed(
+            "%s acts for %s, who may not decide on this request. Ask another approver."
+                .formatted(principal.id(), person),
+            "approval-four-eyes");
+      }
+    }
+    if (approval.quorum() > 1 && principal.membership().keyIssuer().isPresent()) {
+      return notAllowed(
+          "A key that a lead has issued has no vote in a quorum. Decide with your own credential.",
+          "approval-one-voice");
     }
     if (approval.approvers().stream().noneMatch(principal::matches)
         && delegator(approval, principal).isEmpty()) {

@@ -127,7 +127,9 @@ public record ModelCallHandler(DecisionContext context, CallRefuser refuser, Cal
         ModelCallPermissionCheck.meanings(
             rules.modelRoutes().keySet(), call.target(), call.arguments().path("request"));
     return ModelPayer.findOtherTeam(teams, owner, memberOf, call.target(), meanings)
-        .map(team -> new Owner(owner.principal(), Optional.of(team), owner.endUser()))
+        .map(
+            team ->
+                new Owner(owner.principal(), Optional.of(team), owner.endUser(), owner.causedBy()))
         .orElse(owner);
   }
 }

@@ -128,12 +128,17 @@ public final class DecisionContext {
     return state.nextSeq();
   }
 
-  /** In a replay, any approval that no recording decides expires at once and notifies no one. */
+  /**
+   * Records an event. No approval can be decided by a person who caused the run. In a replay, any
+   * approval that no recording decides expires at once and notifies no one.
+   */
   public void record(RunEvent event) {
     if (event instanceof RunEvent.ApprovalRequested it && isReplay()) {
       append(withoutNotifications(it));
       append(new RunEvent.ApprovalExpired(it.id(), it.task(), it.approvalId()));
       schedule(it.id());
+    } else if (event instanceof RunEvent.ApprovalRequested it) {
+      append(RunCallers.excludePeople(this, it));
     } else {
       append(event);
     }

@@ -3,12 +3,18 @@ package io.signalbox.runtime.run.interpreter.decision;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.CausingPerson;
+import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.approval.ApprovalTerms;
+import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.EventAudience;
 import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -30,15 +36,63 @@ public final class RunCallers {
             () ->
                 Optional.of(request.startedBy())
                     .filter(_ -> isTriggered)
-                    .map(
-                        it ->
-                            Caller.named(it)
-                                .withOwner(
-                                    context
-                                        .rules()
-                                        .accessRules()
-                                        .owners()
-                                        .ownerOfTriggeredRuns(context.definition()))));
+                    .map(it -> Caller.named(it).withOwner(ownerOfTriggered(request, context))));
+  }
+
+  private static Owner ownerOfTriggered(StartRun request, DecisionContext context) {
+    Owner owner = context.rules().accessRules().owners().ownerOfTriggeredRuns(context.definition());
+    if (request.startedBy().startsWith("event:")) {
+      return owner.withCausedBy(request.causedBy());
+    }
+    // The scheduler of the previous release names no person.
+    List<CausingPerson> named =
+        request.causedBy().isEmpty()
+            ? context.definition().author().map(Caller::people).orElse(List.of())
+            : request.causedBy();
+    List<CausingPerson> people =
+        named.stream().map(it -> it.through(CausingPerson.Via.SCHEDULE, owner.team())).toList();
+    // An adopted schedule must not go on acting as its author.
+    String principal =
+        owner.isPerson() && !people.isEmpty() ? people.getFirst().person() : owner.principal();
+    return new Owner(principal, owner.team(), Optional.empty(), people);
+  }
+
+  /** Returns the event as the run publishes it, with its audience and the run's people. */
+  public static CloudEvent publish(DecisionContext context, CloudEvent event) {
+    return audience(context).address(event).publishedBy(context.state().startInfo().starter());
+  }
+
+  /**
+   * Returns the request with the people behind it barred from deciding, unless it is a question.
+   */
+  static RunEvent.ApprovalRequested excludePeople(
+      DecisionContext context, RunEvent.ApprovalRequested it) {
+    Caller caller =
+        Optional.ofNullable(context.state().live().get(it.id()))
+            .map(execution -> of(context, execution))
+            .orElseGet(() -> starter(context));
+    List<String> people =
+        caller.peopleNames().stream().filter(name -> !name.equals(it.requestedBy())).toList();
+    if (people.isEmpty() || it.requestedBy().startsWith("run:")) {
+      return it;
+    }
+    return new RunEvent.ApprovalRequested(
+        it.id(),
+        it.task(),
+        it.approvalId(),
+        it.title(),
+        it.details(),
+        it.tool(),
+        it.arguments(),
+        it.argumentsHash(),
+        it.risk(),
+        it.requestedBy(),
+        it.approvers(),
+        it.quorum(),
+        it.expires(),
+        it.escalate(),
+        it.channels(),
+        Optional.of(it.terms().orElse(ApprovalTerms.NONE).excluding(people)));
   }
 
   /** Returns the runs with which this run exchanges events. */
