@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("long")
 class UpgradeJourney {
-  private static final String LATEST_RELEASE = "54ac8a5c9";
+  private static final String LATEST_RELEASE = "fb894e642";
 
   static List<String> releases() {
     return List.of(System.getProperty("signalbox.upgrade.from", LATEST_RELEASE).split(",", -1));
