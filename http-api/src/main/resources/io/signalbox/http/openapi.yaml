@@ -5853,6 +5853,14 @@ components:
             neverBy: {type: array, items: {type: string}}
             delegable: {type: boolean}
             why: {}
+        preview:
+          type: object
+          description: What each decision causes. A question and a guardrail's review have none.
+          required: [ifApproved, ifRejected]
+          properties:
+            ifApproved: {type: string}
+            ifRejected: {type: string}
+            data: {type: object, additionalProperties: true, description: 'The planned tool call and the inputs, if an approval task has no `details`. Only the approvers and the readers of the run get it.'}
         claim: {type: object, properties: {by: {type: string}, until: {type: string, format: date-time}}}
         delegations: {type: array, items: {type: object, properties: {by: {type: string}, to: {type: string}, reason: {type: string}}}}
     GrantDefinition:

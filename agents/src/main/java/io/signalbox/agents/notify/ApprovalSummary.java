@@ -37,11 +37,7 @@ final class ApprovalSummary {
       fields.put("Needed", approval.quorum() + " approvals, " + approval.approvals() + " so far");
     }
     fields.put("Deadline", ApprovalText.deadline(approval));
-    approval
-        .termsOrDefault()
-        .why()
-        .ifPresent(
-            why -> why.properties().forEach(it -> fields.put(it.getKey(), it.getValue().asText())));
+    fields.putAll(ApprovalText.reasons(approval)); fields.putAll(ApprovalText.effects(approval));
     return fields;
   }
 

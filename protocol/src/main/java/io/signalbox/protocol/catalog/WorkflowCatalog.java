@@ -55,7 +55,10 @@ public interface WorkflowCatalog {
   CompletionStage<Map<String, List<ValidationError>>> findWarnings(
       String tenant, List<String> digests);
 
-  /** Validates a definition without storing it. */
+  /** Returns the warnings about the tasks of a stored definition. */
+CompletionStage<List<ValidationError>> lint(String tenant, JsonNode definition);
+
+/** Validates a definition without storing it. */
   CompletionStage<Validated> validate(
       String tenant, String text, Permissions rights, Visibility visibility);
 

@@ -1,5 +1,6 @@
 package io.signalbox.runtime.catalog;
 
+import io.signalbox.runtime.definition.DefinitionReadResult;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
@@ -122,7 +123,10 @@ record WorkflowCatalogClient(CatalogClient client, NodeCatalog node) implements 
     return client.submit(_ -> node.authors.warnings(tenant, digests));
   }
 
-  @Override
+  @Override public CompletionStage<List<ValidationError>> lint(String tenant, JsonNode definition) {
+return client.slow().run(_ -> node.reader.readStored(definition) instanceof DefinitionReadResult.Valid(WorkflowDefinition valid) ? DefinitionLinter.findWarnings(valid) : List.of()); }
+
+@Override
   public CompletionStage<Validated> validate(
       String tenant, String text, Permissions rights, Visibility visibility) {
     return client

@@ -90,7 +90,7 @@ final class WorkflowDeployer {
           }
         },
         read instanceof DefinitionReadResult.Valid(WorkflowDefinition definition)
-            ? ToolArgumentLinter.findWarnings(definition, known.rules(), isVisible)
+            ? Stream.concat(ToolArgumentLinter.findWarnings(definition, known.rules(), isVisible).stream(), DefinitionLinter.findWarnings(definition).stream()).toList()
             : List.of());
   }
 

@@ -1,5 +1,6 @@
 package io.signalbox.http.rest.approval;
 
+import io.signalbox.protocol.run.ApprovalText;
 import static io.signalbox.protocol.support.concurrent.Blocking.join;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -120,7 +121,7 @@ public record ApprovalRoutes(
     if (approval.asks(call.caller())) {
       call.noteReading(owner, "excerpts", call.endpoint().pattern());
     } else if (call.visibility().auditsReadingOf(owner)) {
-      item.remove(List.of("arguments", "terms", "delegations"));
+      item.remove(List.of("arguments", "terms", "preview", "delegations"));
       item.put("title", "Approval of " + approval.tool().orElse(approval.task()));
       item.putObject("details");
       item.path("decisions").forEach(it -> ((ObjectNode) it).remove("reason"));
@@ -267,6 +268,8 @@ public record ApprovalRoutes(
     if (approval.concernsLocalCall()) {
       json.put(ApprovalView.LOCAL_FIELD, true);
     }
+ApprovalText.preview(approval).map(it -> mayReadRequest(approval, reader) ? it : it.withoutData()).ifPresent(it -> json.set("preview", Json.tree(it)));
+if (approval.tool().isEmpty() && json.get("terms") instanceof ObjectNode terms) { terms.remove("why"); }
     // Only the approvals that guardrails request name a call and have no terms.
     boolean isGuardrailHold = approval.tool().isPresent() && approval.terms().isEmpty();
     JsonNode details =

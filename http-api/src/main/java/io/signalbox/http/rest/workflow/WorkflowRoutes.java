@@ -74,7 +74,7 @@ public record WorkflowRoutes(ModuleClients modules) {
     String text = definitionText(call);
     var saved = join(modules.catalogFor(call).workflows().deploy(call.caller(), text));
     return deployedResponse(
-        saved, join(WorkflowWarnings.load(modules, call, List.of(saved.resource()))));
+        saved, join(WorkflowWarnings.loadAll(modules, call, saved.resource())));
   }
 
   private ApiResponse check(ApiCall call) {
@@ -160,7 +160,7 @@ public record WorkflowRoutes(ModuleClients modules) {
     CatalogResource found = join(workflows.get(call.tenant(), namespace, name, version)).resource();
     return format.equals(Optional.of("yaml"))
         ? yaml(found, WorkflowCredentials.visibleDefinition(call, found))
-        : json(call, found, join(WorkflowWarnings.load(modules, call, List.of(found))));
+        : json(call, found, join(WorkflowWarnings.loadAll(modules, call, found)));
   }
 
   private static ApiResponse json(

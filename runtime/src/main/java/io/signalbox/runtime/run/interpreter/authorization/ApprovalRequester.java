@@ -60,7 +60,7 @@ public record ApprovalRequester(DecisionContext context) {
             steps,
             texts(with.path("notify")),
             Optional.of(
-                new ApprovalTerms(
+                new ApprovalPreviewer(context).addTo(new ApprovalTerms(
                     List.of("workflow-definition"),
                     List.of(),
                     with.path("reasonRequired").asBoolean(isQuestion),
@@ -68,7 +68,7 @@ public record ApprovalRequester(DecisionContext context) {
                         ? texts(with.path("neverBy"))
                         : excludedApprovers(texts(with.path("neverBy"))),
                     with.path("delegable").asBoolean(true),
-                    Optional.empty()))));
+                    Optional.empty()), execution))));
   }
 
   /**

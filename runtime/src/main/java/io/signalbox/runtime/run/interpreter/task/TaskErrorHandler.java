@@ -69,11 +69,11 @@ public record TaskErrorHandler(
   private Optional<TaskExecution> propagate(
       long from, WorkflowError error, Optional<Duration> retryAfter) {
     WorkflowError current = error;
-    long inner = from;
+    long inner = from; boolean isCatchable = !RejectionGuard.stopsRun(error);
     for (TaskExecution execution = findLive(from);
         execution != null;
         execution = findLive(execution.parent())) {
-      if (execution.work() instanceof TaskState.Trying trying && trying.handling().isEmpty()) {
+      if (isCatchable && execution.work() instanceof TaskState.Trying trying && trying.handling().isEmpty()) {
         WorkflowTask.Try task = (WorkflowTask.Try) context.step(execution.task()).task();
         try {
           if (catchClauses.catches(task.caught(), current, execution)) {
@@ -83,7 +83,7 @@ public record TaskErrorHandler(
         } catch (ExpressionException | IllegalArgumentException e) {
           current = WorkflowErrors.of(e, execution.task());
         }
-      } else if (execution.work() instanceof TaskState.Item item && toleratesFailure(execution)) {
+      } else if (isCatchable && execution.work() instanceof TaskState.Item item && toleratesFailure(execution)) {
         clearFailedBranch(execution, inner, current);
         failItem(execution, item, current);
         return Optional.empty();

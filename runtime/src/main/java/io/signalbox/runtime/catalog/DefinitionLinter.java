@@ -1,0 +1,13 @@
+package io.signalbox.runtime.catalog;
+
+import java.util.List;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.runtime.definition.RejectionRule;
+/** Finds the parts of a valid workflow that are unlikely to do what their author wants. */
+final class DefinitionLinter {
+  /** Returns the warnings that checking, deploying and reading the workflow report. */
+  static List<ValidationError> findWarnings(WorkflowDefinition definition) {
+    return RejectionRule.findWarnings(definition);
+  }
+}
