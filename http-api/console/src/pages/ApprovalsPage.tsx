@@ -19,7 +19,7 @@ import { Fields, Value } from '../ui/Value'
 import { heading, formatApprovers, joinWords } from '../workflow/names'
 import dialog from '../ui/Dialog.module.css'
 import css from './ApprovalsPage.module.css'
-import { afterRejection, callEffects, changes, heldModelContent, holdingRules, isGrantable, summarizeArguments, otherDetails, untrustedReason, name, next, reasons, describeOutcome, describeReasonReader, describeRequest, parseArgument, requestDetails, steeredFindings, votes, formatArgument, type Approval, type Arguments } from './decision'
+import { toStops, callEffects, changes, heldModelContent, holdingRules, isGrantable, summarizeArguments, otherDetails, untrustedReason, name, next, reasons, describeOutcome, describeReasonReader, describeRequest, parseArgument, requestDetails, steeredFindings, votes, formatArgument, type Approval, type Arguments } from './decision'
 import { ActionTable, describeHiddenActions } from './ActionTable'
 import { PlanDifferences } from './PlanDifferences'
 import { Delegate, StandingGrant } from './ApprovalDialogs'
@@ -130,7 +130,7 @@ function ApprovalDetails({ id }: { id: string }) {
   const rules = holdingRules(approval)
   const hiddenActions = describeHiddenActions(approval.hiddenRelatedActions)
   const steps = next(workflow, approval.task)
-  const after = approval.local ? ['The client executes it, if it still waits or asks again'] : steps.length > 0 ? steps : ['The run continues']
+  const after = approval.local ? ['The client executes it, if it still waits or asks again'] : !approval.tool && approval.preview ? toStops(approval.preview.ifApproved) : steps.length > 0 ? steps : ['The run continues']
   return (
     <article className={css.question}>
       <header>
@@ -209,7 +209,7 @@ function ApprovalDetails({ id }: { id: string }) {
             {suspended && <p className={css.changed}>The run is paused. Your decision is recorded now, and the run acts on it when it is resumed.</p>}
             {!words && <DecisionRoutes routes={[
               { name: 'approve', stops: [...(edited.length > 0 && votes(approval).length > 0 ? ['The other approvers are asked again'] : []), ...(approval.tool ? [callEffects(approval).approve] : ['The request is approved']), ...after].slice(0, 4), control: <Button look="main" isDisabled={decide.isPending || faulty.length > 0 || moved.length > 0 || (unrepaired && edited.length === 0)} onPress={() => send('approve')}>Approve</Button> },
-              { name: 'reject', end: !!approval.tool, stops: approval.tool ? [callEffects(approval).reject, describeReasonReader(approval)] : ['The request is rejected', ...afterRejection(after)].slice(0, 4), control: <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>Reject</Button> },
+              { name: 'reject', end: !!approval.tool, stops: approval.tool ? [callEffects(approval).reject, describeReasonReader(approval)] : ['The request is rejected', ...toStops(approval.preview?.ifRejected ?? 'The workflow handles the rejection')].slice(0, 4), control: <Button look="stop" isDisabled={decide.isPending} onPress={() => send('reject')}>Reject</Button> },
             ]} />}
             {repeatable && <label className={dialog.check}>
               <input type="checkbox" checked={repeats} onChange={() => setRepeats(!repeats)} />

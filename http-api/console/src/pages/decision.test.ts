@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { afterRejection, callEffects, changes, describeOutcome, describeReasonReader, describeRequest, isGrantable, next, otherDetails, parseArgument, reasons, summarizeArguments, type Approval } from './decision'
+import { callEffects, changes, describeOutcome, describeReasonReader, describeRequest, isGrantable, next, otherDetails, parseArgument, reasons, summarizeArguments, type Approval } from './decision'
 
 describe('an edited argument', () => {
   it('keeps its type', () => {
@@ -26,8 +26,6 @@ describe('the steps after a decision', () => {
   it('are marked as conditional if they have a condition', () => {
     const refund = { do: [{ review: { call: 'approval' } }, { refund: { if: '.decision == "approve"', call: 'tool' } }, { notify: { call: 'tool' } }] }
     expect(next(refund, '/do/0/review')).toEqual(['Refund (only if its condition is met)', 'Notify'])
-    expect(afterRejection(next(refund, '/do/0/review'))).toEqual(['The workflow handles the rejection'])
-    expect(afterRejection(['Notify'])).toEqual(['Notify'])
   })
 })
 

@@ -46,7 +46,8 @@ const LOCAL_DETAILS = ['repeatKey', 'repeatSubjects', 'local', 'callId', 'workin
 
 /** Returns the details of a request. For a call, it omits internal fields and those that the page shows elsewhere. */
 export function otherDetails(approval: Approval): object | null {
-  const { details, tool } = approval
+  const { details, tool, preview } = approval
+  if (preview?.data) return preview.data
   if (typeof details !== 'object' || details === null) return null
   const held = heldModelContent(approval)
   const omitted = tool ? ['reasons', 'description', 'agent', 'toolDigest', 'actingAs', ...REQUEST_DETAILS, ...(approval.local ? LOCAL_DETAILS : []), ...(held ? ['heldByGuardrail'] : [])] : []
@@ -194,11 +195,8 @@ export function changes(then: Arguments, now: Arguments): { name: string; was: u
 
 const CONDITIONAL = ' (only if its condition is met)'
 
-/** Returns the steps that follow a rejection. A condition usually tests the decision, so the list ends there. */
-export function afterRejection(steps: string[]): string[] {
-  const end = steps.findIndex((step) => step.endsWith(CONDITIONAL))
-  return end < 0 ? steps : [...steps.slice(0, end), 'The workflow handles the rejection']
-}
+/** Splits the gateway's description of a decision's effect into the stops of a route. */
+export const toStops = (effect: string): string[] => effect.replace(/\.$/, '').split('. ')
 
 /** Returns the headings of the steps that follow a step in the definition, up to the next switch. A step with an `if` is marked as conditional. */
 export function next(definition: Definition | undefined, pointer: string, most = 3): string[] {

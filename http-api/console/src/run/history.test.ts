@@ -14,6 +14,14 @@ describe('a history summarized as steps', () => {
     expect(summarize(agreed).people).toBe(8_000)
   })
 
+  it('never shows a rejected or expired approval as completed', () => {
+    const after = (type: string, data: object) => summarize(events(['task.started', '/do/0/ask', { id: 2 }], [type, '/do/0/ask', { id: 2, settled: true, ...data }], ['task.completed', '/do/0/ask', { id: 2 }])).steps.get('/do/0/ask')?.state
+    expect(after('approval.decided', { vote: { decision: 'reject' } })).toBe('rejected')
+    expect(after('approval.expired', {})).toBe('rejected')
+    expect(after('approval.decided', { vote: { decision: 'approve' } })).toBe('done')
+    expect(after('approval.expired', { id: 3 })).toBe('done')
+  })
+
   it('ignores a late result for a step that has ended', () => {
     const { steps } = summarize(events(['task.started', '/do/0/pay'], ['task.cancelled', '/do/0/pay'], ['tool.unknown', '/do/0/pay', { key: 'k', why: 'lost' }]))
     expect(steps.get('/do/0/pay')?.state).toBe('skipped')

@@ -28,6 +28,7 @@ export function summarize(events: HistoryEvent[]): HistorySummary {
   const calls = new Map<string, Call>()
   const asked = new Map<string, number>()
   const flow = new Flow()
+  const rejected = new Set<string>()
   for (const event of events) {
     const { type, task, time, data } = event
     const at = Date.parse(time)
@@ -40,6 +41,8 @@ export function summarize(events: HistoryEvent[]): HistorySummary {
     const value = flow.take(event)
     if (task === '') continue
     const step = told.steps.get(task)
+    // An approval step completes with any decision. The held calls of an agent have other numbers than its step.
+    if (type === 'approval.expired' || (type === 'approval.decided' && (data.vote as { decision?: string } | undefined)?.decision === 'reject')) rejected.add(`${task} ${String(data.id)}`)
     const state = type === 'approval.decided' ? (data.settled ? 'running' : 'asks') : type === 'tool.unknown' && data.outcome ? 'running' : STATES[type]
     if (!state) continue
     if (!step || type === 'task.started') {
@@ -48,7 +51,7 @@ export function summarize(events: HistoryEvent[]): HistorySummary {
     }
     // A late result of a call must not reopen a step that has ended.
     if (step.to !== undefined && !type.startsWith('task.')) continue
-    step.state = state
+    step.state = state === 'done' && rejected.has(`${task} ${String(data.id)}`) ? 'rejected' : state
     if (state === 'done' || state === 'failed' || state === 'skipped') step.to = at
     else delete step.to
     if (type === 'task.completed') { step.output = value; delete step.error }

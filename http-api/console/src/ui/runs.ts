@@ -30,6 +30,9 @@ export function stateOf(line: Line): State {
   return line.status === 'waiting' || line.status === 'suspended' ? 'waits' : 'running'
 }
 
+const mayPassRejection = (definition: Definition | undefined): boolean =>
+  (definition?.do ?? []).flatMap((step) => Object.values(step) as { call?: string; with?: { onReject?: string } }[]).some((task) => task.call === 'approval' && task.with?.onReject !== 'fail')
+
 /** Returns the state of each top-level step. Without `at`, the current step is taken from the list entry. If the steps are unknown, one section has the run's status. */
 export function sections(line: Line, definition: Definition | undefined, at = holds(line).map(({ task }) => task)): Section[] {
   const steps = (definition?.do ?? []).map((step) => Object.keys(step)[0] ?? '')
@@ -38,6 +41,8 @@ export function sections(line: Line, definition: Definition | undefined, at = ho
   const isFrozen = (runState === 'running' || runState === 'waits') && holds(line).some(({ kind }) => kind === 'freeze')
   const state = isFrozen ? 'waits' : runState
   if (steps.length === 0 || (at.length === 0 && state !== 'done')) return [{ name: line.status === 'cancelled' ? 'Cancelled' : line.status === 'suspended' ? 'Paused' : isFrozen ? 'Frozen' : STATE_LABELS[state], state }]
+  // A list entry does not say how an approval was decided, so its step is not shown as a success.
+  if (state === 'done' && mayPassRejection(definition)) return [{ name: STATE_LABELS.done, state }]
   if (state === 'done') return steps.map((name) => ({ name, state: 'done' }))
   const now = Math.max(...at.map((pointer) => Number(/^\/do\/(\d+)/.exec(pointer)?.[1] ?? 0)), 0)
   return steps.map((name, i) => ({ name: isFrozen && i === now ? `Frozen at “${heading(name)}”` : heading(name), state: i < now ? 'done' : i > now ? 'ahead' : state }))

@@ -39,7 +39,8 @@ const CALLS: Record<string, Field[]> = {
   crew: [field('with.crew', 'Crew', 'crew', wanted), field('with.topic', 'Topic', 'long', { ...wanted, hint: 'What the crew is asked to do' }), field('with.data', 'Data', 'parts')],
   approval: [
     field('with.title', 'Title', 'long', wanted), field('with.approvers', 'Approvers', 'people', wanted), field('with.details', 'Details', 'values', wanted),
-    field('with.expires', 'Expires after', 'time', wanted), field('with.quorum', 'Required approvals', 'number'), field('with.escalate', 'Escalation', 'parts'), field('with.notify', 'Notification channels', 'channels'),
+    field('with.expires', 'Expires after', 'time', wanted), field('with.onReject', 'If rejected or expired', 'text', { ...wanted, choices: { fail: 'fail this step', continue: 'continue with the decision' } }),
+    field('with.quorum', 'Required approvals', 'number'), field('with.escalate', 'Escalation', 'parts', { hint: "Adds approvers after a time, such as [{ after: PT4H, to: ['role:admin'] }]." }), field('with.notify', 'Notification channels', 'channels'),
   ],
   http: [
     field('with.method', 'Method', 'text', { ...wanted, choices: { get: 'get', post: 'post', put: 'put', patch: 'patch', delete: 'delete', head: 'head' } }),

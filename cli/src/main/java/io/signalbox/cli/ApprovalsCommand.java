@@ -108,11 +108,14 @@ final class ApprovalsCommand extends PageCommand {
         out.printJson(label(field), approval.path(field));
       }
     }
-    if (approval.path("preview").has("data")) { out.printJson(label("data"), approval.at("/preview/data")); }
-if (approval.has("preview") && !isLocal && approval.path("status").asText().equals("open")) {
-printField("if approved", approval.at("/preview/ifApproved").asText());
-printField("if rejected", approval.at("/preview/ifRejected").asText()); }
-if (isLocal) {
+    if (approval.path("preview").has("data")) {
+      out.printJson(label("data"), approval.at("/preview/data"));
+    }
+    if (approval.has("preview") && !isLocal && approval.path("status").asText().equals("open")) {
+      printField("if approved", approval.at("/preview/ifApproved").asText());
+      printField("if rejected", approval.at("/preview/ifRejected").asText());
+    }
+    if (isLocal) {
       printField(
           "delivery",
           "If it is approved, the client gets this call while it waits, or when it repeats its request.");

@@ -196,7 +196,11 @@ final class FakeCatalog implements Catalog {
     return answer(() -> id);
   }
 
-  private final class Workflows implements WorkflowCatalog { @Override public CompletionStage<List<ValidationError>> lint(String tenant, JsonNode definition) { return CompletableFuture.completedStage(List.of()); }
+  private final class Workflows implements WorkflowCatalog {
+    @Override
+    public CompletionStage<List<ValidationError>> lint(String tenant, JsonNode definition) {
+      return CompletableFuture.completedStage(List.of());
+    }
 
     @Override
     public CompletionStage<Saved> deploy(Principal by, String text) {

@@ -188,7 +188,8 @@ public final class RuntimeModule {
                 new DefinitionPermissions(Optional.of(processes), settings.catalogs())),
             DryRunExecutor.withBounds(settings.limits()),
             keys,
-            settings.catalogRefresh());
+            settings.catalogRefresh(),
+            FormatLevel.of(system)::require);
     catalog.startRefreshing(system);
     ActorRef<EventCommand> events =
         spawn(

@@ -37,7 +37,8 @@ final class ApprovalSummary {
       fields.put("Needed", approval.quorum() + " approvals, " + approval.approvals() + " so far");
     }
     fields.put("Deadline", ApprovalText.deadline(approval));
-    fields.putAll(ApprovalText.reasons(approval)); fields.putAll(ApprovalText.effects(approval));
+    fields.putAll(ApprovalText.reasons(approval));
+    fields.putAll(ApprovalText.effects(approval));
     return fields;
   }
 

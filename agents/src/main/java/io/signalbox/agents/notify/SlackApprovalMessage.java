@@ -2,6 +2,7 @@ package io.signalbox.agents.notify;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Iterables;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.approval.UserRequest;
 import io.signalbox.protocol.notify.NotificationRequest;
@@ -9,14 +10,14 @@ import io.signalbox.protocol.notify.NotificationRequest.Topic;
 import io.signalbox.protocol.run.ApprovalText;
 import io.signalbox.protocol.run.ApprovalView;
 import java.util.Map;
-import com.google.common.collect.Iterables;
 
 /**
  * Renders an approval request as a Slack Block Kit message. All external content is plain text or
  * escaped, so an argument cannot mention people or add a button.
  */
 final class SlackApprovalMessage {
-  private static final int MAX_LENGTH = 2800; private static final int MAX_SECTIONS = 5;
+  private static final int MAX_LENGTH = 2800;
+  private static final int MAX_SECTIONS = 5;
 
   static ObjectNode of(NotificationRequest notification) {
     ApprovalView approval = notification.approval();
@@ -27,9 +28,11 @@ final class SlackApprovalMessage {
     ObjectNode header = blocks.addObject().put("type", "header").putObject("text");
     header.put("type", "plain_text").put("text", truncate(headline, 150)).put("emoji", false);
     // Slack accepts at most ten fields in a section.
-for (var section : Iterables.limit(Iterables.partition(ApprovalSummary.fields(approval).entrySet(), 10), MAX_SECTIONS)) {
-ArrayNode fields = blocks.addObject().put("type", "section").putArray("fields");
-for (Map.Entry<String, String> it : section) {
+    for (var section :
+        Iterables.limit(
+            Iterables.partition(ApprovalSummary.fields(approval).entrySet(), 10), MAX_SECTIONS)) {
+      ArrayNode fields = blocks.addObject().put("type", "section").putArray("fields");
+      for (Map.Entry<String, String> it : section) {
         fields
             .addObject()
             .put("type", "mrkdwn")

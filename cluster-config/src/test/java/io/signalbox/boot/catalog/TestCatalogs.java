@@ -26,6 +26,7 @@ public final class TestCatalogs {
         new DefinitionReader(),
         DryRunExecutor.withBounds(RunBounds.STANDARD),
         keys,
-        Duration.ofSeconds(1));
+        Duration.ofSeconds(1),
+        (_, _) -> {});
   }
 }

@@ -1,6 +1,5 @@
 package io.signalbox.http.runs;
 
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.protocol.Json;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** The warnings about deployed workflows that use more than their authors may use. */
 public record WorkflowWarnings(Map<String, List<ValidationError>> byDigest) {
@@ -28,12 +28,24 @@ public record WorkflowWarnings(Map<String, List<ValidationError>> byDigest) {
   }
 
   /** Loads the warnings of one version, including those about its tasks. */
-public static CompletionStage<WorkflowWarnings> loadAll(ModuleClients modules, ApiCall call, CatalogResource workflow) {
- return load(modules, call, List.of(workflow)).thenCombine(modules.catalog().workflows().lint(call.tenant(), workflow.body()),
-  (known, more) -> more.isEmpty() ? known : new WorkflowWarnings(Map.of(workflow.digest(), Stream.concat(known.byDigest.values().stream().flatMap(List::stream), more.stream()).toList())));
-}
+  public static CompletionStage<WorkflowWarnings> loadAll(
+      ModuleClients modules, ApiCall call, CatalogResource workflow) {
+    return load(modules, call, List.of(workflow))
+        .thenCombine(
+            modules.catalog().workflows().lint(call.tenant(), workflow.body()),
+            (known, more) ->
+                more.isEmpty()
+                    ? known
+                    : new WorkflowWarnings(
+                        Map.of(
+                            workflow.digest(),
+                            Stream.concat(
+                                    known.byDigest.values().stream().flatMap(List::stream),
+                                    more.stream())
+                                .toList())));
+  }
 
-/** Adds the warnings to a response that names a workflow's digest, if the workflow has some. */
+  /** Adds the warnings to a response that names a workflow's digest, if the workflow has some. */
   public ObjectNode addTo(ObjectNode workflow) {
     Optional.ofNullable(byDigest.get(workflow.path("digest").asText()))
         .ifPresent(it -> workflow.set(FIELD, Json.tree(it)));

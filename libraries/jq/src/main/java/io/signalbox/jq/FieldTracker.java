@@ -1,13 +1,14 @@
 package io.signalbox.jq;
 
-import java.util.Set;
-import java.util.List;
-import java.util.HashMap;
-import java.util.stream.Stream;
-import java.util.function.Function;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /**
  * Follows one object through expressions without evaluating them, and finds out whether they can
  * read certain of its fields. Copying the object is not reading it. Giving it to a function or an
@@ -37,12 +38,17 @@ public final class FieldTracker {
     }
 
     public Places plus(Places other) {
-      return other.isEmpty() || paths.size() >= MAX_PATHS ? this : of(Stream.concat(paths.stream(), other.paths.stream()));
+      return other.isEmpty() || paths.size() >= MAX_PATHS
+          ? this
+          : of(Stream.concat(paths.stream(), other.paths.stream()));
     }
 
     /** Returns the places in an object that has this value under the key. */
     public Places under(String key) {
-      return of(paths.stream().filter(it -> it.size() < MAX_DEPTH).map(it -> Stream.concat(Stream.of(key), it.stream()).toList()));
+      return of(
+          paths.stream()
+              .filter(it -> it.size() < MAX_DEPTH)
+              .map(it -> Stream.concat(Stream.of(key), it.stream()).toList()));
     }
 
     /** Returns the places in an array that has this value as an element. */
@@ -78,14 +84,17 @@ public final class FieldTracker {
   public Places field(Places value, String key) {
     boolean isAny = key.equals(ANY_KEY);
     isRead |= value.paths().contains(List.<String>of()) && (isAny || fields.contains(key));
-    return Places.of(value.paths().stream()
-        .filter(it -> !it.isEmpty() && (isAny || List.of(key, ANY_KEY).contains(it.getFirst())))
-        .map(it -> it.subList(1, it.size())));
+    return Places.of(
+        value.paths().stream()
+            .filter(it -> !it.isEmpty() && (isAny || List.of(key, ANY_KEY).contains(it.getFirst())))
+            .map(it -> it.subList(1, it.size())));
   }
 
   /** Follows the object through {@link Expressions#evaluateFilter}. */
   public Places filter(JsonNode filter, Places input, Map<String, Places> variables) {
-    return filter.isTextual() ? expression(filter.textValue(), input, variables) : template(filter, input, variables);
+    return filter.isTextual()
+        ? expression(filter.textValue(), input, variables)
+        : template(filter, input, variables);
   }
 
   /** Follows the object through {@link Expressions#evaluateTemplate}. */
@@ -93,9 +102,12 @@ public final class FieldTracker {
     if (template.isTextual() && Expressions.isExpression(template.textValue())) {
       return expression(template.textValue(), input, variables);
     }
-    return union(template.isArray()
-        ? template.valueStream().map(it -> template(it, input, variables).inArray())
-        : template.propertyStream().map(it -> template(it.getValue(), input, variables).under(it.getKey())));
+    return union(
+        template.isArray()
+            ? template.valueStream().map(it -> template(it, input, variables).inArray())
+            : template
+                .propertyStream()
+                .map(it -> template(it.getValue(), input, variables).under(it.getKey())));
   }
 
   /** Follows the object through {@link Expressions#evaluateExpression}. */
@@ -125,8 +137,12 @@ public final class FieldTracker {
       case JqAst.Pipe it -> follow(it.right(), of.apply(it.left()), variables);
       case JqAst.Comma it -> union(it.parts().stream().map(of));
       case JqAst.ListOf it -> union(it.elements().stream().map(of)).inArray();
-      case JqAst.ObjectOf it -> union(it.entries().stream().map(entry -> of.apply(entry.value()).under(key(entry.key(), of))));
-      case JqAst.Binary it when MERGE_OPERATORS.contains(it.operator()) -> of.apply(it.left()).plus(of.apply(it.right()));
+      case JqAst.ObjectOf it ->
+          union(
+              it.entries().stream()
+                  .map(entry -> of.apply(entry.value()).under(key(entry.key(), of))));
+      case JqAst.Binary it when MERGE_OPERATORS.contains(it.operator()) ->
+          of.apply(it.left()).plus(of.apply(it.right()));
       case JqAst.Binary it -> readAll(Stream.of(it.left(), it.right()).map(of));
       case JqAst.Update it -> {
         Places old = of.apply(it.left());
@@ -138,7 +154,12 @@ public final class FieldTracker {
         var _ = of.apply(it.condition());
         yield of.apply(it.thenBranch()).plus(of.apply(it.elseBranch()));
       }
-      case JqAst.Try it -> of.apply(it.body()).plus(union(it.handler().stream().map(handler -> follow(handler, Places.NOWHERE, variables))));
+      case JqAst.Try it ->
+          of.apply(it.body())
+              .plus(
+                  union(
+                      it.handler().stream()
+                          .map(handler -> follow(handler, Places.NOWHERE, variables))));
       case JqAst.Bind it -> {
         Map<String, Places> inner = new HashMap<>(variables);
         Places source = of.apply(it.source());
@@ -151,12 +172,23 @@ public final class FieldTracker {
         yield of.apply(it.rest());
       }
       case JqAst.Call it when IGNORE_INPUT.contains(it.name()) -> Places.NOWHERE;
-      case JqAst.Call it -> readAll(Stream.concat(Stream.of(input), it.arguments().stream().map(of)));
+      case JqAst.Call it ->
+          readAll(Stream.concat(Stream.of(input), it.arguments().stream().map(of)));
       case JqAst.Format _ -> readAll(Stream.of(input));
       case JqAst.Text it -> readAll(it.parts().stream().map(of));
       case JqAst.Negated it -> of.apply(it.target());
-      case JqAst.Reduce it -> readAll(Stream.of(of.apply(it.source()), of.apply(it.init()), follow(it.update(), Places.NOWHERE, variables)));
-      case JqAst.Foreach it -> readAll(Stream.of(of.apply(it.source()), of.apply(it.init()), follow(new JqAst.Pipe(it.update(), it.extract()), Places.NOWHERE, variables)));
+      case JqAst.Reduce it ->
+          readAll(
+              Stream.of(
+                  of.apply(it.source()),
+                  of.apply(it.init()),
+                  follow(it.update(), Places.NOWHERE, variables)));
+      case JqAst.Foreach it ->
+          readAll(
+              Stream.of(
+                  of.apply(it.source()),
+                  of.apply(it.init()),
+                  follow(new JqAst.Pipe(it.update(), it.extract()), Places.NOWHERE, variables)));
     };
   }
 
@@ -167,10 +199,15 @@ public final class FieldTracker {
     return path instanceof JqAst.Identity ? value : readAll(Stream.of(value));
   }
 
-  private void bind(JqAst.Pattern pattern, Places value, Map<String, Places> variables, Function<JqAst, Places> of) {
+  private void bind(
+      JqAst.Pattern pattern,
+      Places value,
+      Map<String, Places> variables,
+      Function<JqAst, Places> of) {
     switch (pattern) {
       case JqAst.Pattern.Name it -> variables.merge(it.name(), value, Places::plus);
-      case JqAst.Pattern.Items it -> it.items().forEach(item -> bind(item, element(value), variables, of));
+      case JqAst.Pattern.Items it ->
+          it.items().forEach(item -> bind(item, element(value), variables, of));
       case JqAst.Pattern.Fields it -> {
         for (JqAst.Pattern.Field field : it.fields()) {
           Places inner = field(value, key(field.key(), of));
@@ -183,7 +220,11 @@ public final class FieldTracker {
 
   private String key(JqAst key, Function<JqAst, Places> of) {
     read(of.apply(key));
-    return key instanceof JqAst.Literal(JsonNode value) && value.isValueNode() && !value.asText().startsWith("-") ? value.asText() : ANY_KEY;
+    return key instanceof JqAst.Literal(JsonNode value)
+            && value.isValueNode()
+            && !value.asText().startsWith("-")
+        ? value.asText()
+        : ANY_KEY;
   }
 
   private Places readAll(Stream<Places> values) {

@@ -56,9 +56,9 @@ public interface WorkflowCatalog {
       String tenant, List<String> digests);
 
   /** Returns the warnings about the tasks of a stored definition. */
-CompletionStage<List<ValidationError>> lint(String tenant, JsonNode definition);
+  CompletionStage<List<ValidationError>> lint(String tenant, JsonNode definition);
 
-/** Validates a definition without storing it. */
+  /** Validates a definition without storing it. */
   CompletionStage<Validated> validate(
       String tenant, String text, Permissions rights, Visibility visibility);
 

@@ -1,16 +1,16 @@
 package io.signalbox.protocol.run;
 
-import io.signalbox.protocol.approval.ApprovalPreview;
-import java.util.Map;
-import java.util.LinkedHashMap;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.approval.ApprovalPreview;
 import io.signalbox.protocol.approval.UserRequest;
 import java.io.UncheckedIOException;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
@@ -44,36 +44,52 @@ public final class ApprovalText {
   }
 
   private static JsonNode details(ApprovalView approval) {
- return preview(approval).flatMap(ApprovalPreview::data).orElse(approval.details());
-}
+    return preview(approval).flatMap(ApprovalPreview::data).orElse(approval.details());
+  }
 
-/** Returns what each decision causes. A question and a guardrail's review have no preview. */
-public static Optional<ApprovalPreview> preview(ApprovalView approval) {
-  if (approval.tool().isEmpty()) { return approval.terms().flatMap(ApprovalPreview::read); }
-  String approved = approval.concernsLocalCall()
-    ? "The client gets the call of %s and executes it."
-    : "The call of %s is sent with these arguments, if the other rules allow it.";
-  return approval.terms().map(_ -> new ApprovalPreview(approved.formatted(approval.tool().get()), "The call is not made.", Optional.empty()));
-}
+  /** Returns what each decision causes. A question and a guardrail's review have no preview. */
+  public static Optional<ApprovalPreview> preview(ApprovalView approval) {
+    if (approval.tool().isEmpty()) {
+      return approval.terms().flatMap(ApprovalPreview::read);
+    }
+    String approved =
+        approval.concernsLocalCall()
+            ? "The client gets the call of %s and executes it."
+            : "The call of %s is sent with these arguments, if the other rules allow it.";
+    return approval
+        .terms()
+        .map(
+            _ ->
+                new ApprovalPreview(
+                    approved.formatted(approval.tool().get()),
+                    "The call is not made.",
+                    Optional.empty()));
+  }
 
-/** Returns the reason of each rule that holds a call, by the rule's name. */
-public static Map<String, String> reasons(ApprovalView approval) {
-  Map<String, String> reasons = new LinkedHashMap<>();
-  approval.tool().flatMap(_ -> approval.termsOrDefault().why()).ifPresent(it -> it.forEachEntry((rule, why) -> reasons.put(rule, why.asText())));
-  return reasons;
-}
+  /** Returns the reason of each rule that holds a call, by the rule's name. */
+  public static Map<String, String> reasons(ApprovalView approval) {
+    Map<String, String> reasons = new LinkedHashMap<>();
+    approval
+        .tool()
+        .flatMap(_ -> approval.termsOrDefault().why())
+        .ifPresent(it -> it.forEachEntry((rule, why) -> reasons.put(rule, why.asText())));
+    return reasons;
+  }
 
-/** Returns what each decision on an open request causes, by its label. */
-public static Map<String, String> effects(ApprovalView approval) {
-  Map<String, String> effects = new LinkedHashMap<>();
-  preview(approval).filter(_ -> approval.status().equals("open")).ifPresent(it -> {
-    effects.put("If approved", oneLine(it.ifApproved()));
-    effects.put("If rejected", oneLine(it.ifRejected()));
-  });
-  return effects;
-}
+  /** Returns what each decision on an open request causes, by its label. */
+  public static Map<String, String> effects(ApprovalView approval) {
+    Map<String, String> effects = new LinkedHashMap<>();
+    preview(approval)
+        .filter(_ -> approval.status().equals("open"))
+        .ifPresent(
+            it -> {
+              effects.put("If approved", oneLine(it.ifApproved()));
+              effects.put("If rejected", oneLine(it.ifRejected()));
+            });
+    return effects;
+  }
 
-/** Returns the minute in which the request expires. */
+  /** Returns the minute in which the request expires. */
   public static String deadline(ApprovalView approval) {
     return approval.expires().map(MINUTE::format).orElse("none");
   }

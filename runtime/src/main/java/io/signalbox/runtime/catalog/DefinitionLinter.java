@@ -1,9 +1,10 @@
 package io.signalbox.runtime.catalog;
 
-import java.util.List;
-import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.runtime.definition.RejectionRule;
+import java.util.List;
+
 /** Finds the parts of a valid workflow that are unlikely to do what their author wants. */
 final class DefinitionLinter {
   /** Returns the warnings that checking, deploying and reading the workflow report. */

@@ -54,6 +54,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
@@ -82,6 +83,7 @@ public final class NodeCatalog {
   final AuthorRightsMonitor authors;
   final WorkflowCredentialCache credentials;
   final ReferenceGraphLoader references;
+  final BiConsumer<Integer, String> requireFormat;
 
   private final DefinitionCache definitions;
   private final Duration refreshInterval;
@@ -93,6 +95,7 @@ public final class NodeCatalog {
    * @param builtins the tools that exist without being deployed
    * @param reader validates definitions against the operator's restrictions
    * @param keys encrypts the values of secrets
+   * @param requireFormat refuses a feature while the cluster is below its format level
    */
   public NodeCatalog(
       Database database,
@@ -100,7 +103,9 @@ public final class NodeCatalog {
       DefinitionReader reader,
       DryRunner dryRunner,
       ContentKeyStore keys,
-      Duration refreshInterval) {
+      Duration refreshInterval,
+      BiConsumer<Integer, String> requireFormat) {
+    this.requireFormat = requireFormat;
     this.database = database;
     this.reader = reader;
     this.refreshInterval = refreshInterval;

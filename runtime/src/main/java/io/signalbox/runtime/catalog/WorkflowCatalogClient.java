@@ -1,6 +1,5 @@
 package io.signalbox.runtime.catalog;
 
-import io.signalbox.runtime.definition.DefinitionReadResult;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
@@ -18,6 +17,7 @@ import io.signalbox.protocol.catalog.WorkflowCatalog;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.runtime.definition.DefinitionReadResult;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -123,10 +123,19 @@ record WorkflowCatalogClient(CatalogClient client, NodeCatalog node) implements 
     return client.submit(_ -> node.authors.warnings(tenant, digests));
   }
 
-  @Override public CompletionStage<List<ValidationError>> lint(String tenant, JsonNode definition) {
-return client.slow().run(_ -> node.reader.readStored(definition) instanceof DefinitionReadResult.Valid(WorkflowDefinition valid) ? DefinitionLinter.findWarnings(valid) : List.of()); }
+  @Override
+  public CompletionStage<List<ValidationError>> lint(String tenant, JsonNode definition) {
+    return client
+        .slow()
+        .run(
+            _ ->
+                node.reader.readStored(definition)
+                        instanceof DefinitionReadResult.Valid(WorkflowDefinition valid)
+                    ? DefinitionLinter.findWarnings(valid)
+                    : List.of());
+  }
 
-@Override
+  @Override
   public CompletionStage<Validated> validate(
       String tenant, String text, Permissions rights, Visibility visibility) {
     return client

@@ -24,6 +24,7 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.ArgumentSchemaValidator;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.definition.RejectionRule;
 import io.signalbox.runtime.delegation.DefinitionDelegationCheck;
 import io.signalbox.runtime.delegation.DefinitionDelegationCheck.Finding;
 import io.signalbox.runtime.delegation.DefinitionReach;
@@ -90,7 +91,10 @@ final class WorkflowDeployer {
           }
         },
         read instanceof DefinitionReadResult.Valid(WorkflowDefinition definition)
-            ? Stream.concat(ToolArgumentLinter.findWarnings(definition, known.rules(), isVisible).stream(), DefinitionLinter.findWarnings(definition).stream()).toList()
+            ? Stream.concat(
+                    ToolArgumentLinter.findWarnings(definition, known.rules(), isVisible).stream(),
+                    DefinitionLinter.findWarnings(definition).stream())
+                .toList()
             : List.of());
   }
 
@@ -129,6 +133,15 @@ final class WorkflowDeployer {
     if (!by.rights().allowsIn(namespace, WRITE_PERMISSION)) {
       throw new RefusalException(
           new Refusal.NotAllowed(missingPermission(namespace), "permission:" + WRITE_PERMISSION));
+    }
+    return definition;
+  }
+
+  /** A node of the previous release could not run a definition with a field that it lacks. */
+  private static WorkflowDefinition readStorable(NodeCatalog node, Principal by, String text) {
+    WorkflowDefinition definition = readDeployable(node.reader, by, text);
+    if (definition.steps().values().stream().anyMatch(RejectionRule::isDeclared)) {
+      node.requireFormat.accept(9, "The field " + RejectionRule.FIELD);
     }
     return definition;
   }
@@ -196,7 +209,7 @@ final class WorkflowDeployer {
    * sending it again needs no further rights.
    */
   static Saved deploy(CatalogOperation operation, Principal by, String text) {
-    WorkflowDefinition definition = readDeployable(operation.node().reader, by, text);
+    WorkflowDefinition definition = readStorable(operation.node(), by, text);
     List<Finding> findings = check(operation.node().catalogs, by, definition);
     ResourceId id = ResourceId.workflow(definition.ref().namespace(), definition.ref().name());
     return operation.change(by.tenant(), id, it -> store(it, by, text, definition, findings));
@@ -236,7 +249,7 @@ final class WorkflowDeployer {
    * it.
    */
   static Saved stage(CatalogOperation operation, Principal by, String text, boolean isRunnable) {
-    WorkflowDefinition definition = readDeployable(operation.node().reader, by, text);
+    WorkflowDefinition definition = readStorable(operation.node(), by, text);
     requireAllowed(definition, check(operation.node().catalogs, by, definition));
     Database database = isRunnable ? operation.database() : operation.database().withoutCommits();
     return Blocking.join(database.call(it -> storeDeleted(it, by, definition)));

@@ -1,24 +1,24 @@
 package io.signalbox.runtime.definition;
 
-import java.util.Set;
-import java.util.List;
-import io.signalbox.protocol.definition.SubscriptionIterator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.jq.FieldTracker;
+import io.signalbox.jq.FieldTracker.Places;
 import io.signalbox.protocol.definition.FlowDirective;
-import io.signalbox.protocol.definition.WorkflowStep;
-import java.util.TreeMap;
+import io.signalbox.protocol.definition.StepList;
+import io.signalbox.protocol.definition.SubscriptionIterator;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.definition.WorkflowExtension;
+import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.definition.WorkflowTask;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import io.signalbox.protocol.definition.WorkflowExtension;
-import io.signalbox.protocol.definition.StepList;
-import io.signalbox.jq.FieldTracker;
-import java.util.stream.Stream;
-import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.definition.WorkflowTask;
-import java.util.Optional;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
-import io.signalbox.jq.FieldTracker.Places;
+import java.util.stream.Stream;
 
 /**
  * What a workflow can do with the decision that one of its tasks returns, on any path through the
@@ -42,12 +42,23 @@ public record DecisionFlow(boolean isRead, boolean isReturned, List<WorkflowStep
     Data end;
     do {
       walker.hasChanged = false;
-      end = walker.list(definition.root(), Data.BEFORE, new Scope("", Map.of())).plus(walker.known("end"));
+      end =
+          walker
+              .list(definition.root(), Data.BEFORE, new Scope("", Map.of()))
+              .plus(walker.known("end"));
     } while (walker.hasChanged && walker.visits < MAX_VISITS);
-    Places output = walker.transform(definition.outputAs(), end.value(), Map.of("context", end.context(), "output", end.value()));
+    Places output =
+        walker.transform(
+            definition.outputAs(),
+            end.value(),
+            Map.of("context", end.context(), "output", end.value()));
     // An unfinished analysis must assume that any step follows.
-    return new DecisionFlow(walker.tracker.isRead(), !output.isEmpty(),
-        List.copyOf((walker.visits < MAX_VISITS ? walker.later : new TreeMap<>(definition.steps())).values()));
+    return new DecisionFlow(
+        walker.tracker.isRead(),
+        !output.isEmpty(),
+        List.copyOf(
+            (walker.visits < MAX_VISITS ? walker.later : new TreeMap<>(definition.steps()))
+                .values()));
   }
 
   /** Where the decision may be at one point of the workflow, if that can follow the decision. */
@@ -55,7 +66,8 @@ public record DecisionFlow(boolean isRead, boolean isReturned, List<WorkflowStep
     static final Data BEFORE = new Data(false, Places.NOWHERE, Places.NOWHERE);
 
     Data plus(Data other) {
-      return new Data(isLater || other.isLater, value.plus(other.value), context.plus(other.context));
+      return new Data(
+          isLater || other.isLater, value.plus(other.value), context.plus(other.context));
     }
 
     Data with(Places other) {
@@ -72,7 +84,10 @@ public record DecisionFlow(boolean isRead, boolean isReturned, List<WorkflowStep
     }
 
     Scope withTask(String field, Places value) {
-      Places kept = extended.isEmpty() && field.equals("input") ? Places.NOWHERE : variables.getOrDefault("task", Places.NOWHERE);
+      Places kept =
+          extended.isEmpty() && field.equals("input")
+              ? Places.NOWHERE
+              : variables.getOrDefault("task", Places.NOWHERE);
       return with(field, value).with("task", kept.plus(value.under(field)));
     }
   }
@@ -96,7 +111,11 @@ public record DecisionFlow(boolean isRead, boolean isReturned, List<WorkflowStep
       this.source = source;
       this.places = places;
       // The reason is the answer to a question.
-      tracker = new FieldTracker(RejectionRule.isQuestion(source) ? Set.of(DECISION, "decisions", "reason") : Set.of(DECISION, "decisions"));
+      tracker =
+          new FieldTracker(
+              RejectionRule.isQuestion(source)
+                  ? Set.of(DECISION, "decisions", "reason")
+                  : Set.of(DECISION, "decisions"));
     }
 
     Data known(String point) {
@@ -134,9 +153,13 @@ public record DecisionFlow(boolean isRead, boolean isReturned, List<WorkflowStep
     }
 
     private static List<FlowDirective> directives(WorkflowStep step) {
-      List<WorkflowTask.Case> cases = step.task() instanceof WorkflowTask.Switch it ? it.cases() : List.of();
+      List<WorkflowTask.Case> cases =
+          step.task() instanceof WorkflowTask.Switch it ? it.cases() : List.of();
       boolean hasDefault = cases.stream().anyMatch(it -> it.when().isEmpty());
-      return Stream.concat(cases.stream().map(WorkflowTask.Case::then), Stream.of(step.then()).filter(_ -> !hasDefault)).toList();
+      return Stream.concat(
+              cases.stream().map(WorkflowTask.Case::then),
+              Stream.of(step.then()).filter(_ -> !hasDefault))
+          .toList();
     }
 
     private Data step(WorkflowStep step, Data raw, Scope outer) {
@@ -164,7 +187,8 @@ public record DecisionFlow(boolean isRead, boolean isReturned, List<WorkflowStep
       Places output = transform(step.outputAs(), result.value(), ended.variables());
       validate(step, "output", output);
       Map<String, Places> variables = ended.with("output", output).variables();
-      Places context = step.exportAs().map(it -> tracker.filter(it, output, variables)).orElse(result.context());
+      Places context =
+          step.exportAs().map(it -> tracker.filter(it, output, variables)).orElse(result.context());
       validate(step, "export", context);
       Data after = new Data(result.isLater(), output, context);
       Data inside = passed.plus(after.with(Places.NOWHERE));
@@ -179,21 +203,31 @@ public record DecisionFlow(boolean isRead, boolean isReturned, List<WorkflowStep
       String again = scope.extended() + step.pointer() + " again";
       return switch (step.task()) {
         case WorkflowTask.Do it -> list(it.body(), input, scope);
-        case WorkflowTask.Set it -> input.with(tracker.template(it.value(), value, scope.variables()));
+        case WorkflowTask.Set it ->
+            input.with(tracker.template(it.value(), value, scope.variables()));
         case WorkflowTask.Switch it -> {
           it.cases().forEach(option -> test(option.when(), value, scope));
           yield input;
         }
         case WorkflowTask.For it -> {
           Data each = reach(again, input);
-          Scope body = scope.with(it.each(), item(it.in(), value, scope)).with("context", each.context());
+          Scope body =
+              scope.with(it.each(), item(it.in(), value, scope)).with("context", each.context());
           test(it.whilst(), each.value(), body);
           yield reach(again, list(it.body(), each, body));
         }
         case WorkflowTask.Mapping it -> {
           Places item = item(it.in(), value, scope);
-          Places each = list(it.body(), input.with(value.plus(item)).plus(known(again)), scope.with(it.each(), item)).value();
-          yield reach(again, passed).with((it.onFailure() == WorkflowTask.OnFailure.COLLECT ? each.under("output") : each).inArray());
+          Places each =
+              list(
+                      it.body(),
+                      input.with(value.plus(item)).plus(known(again)),
+                      scope.with(it.each(), item))
+                  .value();
+          yield reach(again, passed)
+              .with(
+                  (it.onFailure() == WorkflowTask.OnFailure.COLLECT ? each.under("output") : each)
+                      .inArray());
         }
         case WorkflowTask.Fork it -> {
           Places all = Places.NOWHERE;
@@ -211,7 +245,8 @@ public record DecisionFlow(boolean isRead, boolean isReturned, List<WorkflowStep
           test(it.caught().when(), value, caught);
           test(it.caught().exceptWhen(), value, caught);
           it.caught().retry().ifPresent(_ -> reach(again, failed));
-          yield done.plus(it.caught().handler().map(steps -> list(steps, failed, scope)).orElse(failed));
+          yield done.plus(
+              it.caught().handler().map(steps -> list(steps, failed, scope)).orElse(failed));
         }
         case WorkflowTask.Listen it -> {
           send(step.source().path("listen"), value, scope);
@@ -244,18 +279,31 @@ public record DecisionFlow(boolean isRead, boolean isReturned, List<WorkflowStep
       Data start = reach(again, input);
       Data done = each.body().map(it -> list(it, start, scope)).orElse(start);
       Scope ended = scope.with("context", done.context());
-      Places output = transform(each.outputAs(), done.value(), ended.with("output", done.value()).variables());
-      Places context = each.exportAs().map(it -> tracker.filter(it, output, ended.with("output", output).variables())).orElse(done.context());
+      Places output =
+          transform(each.outputAs(), done.value(), ended.with("output", done.value()).variables());
+      Places context =
+          each.exportAs()
+              .map(it -> tracker.filter(it, output, ended.with("output", output).variables()))
+              .orElse(done.context());
       return reach(again, new Data(done.isLater(), Places.NOWHERE, context)).with(output.inArray());
     }
 
-    private Data extend(WorkflowStep step, Function<WorkflowExtension, Optional<StepList>> part, Data data, Scope scope) {
+    private Data extend(
+        WorkflowStep step,
+        Function<WorkflowExtension, Optional<StepList>> part,
+        Data data,
+        Scope scope) {
       Data result = data;
       for (WorkflowExtension extension : definition.extensions()) {
         Optional<StepList> steps = part.apply(extension);
-        if (scope.extended().isEmpty() && steps.isPresent() && extension.extendsKind(TaskKinds.of(step.source()))) {
+        if (scope.extended().isEmpty()
+            && steps.isPresent()
+            && extension.extendsKind(TaskKinds.of(step.source()))) {
           test(extension.when(), scope.variables().getOrDefault("input", Places.NOWHERE), scope);
-          result = result.plus(list(steps.get(), result, new Scope(step.pointer(), scope.variables())).with(Places.NOWHERE));
+          result =
+              result.plus(
+                  list(steps.get(), result, new Scope(step.pointer(), scope.variables()))
+                      .with(Places.NOWHERE));
         }
       }
       return result;

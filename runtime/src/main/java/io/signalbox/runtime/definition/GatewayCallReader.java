@@ -110,7 +110,8 @@ record GatewayCallReader(DefinitionValidator validator) {
             "reasonRequired",
             "neverBy",
             "delegable",
-            "question", RejectionRule.FIELD),
+            "question",
+            RejectionRule.FIELD),
         with -> {
           validator.requiredText(with, "title", "a call of approval");
           if (!with.at("approvers").isPresent()) {
@@ -132,8 +133,11 @@ record GatewayCallReader(DefinitionValidator validator) {
           checkBoolean(with.at("reasonRequired"));
           checkBoolean(with.at("delegable"));
           checkBoolean(with.at("question"));
-DefinitionNode onReject = with.at(RejectionRule.FIELD);
-if (onReject.isPresent() && !Set.of("fail", "continue").contains(onReject.node().asText())) { validator.addError(onReject, "must be fail or continue"); }
+          DefinitionNode onReject = with.at(RejectionRule.FIELD);
+          if (onReject.isPresent()
+              && !Set.of("fail", "continue").contains(onReject.node().asText())) {
+            validator.addError(onReject, "must be fail or continue");
+          }
         });
   }
 

@@ -1,19 +1,19 @@
 package io.signalbox.runtime.definition;
 
-import io.signalbox.protocol.definition.CallKind;
-import io.signalbox.protocol.ValidationError;
-import io.signalbox.protocol.tool.ToolRisk;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.definition.WorkflowTask;
-import java.util.List;
-import io.signalbox.protocol.definition.WorkflowStep;
-import java.util.Comparator;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.signalbox.jq.FieldTracker.Places;
+import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import io.signalbox.jq.FieldTracker.Places;
 
 /** What a workflow does when one of its approvals is rejected or expires. */
 public enum RejectionRule {
@@ -37,7 +37,12 @@ public enum RejectionRule {
    * @param places where the approval's output lies in the task's raw output
    * @param isAwaited whether a parent run continues with the workflow's output
    */
-  public static RejectionRule of(WorkflowDefinition definition, WorkflowStep step, Places places, boolean isAwaited, Function<String, Optional<ToolDefinition>> tools) {
+  public static RejectionRule of(
+      WorkflowDefinition definition,
+      WorkflowStep step,
+      Places places,
+      boolean isAwaited,
+      Function<String, Optional<ToolDefinition>> tools) {
     if (isDeclared(step)) {
       return arguments(step).path(FIELD).asText().equals("continue") ? CONTINUE : FAIL;
     }
@@ -61,8 +66,12 @@ public enum RejectionRule {
         .sorted(Comparator.comparing(WorkflowStep::pointer))
         .limit(MAX_CHECKED_APPROVALS)
         .filter(it -> of(definition, it, Places.ROOT, true, _ -> Optional.empty()) == STOP)
-        .map(it -> new ValidationError(it.pointer(),
-            "Nothing reads the decision of the approval '%s', so a rejection or an expiry fails the run if a write could follow. Set onReject to fail or continue, or test .decision in the next task.".formatted(it.name())))
+        .map(
+            it ->
+                new ValidationError(
+                    it.pointer(),
+                    "Nothing reads the decision of the approval '%s', so a rejection or an expiry fails the run if a write could follow. Set onReject to fail or continue, or test .decision in the next task."
+                        .formatted(it.name())))
         .toList();
   }
 
@@ -80,18 +89,25 @@ public enum RejectionRule {
   }
 
   private static JsonNode arguments(WorkflowStep step) {
-    return step.task() instanceof WorkflowTask.Call it && isApproval(step) ? it.with() : MissingNode.getInstance();
+    return step.task() instanceof WorkflowTask.Call it && isApproval(step)
+        ? it.with()
+        : MissingNode.getInstance();
   }
 
   /** A call counts as a write unless the definition shows that it is none. */
-  private static boolean mayWrite(WorkflowStep step, Function<String, Optional<ToolDefinition>> tools) {
+  private static boolean mayWrite(
+      WorkflowStep step, Function<String, Optional<ToolDefinition>> tools) {
     if (!(step.task() instanceof WorkflowTask.Call(CallKind kind, JsonNode with))) {
       return step.task() instanceof WorkflowTask.Emit;
     }
     return switch (kind) {
       case APPROVAL, MODEL -> false;
       case HTTP -> !with.path("method").asText("get").matches("(?i)get|head|options");
-      case TOOL -> tools.apply(with.path("tool").asText()).filter(it -> it.risk() == ToolRisk.READ).isEmpty();
+      case TOOL ->
+          tools
+              .apply(with.path("tool").asText())
+              .filter(it -> it.risk() == ToolRisk.READ)
+              .isEmpty();
       case OPENAPI, AGENT, WORKFLOW, PROCESS, A2A, JOB -> true;
     };
   }

@@ -21,8 +21,10 @@ final class ErrorClassifier {
     if (execution.outcome().orElse(null) instanceof Outcome.Failed it && it.limited().isPresent()) {
       return Kind.BUDGET;
     }
-    if (execution.calls(CallKind.WORKFLOW) && error.errorCode() == ErrorCode.APPROVAL_DENIED) { return Kind.APPROVAL_REJECTED; }
-if (!rule.isEmpty()) {
+    if (execution.calls(CallKind.WORKFLOW) && error.errorCode() == ErrorCode.APPROVAL_DENIED) {
+      return Kind.APPROVAL_REJECTED;
+    }
+    if (!rule.isEmpty()) {
       return classifyRefusal(execution);
     }
     if (execution.calls(CallKind.WORKFLOW)) {

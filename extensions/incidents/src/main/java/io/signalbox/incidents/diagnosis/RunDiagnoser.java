@@ -126,10 +126,20 @@ public final class RunDiagnoser {
         FailedCallFinder.hasAny(history.executions())
             ? " Every call that failed was made again and succeeded."
             : "";
-    String refused = history.executions().stream().filter(it -> it.hasApproval("rejected") || it.hasApproval("expired")).reduce((_, later) -> later)
-.map(it -> "The workflow went on after " + (it.hasApproval("expired") ? DiagnosisMessages.expired(it) : DiagnosisMessages.rejected(it)))
-.map(it -> it.endsWith(".") ? it + " " : it + ". ").orElse("");
-return new RunDiagnosis(State.WELL, List.of(), List.of(), List.of(), Alike.NONE, refused + next + recovered);
+    String refused =
+        history.executions().stream()
+            .filter(it -> it.hasApproval("rejected") || it.hasApproval("expired"))
+            .reduce((_, later) -> later)
+            .map(
+                it ->
+                    "The workflow went on after "
+                        + (it.hasApproval("expired")
+                            ? DiagnosisMessages.expired(it)
+                            : DiagnosisMessages.rejected(it)))
+            .map(it -> it.endsWith(".") ? it + " " : it + ". ")
+            .orElse("");
+    return new RunDiagnosis(
+        State.WELL, List.of(), List.of(), List.of(), Alike.NONE, refused + next + recovered);
   }
 
   /** Orders the causes chronologically. */

@@ -34,8 +34,8 @@ public final class ApprovalLinkPage {
           + "blockquote{margin:0;padding-left:1rem;border-left:3px solid #d4d4d8;white-space:pre-wrap}"
           + "textarea{width:100%}button{font:inherit;padding:.5rem 1.2rem;margin-right:1rem}"
           + "header{font-weight:700;padding-bottom:.6rem;border-bottom:1px solid #d4d4d8}"
-+ "footer{color:#52525b;font-size:.85rem}"
-+ ".no{color:#b00020}";
+          + "footer{color:#52525b;font-size:.85rem}"
+          + ".no{color:#b00020}";
 
   private ApprovalLinkPage() {}
 
@@ -54,7 +54,7 @@ public final class ApprovalLinkPage {
     if (!agent.isEmpty()) {
       appendEntry(body, "Agent", agent);
     }
-    
+
     appendEntry(body, "Deadline", ApprovalText.deadline(view));
     if (view.quorum() > 1) {
       appendEntry(body, "Approvals", view.approvals() + " of " + view.quorum());
@@ -71,14 +71,17 @@ public final class ApprovalLinkPage {
                         .formatted(escapeHtml(it.label()), escapeHtml(it.text()))));
     body.append("<h2>").append(view.arguments().isPresent() ? "Arguments" : "Details");
     body.append("</h2><pre>").append(escapeHtml(ApprovalText.of(view)));
-    body.append("</pre><dl>"); ApprovalText.effects(view).forEach((label, effect) -> appendEntry(body, label, effect)); body.append("</dl><form method=\"post\"><p><label for=\"reason\">Reason");
+    body.append("</pre><dl>");
+    ApprovalText.effects(view).forEach((label, effect) -> appendEntry(body, label, effect));
+    body.append("</dl><form method=\"post\"><p><label for=\"reason\">Reason");
     body.append(view.termsOrDefault().reasonRequired() ? " (needed)" : "");
     body.append(
         "</label><br><textarea id=\"reason\" name=\"reason\" rows=\"3\" maxlength=\"2000\"");
     body.append(view.termsOrDefault().reasonRequired() ? " required" : "");
     body.append("></textarea></p><p>");
     body.append("<button name=\"decision\" value=\"approve\">Approve</button>");
-    body.append("<button name=\"decision\" value=\"reject\">Reject</button></p></form>"); body.append("<footer>Reference: run ").append(escapeHtml(view.run())).append("</footer>");
+    body.append("<button name=\"decision\" value=\"reject\">Reject</button></p></form>");
+    body.append("<footer>Reference: run ").append(escapeHtml(view.run())).append("</footer>");
     return page(validationError.isPresent() ? 422 : 200, view.title(), body.toString());
   }
 

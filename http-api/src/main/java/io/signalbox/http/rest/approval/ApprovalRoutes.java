@@ -1,6 +1,5 @@
 package io.signalbox.http.rest.approval;
 
-import io.signalbox.protocol.run.ApprovalText;
 import static io.signalbox.protocol.support.concurrent.Blocking.join;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -31,6 +30,7 @@ import io.signalbox.protocol.action.ActionLog;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.approval.UserRequest;
 import io.signalbox.protocol.guardrail.HeldResults;
+import io.signalbox.protocol.run.ApprovalText;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RepeatGrants;
 import io.signalbox.protocol.run.RunCommand;
@@ -268,8 +268,12 @@ public record ApprovalRoutes(
     if (approval.concernsLocalCall()) {
       json.put(ApprovalView.LOCAL_FIELD, true);
     }
-ApprovalText.preview(approval).map(it -> mayReadRequest(approval, reader) ? it : it.withoutData()).ifPresent(it -> json.set("preview", Json.tree(it)));
-if (approval.tool().isEmpty() && json.get("terms") instanceof ObjectNode terms) { terms.remove("why"); }
+    ApprovalText.preview(approval)
+        .map(it -> mayReadRequest(approval, reader) ? it : it.withoutData())
+        .ifPresent(it -> json.set("preview", Json.tree(it)));
+    if (approval.tool().isEmpty() && json.get("terms") instanceof ObjectNode terms) {
+      terms.remove("why");
+    }
     // Only the approvals that guardrails request name a call and have no terms.
     boolean isGuardrailHold = approval.tool().isPresent() && approval.terms().isEmpty();
     JsonNode details =

@@ -73,8 +73,7 @@ public record WorkflowRoutes(ModuleClients modules) {
   private ApiResponse deploy(ApiCall call) {
     String text = definitionText(call);
     var saved = join(modules.catalogFor(call).workflows().deploy(call.caller(), text));
-    return deployedResponse(
-        saved, join(WorkflowWarnings.loadAll(modules, call, saved.resource())));
+    return deployedResponse(saved, join(WorkflowWarnings.loadAll(modules, call, saved.resource())));
   }
 
   private ApiResponse check(ApiCall call) {

@@ -1,30 +1,30 @@
 package io.signalbox.runtime.run.interpreter.authorization;
 
-import io.signalbox.runtime.definition.DecisionFlow;
-import io.signalbox.runtime.run.interpreter.task.RejectionGuard;
-import java.util.function.UnaryOperator;
-import io.signalbox.runtime.definition.RejectionRule;
-import io.signalbox.jq.Expressions;
-import io.signalbox.protocol.definition.CallKind;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
-import io.signalbox.jq.ExpressionException;
-import io.signalbox.protocol.approval.ApprovalTerms;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.Json;
-import io.signalbox.protocol.definition.WorkflowTask;
-import java.util.Map;
-import io.signalbox.protocol.blob.JsonSizeEstimator;
-import java.util.List;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.signalbox.jq.ExpressionException;
+import io.signalbox.jq.Expressions;
+import io.signalbox.jq.FieldTracker.Places;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.approval.ApprovalPreview;
+import io.signalbox.protocol.approval.ApprovalTerms;
+import io.signalbox.protocol.blob.JsonSizeEstimator;
+import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.runtime.definition.DecisionFlow;
+import io.signalbox.runtime.definition.RejectionRule;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.task.RejectionGuard;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.text.credential.CredentialMasker;
-import io.signalbox.protocol.approval.ApprovalPreview;
-import java.util.stream.Stream;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import io.signalbox.jq.FieldTracker.Places;
+import java.util.stream.Stream;
 
 /** Describes to the approvers of a task what they decide about, and what each decision causes. */
 public record ApprovalPreviewer(DecisionContext context) {
@@ -38,34 +38,51 @@ public record ApprovalPreviewer(DecisionContext context) {
       return terms;
     }
     List<WorkflowStep> later = DecisionFlow.of(context.definition(), step, Places.ROOT).later();
-    Optional<JsonNode> data = step.source().path("with").has("details") ? Optional.empty() : Optional.of(data(execution, step, later)).filter(it -> !it.isEmpty());
+    Optional<JsonNode> data =
+        step.source().path("with").has("details")
+            ? Optional.empty()
+            : Optional.of(data(execution, step, later)).filter(it -> !it.isEmpty());
     return new ApprovalPreview(ifApproved(later), ifRejected(step), data).storeIn(terms);
   }
 
   private static String ifApproved(List<WorkflowStep> later) {
-    List<String> names = later.stream()
-        .filter(it -> it.task() instanceof WorkflowTask.Emit || (it.task() instanceof WorkflowTask.Call && !RejectionRule.isApproval(it)))
-        .map(it -> toolOf(it).map("call the tool "::concat).orElse("run the step " + it.name()))
-        .distinct().toList();
+    List<String> names =
+        later.stream()
+            .filter(
+                it ->
+                    it.task() instanceof WorkflowTask.Emit
+                        || (it.task() instanceof WorkflowTask.Call
+                            && !RejectionRule.isApproval(it)))
+            .map(it -> toolOf(it).map("call the tool "::concat).orElse("run the step " + it.name()))
+            .distinct()
+            .toList();
     return names.isEmpty()
         ? "The workflow continues, and calls nothing more."
-        : "The workflow continues, and can %s%s.".formatted(names.stream().limit(MAX_NAMED_STEPS).collect(Collectors.joining(" and ")), names.size() > MAX_NAMED_STEPS ? ", among others" : "");
+        : "The workflow continues, and can %s%s."
+            .formatted(
+                names.stream().limit(MAX_NAMED_STEPS).collect(Collectors.joining(" and ")),
+                names.size() > MAX_NAMED_STEPS ? ", among others" : "");
   }
 
   private String ifRejected(WorkflowStep step) {
-    String undo = context.state().saga().kept().isEmpty() ? "" : " A failed run undoes its earlier steps.";
+    String undo =
+        context.state().saga().kept().isEmpty() ? "" : " A failed run undoes its earlier steps.";
     return switch (new RejectionGuard(context).ruleOf(step, Places.ROOT)) {
       case FAIL -> "This step fails. The run stops, unless the workflow handles that error." + undo;
       case STOP -> "The run fails, and no later step runs." + undo;
       case FINISH -> "The run ends without changing anything more.";
-      case CONTINUE -> "The run does not stop. The workflow gets the rejection and decides what follows.";
+      case CONTINUE ->
+          "The run does not stop. The workflow gets the rejection and decides what follows.";
     };
   }
 
   private JsonNode data(TaskExecution execution, WorkflowStep step, List<WorkflowStep> later) {
     ObjectNode data = Json.object();
     JsonNode runInput = context.state().startInfo().input();
-    later.stream().findFirst().flatMap(it -> plannedCall(execution, step, it)).ifPresent(it -> show(data, "plannedCall", it));
+    later.stream()
+        .findFirst()
+        .flatMap(it -> plannedCall(execution, step, it))
+        .ifPresent(it -> show(data, "plannedCall", it));
     show(data, "workflowInput", runInput);
     if (!execution.input().equals(runInput)) {
       show(data, "stepInput", execution.input());
@@ -82,9 +99,13 @@ public record ApprovalPreviewer(DecisionContext context) {
   }
 
   /** Returns the next step's tool call, with the arguments that are known already. */
-  private Optional<JsonNode> plannedCall(TaskExecution execution, WorkflowStep step, WorkflowStep next) {
-    if (step.exportAs().isPresent() || next.inputFrom().isPresent() || toolOf(next).isEmpty()
-        || !listOf(next).equals(listOf(step)) || !(next.task() instanceof WorkflowTask.Call call)) {
+  private Optional<JsonNode> plannedCall(
+      TaskExecution execution, WorkflowStep step, WorkflowStep next) {
+    if (step.exportAs().isPresent()
+        || next.inputFrom().isPresent()
+        || toolOf(next).isEmpty()
+        || !listOf(next).equals(listOf(step))
+        || !(next.task() instanceof WorkflowTask.Call call)) {
       return Optional.empty();
     }
     Map<String, JsonNode> variables = context.variables(execution);
@@ -92,16 +113,19 @@ public record ApprovalPreviewer(DecisionContext context) {
     JsonNode unknown = TextNode.valueOf("(not known yet)");
     Stream.of("input", "task", "secrets").forEach(it -> variables.put(it, unknown));
     ObjectNode planned = Json.object().put("tool", toolOf(next).orElseThrow());
-    UnaryOperator<JsonNode> evaluate = template -> {
-      try {
-        return Expressions.evaluateTemplate(template, unknown, variables);
-      } catch (ExpressionException _) {
-        return unknown;
-      }
-    };
+    UnaryOperator<JsonNode> evaluate =
+        template -> {
+          try {
+            return Expressions.evaluateTemplate(template, unknown, variables);
+          } catch (ExpressionException _) {
+            return unknown;
+          }
+        };
     JsonNode arguments = call.with().path("arguments");
-    arguments.forEachEntry((name, it) -> planned.withObjectProperty("arguments").set(name, evaluate.apply(it)));
-    return Optional.of(arguments.isTextual() ? planned.set("arguments", evaluate.apply(arguments)) : planned);
+    arguments.forEachEntry(
+        (name, it) -> planned.withObjectProperty("arguments").set(name, evaluate.apply(it)));
+    return Optional.of(
+        arguments.isTextual() ? planned.set("arguments", evaluate.apply(arguments)) : planned);
   }
 
   private static String listOf(WorkflowStep step) {
@@ -110,7 +134,8 @@ public record ApprovalPreviewer(DecisionContext context) {
 
   private static Optional<String> toolOf(WorkflowStep step) {
     return step.task() instanceof WorkflowTask.Call it && it.kind() == CallKind.TOOL
-        ? Optional.of(it.with().path("tool").asText()).filter(name -> !name.isEmpty() && !Expressions.isExpression(name))
+        ? Optional.of(it.with().path("tool").asText())
+            .filter(name -> !name.isEmpty() && !Expressions.isExpression(name))
         : Optional.empty();
   }
 }

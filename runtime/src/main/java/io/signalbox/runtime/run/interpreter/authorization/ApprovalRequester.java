@@ -60,15 +60,18 @@ public record ApprovalRequester(DecisionContext context) {
             steps,
             texts(with.path("notify")),
             Optional.of(
-                new ApprovalPreviewer(context).addTo(new ApprovalTerms(
-                    List.of("workflow-definition"),
-                    List.of(),
-                    with.path("reasonRequired").asBoolean(isQuestion),
-                    isQuestion
-                        ? texts(with.path("neverBy"))
-                        : excludedApprovers(texts(with.path("neverBy"))),
-                    with.path("delegable").asBoolean(true),
-                    Optional.empty()), execution))));
+                new ApprovalPreviewer(context)
+                    .addTo(
+                        new ApprovalTerms(
+                            List.of("workflow-definition"),
+                            List.of(),
+                            with.path("reasonRequired").asBoolean(isQuestion),
+                            isQuestion
+                                ? texts(with.path("neverBy"))
+                                : excludedApprovers(texts(with.path("neverBy"))),
+                            with.path("delegable").asBoolean(true),
+                            Optional.empty()),
+                        execution))));
   }
 
   /**

@@ -1,22 +1,22 @@
 package io.signalbox.runtime.run.interpreter.task;
 
-import java.util.Set;
-import io.signalbox.protocol.run.ParentRun;
-import io.signalbox.protocol.definition.WorkflowStep;
-import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.run.WorkflowError;
-import io.signalbox.runtime.run.state.TaskExecution;
-import io.signalbox.runtime.definition.RejectionRule;
-import io.signalbox.jq.Expressions;
-import java.util.LinkedHashMap;
-import io.signalbox.protocol.definition.CallKind;
-import java.util.Optional;
-import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
-import io.signalbox.jq.ExpressionException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.definition.WorkflowTask;
-import java.util.Map;
+import io.signalbox.jq.ExpressionException;
+import io.signalbox.jq.Expressions;
 import io.signalbox.jq.FieldTracker.Places;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.run.ParentRun;
+import io.signalbox.protocol.run.WorkflowError;
+import io.signalbox.runtime.definition.RejectionRule;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.state.TaskExecution;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Applies the {@link RejectionRule} to the raw output of an approval task or a child run. It keeps
@@ -24,7 +24,7 @@ import io.signalbox.jq.FieldTracker.Places;
  */
 public record RejectionGuard(DecisionContext context) {
   private static final String UNREAD_RULE = "unread-rejection";
-private static final int MAX_DEPTH = 12;
+  private static final int MAX_DEPTH = 12;
 
   /** Returns whether no try or map may go on after this error, in this run or in its parents. */
   static boolean stopsRun(WorkflowError error) {
@@ -40,30 +40,41 @@ private static final int MAX_DEPTH = 12;
   /** Returns the error with which the task fails instead of completing with this output. */
   Optional<WorkflowError> findError(TaskExecution execution, JsonNode output) {
     WorkflowStep step = context.definition().steps().get(execution.task());
-    if (step == null || !(step.task() instanceof WorkflowTask.Call call)
+    if (step == null
+        || !(step.task() instanceof WorkflowTask.Call call)
         || (call.kind() != CallKind.APPROVAL && call.kind() != CallKind.WORKFLOW)) {
       return Optional.empty();
     }
     Map<JsonNode, Places> rejections = findRejections(output, 0);
     if (call.kind() == CallKind.WORKFLOW && !rejections.isEmpty()) {
       // A child may only hand back a decision that this run has given to it.
-      JsonNode given = call.with().path("await").asBoolean(true) ? inputOfChild(execution, call) : execution.input();
+      JsonNode given =
+          call.with().path("await").asBoolean(true)
+              ? inputOfChild(execution, call)
+              : execution.input();
       rejections.keySet().removeAll(findRejections(given, 0).keySet());
     }
     if (rejections.isEmpty()) {
       return Optional.empty();
     }
     String detail = describe(rejections.keySet().iterator().next());
-    return switch (ruleOf(step, rejections.values().stream().reduce(Places.NOWHERE, Places::plus))) {
+    return switch (ruleOf(
+        step, rejections.values().stream().reduce(Places.NOWHERE, Places::plus))) {
       case CONTINUE, FINISH -> Optional.empty();
       case FAIL -> Optional.of(error(step, detail, "workflow-definition"));
-      case STOP -> Optional.of(error(step, detail + " The run was stopped, because the workflow does not read the decision.", UNREAD_RULE));
+      case STOP ->
+          Optional.of(
+              error(
+                  step,
+                  detail + " The run was stopped, because the workflow does not read the decision.",
+                  UNREAD_RULE));
     };
   }
 
   private JsonNode inputOfChild(TaskExecution execution, WorkflowTask.Call call) {
     try {
-      return Expressions.evaluateTemplate(call.with(), execution.input(), context.variables(execution));
+      return Expressions.evaluateTemplate(
+          call.with(), execution.input(), context.variables(execution));
     } catch (ExpressionException _) {
       return execution.input(); // Another branch has changed the context since the child started.
     }
@@ -71,13 +82,21 @@ private static final int MAX_DEPTH = 12;
 
   private static Map<JsonNode, Places> findRejections(JsonNode value, int depth) {
     Map<JsonNode, Places> found = new LinkedHashMap<>();
-    if (value.path("decisions").isArray() && value.has("by") && value.has("at")
+    if (value.path("decisions").isArray()
+        && value.has("by")
+        && value.has("at")
         && Set.of("reject", "expire").contains(value.path("decision").asText())) {
       found.put(value, Places.ROOT);
     } else if (depth < MAX_DEPTH && value.isArray()) {
-      value.forEach(item -> findRejections(item, depth + 1).forEach((it, at) -> found.merge(it, at.inArray(), Places::plus)));
+      value.forEach(
+          item ->
+              findRejections(item, depth + 1)
+                  .forEach((it, at) -> found.merge(it, at.inArray(), Places::plus)));
     } else if (depth < MAX_DEPTH) {
-      value.forEachEntry((key, field) -> findRejections(field, depth + 1).forEach((it, at) -> found.merge(it, at.under(key), Places::plus)));
+      value.forEachEntry(
+          (key, field) ->
+              findRejections(field, depth + 1)
+                  .forEach((it, at) -> found.merge(it, at.under(key), Places::plus)));
     }
     return found;
   }
@@ -86,10 +105,13 @@ private static final int MAX_DEPTH = 12;
     String reason = rejection.path("reason").asText();
     return rejection.path("decision").asText().equals("expire")
         ? "The approval has expired."
-        : "The approval was rejected by %s%s.".formatted(rejection.path("by").asText(), reason.isBlank() ? "" : " (" + reason + ")");
+        : "The approval was rejected by %s%s."
+            .formatted(rejection.path("by").asText(), reason.isBlank() ? "" : " (" + reason + ")");
   }
 
   private static WorkflowError error(WorkflowStep step, String detail, String rule) {
-    return WorkflowError.standard("authorization", 403, "Not approved", detail, step.pointer()).withRule(rule).withCode(ErrorCode.APPROVAL_DENIED);
+    return WorkflowError.standard("authorization", 403, "Not approved", detail, step.pointer())
+        .withRule(rule)
+        .withCode(ErrorCode.APPROVAL_DENIED);
   }
 }

@@ -43,7 +43,9 @@ public record TaskCompleter(
   public void complete(
       TaskExecution execution, JsonNode raw, boolean alreadyStored, Optional<FlowDirective> then) {
     Optional<WorkflowError> rejection = new RejectionGuard(context).findError(execution, raw);
-if (rejection.isPresent()) { fail(execution, rejection.get()); } else if (execution.id() == RunState.ROOT) {
+    if (rejection.isPresent()) {
+      fail(execution, rejection.get());
+    } else if (execution.id() == RunState.ROOT) {
       finish(raw);
     } else if (execution.work() instanceof TaskState.Item item) {
       context.record(new RunEvent.ItemCompleted(execution.id(), execution.task(), item.index()));

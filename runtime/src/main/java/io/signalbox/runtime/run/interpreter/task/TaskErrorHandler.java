@@ -69,11 +69,14 @@ public record TaskErrorHandler(
   private Optional<TaskExecution> propagate(
       long from, WorkflowError error, Optional<Duration> retryAfter) {
     WorkflowError current = error;
-    long inner = from; boolean isCatchable = !RejectionGuard.stopsRun(error);
+    long inner = from;
+    boolean isCatchable = !RejectionGuard.stopsRun(error);
     for (TaskExecution execution = findLive(from);
         execution != null;
         execution = findLive(execution.parent())) {
-      if (isCatchable && execution.work() instanceof TaskState.Trying trying && trying.handling().isEmpty()) {
+      if (isCatchable
+          && execution.work() instanceof TaskState.Trying trying
+          && trying.handling().isEmpty()) {
         WorkflowTask.Try task = (WorkflowTask.Try) context.step(execution.task()).task();
         try {
           if (catchClauses.catches(task.caught(), current, execution)) {
@@ -83,7 +86,9 @@ public record TaskErrorHandler(
         } catch (ExpressionException | IllegalArgumentException e) {
           current = WorkflowErrors.of(e, execution.task());
         }
-      } else if (isCatchable && execution.work() instanceof TaskState.Item item && toleratesFailure(execution)) {
+      } else if (isCatchable
+          && execution.work() instanceof TaskState.Item item
+          && toleratesFailure(execution)) {
         clearFailedBranch(execution, inner, current);
         failItem(execution, item, current);
         return Optional.empty();
