@@ -134,8 +134,12 @@ public final class CallTimeline {
               new Request(CallKind.TOOL, it.tool(), it.arguments().orElseGet(Json::object));
           case RunEvent.CallHeld it -> new Request(it.kind(), it.target(), it.arguments());
           case RunEvent.CallDispatched it -> new Request(it.kind(), it.target(), it.arguments());
-          case RunEvent.ApprovalRequested it when it.tool().isPresent() ->
-              new Request(CallKind.TOOL, it.tool().get(), it.arguments().orElseGet(Json::object));
+          case RunEvent.ApprovalRequested it when it.tool().isPresent() -> {
+            JsonNode arguments = it.arguments().orElseGet(Json::object);
+            yield TaskCall.find(it.tool(), it.details())
+                .map(call -> new Request(call.kind(), call.target(), arguments))
+                .orElseGet(() -> new Request(CallKind.TOOL, it.tool().get(), arguments));
+          }
           case RunEvent.ApprovalRequested it ->
               new Request(
                   CallKind.APPROVAL,

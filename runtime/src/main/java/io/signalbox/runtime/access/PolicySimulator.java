@@ -19,6 +19,7 @@ import io.signalbox.protocol.policy.PolicyReplayRequest;
 import io.signalbox.protocol.policy.PolicySimulation;
 import io.signalbox.protocol.policy.PolicySimulation.EarlierAction;
 import io.signalbox.protocol.run.CallState;
+import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.runtime.catalog.AccessRules;
 import io.signalbox.runtime.catalog.TenantRules;
@@ -184,7 +185,11 @@ record PolicySimulator(
         .map(name -> LocalToolCall.parse("", name, call.arguments().toString()))
         .map(it -> new LocalTarget(it.withWorkingDirectory(call.workingDirectory()), false))
         .map(request::asLocal)
-        .orElseGet(() -> request.withHistory(history(request, call.history())));
+        .orElseGet(
+            () ->
+                TaskCall.isName(call.tool())
+                    ? request.asTaskCall()
+                    : request.withHistory(history(request, call.history())));
   }
 
   /** Answers as the record of actions would if it had only these. */

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.tool.ToolDefinition;
 import java.util.List;
+import java.util.Optional;
 
 /** The decision on a tool call. */
 public sealed interface PolicyDecision {
@@ -20,6 +21,15 @@ public sealed interface PolicyDecision {
       case Allowed _ -> "allow";
       case Held _ -> "ask";
       case Refused _ -> "deny";
+    };
+  }
+
+  /** Returns the tool, unless its call is refused. */
+  default Optional<ToolDefinition> permittedTool() {
+    return switch (this) {
+      case Allowed it -> Optional.of(it.tool());
+      case Held it -> Optional.of(it.tool());
+      case Refused _ -> Optional.empty();
     };
   }
 

@@ -46,10 +46,17 @@ public final class PolicyEngine {
   private static final List<PolicyCheck> LOCAL_CHECKS =
       List.of(new LocalToolCheck(), new TaintCheck(), new PolicyRulesCheck());
 
+  /** A task's own request or process has no definition, and acts with the rights of its author. */
+  private static final List<PolicyCheck> TASK_CHECKS =
+      List.of(new ToolVisibilityCheck(), new PolicyRulesCheck());
+
   private PolicyEngine() {}
 
   /** Returns the decision on one call. */
   public static PolicyDecision decide(PolicyRequest request) {
+    if (request.requester() instanceof PolicyRequest.Requester.Task) {
+      return decide(request, TASK_CHECKS);
+    }
     return decide(request, request.local().isPresent() ? LOCAL_CHECKS : CHECKS);
   }
 
@@ -228,6 +235,7 @@ public final class PolicyEngine {
     @Override
     public PolicyCheckResult evaluate(PolicyRequest request) {
       return switch (request.requester()) {
+        case PolicyRequest.Requester.Task _ -> new PolicyCheckResult.Allow("workflow-definition");
         case PolicyRequest.Requester.Workflow _ -> {
           // Any other workflow is checked when its task begins, against its own definition.
           boolean isDirect =

@@ -8,6 +8,7 @@ import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.policy.Policy;
+import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.catalog.TenantRules;
@@ -86,6 +87,13 @@ public record PolicyRequest(
         });
   }
 
+  /** Returns a copy for a {@link TaskCall} if a workflow requests one by its name. */
+  public PolicyRequest asTaskCall() {
+    return requester instanceof Requester.Workflow && TaskCall.isName(tool)
+        ? copy(it -> it.requester = new Requester.Task())
+        : this;
+  }
+
   /** Returns a copy for a call that an agent outside the gateway requested. */
   public PolicyRequest withEvidence(TaintEvidence found) {
     return copy(it -> it.evidence = Optional.of(found));
@@ -129,6 +137,9 @@ public record PolicyRequest(
   public sealed interface Requester {
     /** A task of the workflow, whose definition an authorised principal deployed. */
     record Workflow() implements Requester {}
+
+    /** A task of the workflow that makes a {@link TaskCall}. */
+    record Task() implements Requester {}
 
     /** An agent that the run has called. */
     record Agent(String name) implements Requester {}
@@ -189,6 +200,9 @@ public record PolicyRequest(
 
   /** Returns the tool's definition, if a tool of that name exists. */
   public Optional<ToolDefinition> definition() {
+    if (requester instanceof Requester.Task) {
+      return Optional.of(TaskCallView.definition(tool, arguments));
+    }
     return local.isPresent() ? Optional.of(local.get().definition()) : rules.tool(tool);
   }
 
@@ -206,7 +220,9 @@ public record PolicyRequest(
   public boolean isNamedBy(Policy.Rule rule) {
     return local.isPresent()
         ? local.get().isNamedBy(rule)
-        : rule.tools().stream().anyMatch(pattern -> GlobPattern.matches(pattern, tool));
+        : rule.tools().stream()
+            .filter(pattern -> !(requester instanceof Requester.Task) || TaskCall.isName(pattern))
+            .anyMatch(pattern -> GlobPattern.matches(pattern, tool));
   }
 
   private PolicyRequest copy(Consumer<Copy> change) {
@@ -214,7 +230,7 @@ public record PolicyRequest(
     change.accept(it);
     return new PolicyRequest(
         rules,
-        requester,
+        it.requester,
         it.run,
         tool,
         arguments,
@@ -229,6 +245,7 @@ public record PolicyRequest(
 
   /** The components that a copy may replace. */
   private final class Copy {
+    Requester requester = requester();
     Run run = run();
     Optional<TaintContext> taintContext = taintContext();
     List<JsonNode> earlierCalls = earlierCalls();

@@ -29,7 +29,12 @@ final class PolicyVariables {
             request.requester() instanceof PolicyRequest.Requester.Agent(String name) ? name : ""));
     variables.put("run", run(request.run(), namespace));
     variables.put("tool", tool(request));
-    variables.put("arguments", CelValues.of(request.arguments()));
+    variables.put(
+        "arguments",
+        CelValues.of(
+            request.requester() instanceof PolicyRequest.Requester.Task
+                ? TaskCallView.arguments(request.tool(), request.arguments())
+                : request.arguments()));
     variables.put("usage", usage(request));
     variables.put(
         "job",

@@ -10,6 +10,7 @@ import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.policy.Policy.Effect;
 import io.signalbox.protocol.policy.Policy.Rule;
+import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -40,6 +41,9 @@ public record PolicyKind() implements ResourceKind<Policy> {
   public Catalog.Saved store(ResourceContext context, String name, Policy policy) {
     if (policy.rules().stream().flatMap(it -> it.when().stream()).anyMatch(HISTORY.asPredicate())) {
       context.formatLevel().require(8, "A condition with history");
+    }
+    if (policy.rules().stream().flatMap(it -> it.tools().stream()).anyMatch(TaskCall::isName)) {
+      context.formatLevel().require(9, "A rule for HTTP calls or processes");
     }
     return context.save(catalog -> catalog.putPolicy(context.tenant(), policy));
   }

@@ -221,10 +221,7 @@ record LeafTaskHandler(
       with.set("arguments", arguments);
     }
     String kind = with.path("process").asText();
-    calls.dispatch(execution, CallKind.PROCESS, kind, with, Optional.empty(), OnUnknownOutcome.ASK);
-    if (!with.path("await").asBoolean(true)) {
-      completer.complete(context.state().get(execution.id()), execution.input());
-    }
+    calls.dispatch(execution, CallKind.PROCESS, kind, with, OnUnknownOutcome.ASK);
   }
 
   private void beginAgentCall(TaskExecution execution, JsonNode given) {
@@ -272,7 +269,6 @@ record LeafTaskHandler(
                     context.rules().agents().containsKey(it)
                         && !RunCallers.reaches(
                             context, execution, new ResourceId(ResourceId.AGENT, it)))),
-        Optional.empty(),
         OnUnknownOutcome.IDEMPOTENT);
   }
 

@@ -6,6 +6,7 @@ import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.definition.WorkflowTask;
@@ -19,8 +20,10 @@ import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.match.EventFilterResolver;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
+import io.signalbox.runtime.run.interpreter.call.CallGate;
 import io.signalbox.runtime.run.interpreter.call.CallRecorder;
 import io.signalbox.runtime.run.interpreter.call.CallRefuser;
+import io.signalbox.runtime.run.interpreter.call.OutgoingCall;
 import io.signalbox.runtime.run.interpreter.call.UnknownOutcomeHandler;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunCallers;
@@ -53,6 +56,7 @@ record RunForkHandler(
     DecisionContext context,
     TaskCanceller canceller,
     ListenHandler listeners,
+    CallGate gate,
     CallRecorder recorder,
     CallRefuser refuser,
     UnknownOutcomeHandler unknownOutcomes) {
@@ -244,24 +248,16 @@ record RunForkHandler(
         && refuser.refuseDirectMessage(context.state().get(execution.id()), work.target())) {
       return;
     }
-    context.record(
-        new RunEvent.CallDispatched(
-            execution.id(),
-            execution.task(),
-            context.keyOf(execution),
-            1,
-            work.kind(),
-            work.target(),
-            work.kind() == CallKind.AGENT
-                ? AgentMessageBuilder.withResolvedSession(context, work.arguments())
-                : unpinned(work),
-            Optional.empty(),
-            work.onUnknownOutcome(),
-            work.leaseUntil(),
-            Optional.of("the run was forked while this call was in progress"),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty()));
+    JsonNode arguments =
+        work.kind() == CallKind.AGENT
+            ? AgentMessageBuilder.withResolvedSession(context, work.arguments())
+            : unpinned(work);
+    gate.send(
+        execution,
+        OutgoingCall.of(work.kind(), work.target(), arguments, work.onUnknownOutcome())
+            .continuing(
+                context.keyOf(execution), 0, "the run was forked while this call was in progress")
+            .withLease(work.leaseUntil()));
   }
 
   /** Returns the arguments without the child run that the source run waits for. */
@@ -301,7 +297,7 @@ record RunForkHandler(
                             step.at().plus(elapsed), step.to(), step.channels()))
                 .toList(),
             List.of(),
-            approval.terms()));
+            approval.terms().map(ApprovalTerms::withoutGranted)));
   }
 
   /** Returns the arguments of an approval task, so that the approver sees the fork's own data. */

@@ -8,6 +8,8 @@ import io.signalbox.runtime.run.interpreter.authorization.LocalCallHandler;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.call.AbandonedCallResumer;
 import io.signalbox.runtime.run.interpreter.call.AnswerRequester;
+import io.signalbox.runtime.run.interpreter.call.CallGate;
+import io.signalbox.runtime.run.interpreter.call.CallJudge;
 import io.signalbox.runtime.run.interpreter.call.CallRecorder;
 import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.call.CallSender;
@@ -80,61 +82,43 @@ record RunInputRouter(
 
     var recorder = new CallRecorder(context);
     var refuser = new CallRefuser(context, completer, recorder);
-    var resumedCalls = new AbandonedCallResumer(context, completer, agentRetries, recorder);
-    var calls = new CallSender(context, recorder, resumedCalls);
+    var answerRequests = new AnswerRequester(context, refuser);
+    var judge = new CallJudge(context, policies, approvalRequests);
+    var gate = new CallGate(context, judge, answerRequests, refuser, recorder);
+    var resumedCalls = new AbandonedCallResumer(context, completer, agentRetries, recorder, gate);
+    var calls = new CallSender(context, completer, gate, resumedCalls);
     var settler = new CallSettler(context, canceller, localCalls);
-    var unknownOutcomes = new UnknownOutcomeHandler(context, recorder, settler, completer);
+    var unknownOutcomes = new UnknownOutcomeHandler(context, gate, recorder, settler, completer);
     var httpCalls = new HttpCallHandler(context, calls);
     var modelCalls = new ModelCallHandler(context, refuser, calls);
-    var children = new ChildRunHandler(context, completer, policies, recorder, refuser, calls);
-    var planning = new PlanningCallHandler(context, policies, recorder);
+    var children = new ChildRunHandler(context, completer, policies, refuser, calls);
+    var planning = new PlanningCallHandler(context, policies, gate);
 
     var messages = new AgentMessageHandler(context, policies, refuser, calls);
     var builtInTools = new BuiltInToolCalls(context, refuser, children, messages);
     var replays = new ReplayHandler(context, completer, calls, settler, builtInTools);
-    var answerRequests = new AnswerRequester(context, refuser);
-    var toolCalls =
-        new ToolCallHandler(
-            context,
-            policies,
-            approvalRequests,
-            refuser,
-            calls,
-            children,
-            builtInTools,
-            replays,
-            answerRequests);
+    var toolCalls = new ToolCallHandler(context, policies, refuser, calls, children, builtInTools);
     var agentToolCalls =
         new AgentToolCallHandler(context, agentRetries, policies, planning, messages, toolCalls);
     var jobToolCalls = new JobToolCallHandler(context, policies, refuser, toolCalls);
     var jobs =
         new JobHandler(
-            context, canceller, completer, localCalls, modelCalls, children, replays, jobToolCalls);
+            context,
+            canceller,
+            completer,
+            localCalls,
+            modelCalls,
+            children,
+            replays,
+            jobToolCalls,
+            gate);
 
-    var answers = new AnswerHandler(context, policies, refuser, settler, toolCalls);
+    var answers = new AnswerHandler(context, gate, settler, toolCalls);
     var heldCalls =
         new HeldCallHandler(
-            context,
-            policies,
-            recorder,
-            refuser,
-            settler,
-            unknownOutcomes,
-            toolCalls,
-            jobToolCalls,
-            answers);
-    var guards =
-        new GuardrailHoldHandler(
-            context,
-            policies,
-            approvalRequests,
-            localCalls,
-            recorder,
-            refuser,
-            calls,
-            builtInTools);
-    var approvals =
-        new ApprovalHandler(context, completer, policies, localCalls, refuser, toolCalls, guards);
+            context, recorder, settler, unknownOutcomes, calls, jobToolCalls, answers);
+    var guards = new GuardrailHoldHandler(context, approvalRequests, localCalls, refuser);
+    var approvals = new ApprovalHandler(context, completer, localCalls, refuser, toolCalls, guards);
     var voting = new ApprovalVoteHandler(context, policies, localCalls);
 
     var leaves =
@@ -169,6 +153,7 @@ record RunInputRouter(
             context,
             new TaskCanceller(context, false),
             listeners,
+            gate,
             recorder,
             refuser,
             unknownOutcomes);

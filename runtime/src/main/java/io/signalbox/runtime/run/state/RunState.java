@@ -100,7 +100,7 @@ public record RunState(
   }
 
   public RunState after(RunEvent event, Instant at) {
-    return apply(event, at).advanceSeq(event.sequenceCount());
+    return CallApprovals.apply(this, event, apply(event, at)).advanceSeq(event.sequenceCount());
   }
 
   private RunState apply(RunEvent event, Instant at) {

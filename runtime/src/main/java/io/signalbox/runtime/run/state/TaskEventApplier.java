@@ -91,6 +91,7 @@ public final class TaskEventApplier {
             event.input().isPresent() ? Optional.of(raw) : Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return moveCursor(state.add(started), event.parent(), event.task());
   }

@@ -27,6 +27,7 @@ import org.pcollections.TreePSet;
  * @param asked present if an agent requested it as a tool call
  * @param unsettled the open calls of abandoned subtasks, by the position of those tasks
  * @param agentCalls on the root, the calls that {@link AgentCallHistory} keeps
+ * @param approvals read it through {@link CallApprovals#of}
  */
 public record TaskExecution(
     long id,
@@ -41,7 +42,8 @@ public record TaskExecution(
     Optional<JsonNode> raw,
     Optional<List<String>> extensions,
     Optional<Map<String, UnsettledCall>> unsettled,
-    Optional<Map<String, List<RetainedAgentCall>>> agentCalls) {
+    Optional<Map<String, List<RetainedAgentCall>>> agentCalls,
+    Optional<CallApprovals> approvals) {
   public TaskExecution {
     children = persistent(children);
     extensions = extensions.map(List::copyOf);
@@ -69,6 +71,7 @@ public record TaskExecution(
         Collections.emptySortedSet(),
         asked,
         work,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
@@ -157,6 +160,12 @@ public record TaskExecution(
     return copy.build();
   }
 
+  TaskExecution withApprovals(Optional<CallApprovals> next) {
+    var copy = new Draft();
+    copy.approvals = next;
+    return copy.build();
+  }
+
   public TaskExecution with(TaskState next) {
     var copy = new Draft();
     copy.work = next;
@@ -212,6 +221,7 @@ public record TaskExecution(
     Optional<JsonNode> raw = TaskExecution.this.raw;
     Optional<Map<String, UnsettledCall>> unsettled = TaskExecution.this.unsettled;
     Optional<Map<String, List<RetainedAgentCall>>> agentCalls = TaskExecution.this.agentCalls;
+    Optional<CallApprovals> approvals = TaskExecution.this.approvals;
 
     TaskExecution build() {
       return new TaskExecution(
@@ -227,7 +237,8 @@ public record TaskExecution(
           raw,
           extensions,
           unsettled,
-          agentCalls);
+          agentCalls,
+          approvals);
     }
   }
 }

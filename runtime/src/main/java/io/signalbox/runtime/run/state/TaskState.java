@@ -8,6 +8,7 @@ import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.definition.FlowDirective;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.ListenSpec;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.WorkflowError;
@@ -275,7 +276,12 @@ public sealed interface TaskState {
       Optional<Instant> sentUntil,
       Optional<Instant> unansweredUntil,
       Optional<JsonNode> approvals)
-      implements TaskState {}
+      implements TaskState {
+
+    public HoldReason.Delay reason() {
+      return HoldReason.of(rule, until);
+    }
+  }
 
   /** The stage of a call. */
   enum Stage {

@@ -8,6 +8,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.policy.ChangedEffectCheck;
 import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.run.interpreter.agent.AgentTaskPlans;
 import io.signalbox.runtime.run.interpreter.agent.SenderTools;
@@ -123,6 +124,12 @@ public record ToolCallAuthorizer(DecisionContext context) {
                 decide(
                     policyRequest(agent(execution), tool, arguments, Optional.empty(), granted),
                     execution));
+  }
+
+  /** Returns the decision on a workflow's HTTP call or process, which rules know by this name. */
+  public PolicyDecision decideTaskCall(String name, JsonNode arguments, Set<String> granted) {
+    return PolicyEngine.decide(
+        policyRequest("", name, arguments, Optional.empty(), granted).asTaskCall());
   }
 
   /** Returns the requesting agent; empty for a workflow's own call. */

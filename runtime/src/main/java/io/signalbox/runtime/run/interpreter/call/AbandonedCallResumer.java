@@ -26,7 +26,8 @@ public record AbandonedCallResumer(
     DecisionContext context,
     TaskCompleter completer,
     AgentRetryHandler agentRetries,
-    CallRecorder recorder) {
+    CallRecorder recorder,
+    CallGate gate) {
   /**
    * Resumes an earlier call if it matches the one that the task is about to make, and returns
    * whether it did.
@@ -64,19 +65,9 @@ public record AbandonedCallResumer(
     if (unsettled.result().isPresent()) {
       completer.complete(execution, unsettled.result().get());
     } else if (call.kind() == CallKind.WORKFLOW) {
-      recorder.resend(execution, call, "the run was retried, and its child run with it");
+      gate.resend(execution, call, "the run was retried, and its child run with it");
     } else if (call.stage() == TaskState.Stage.TOLD && execution.asked().isEmpty()) {
-      if (!recorder.holdIfFrozen(
-          execution,
-          call.kind(),
-          call.target(),
-          call.arguments(),
-          call.tool(),
-          call.onUnknownOutcome(),
-          Optional.empty(),
-          call.cleared())) {
-        recorder.resend(execution, call, "the workflow retried it");
-      }
+      gate.resend(execution, call, "the workflow retried it");
     } else {
       recorder.holdUnknown(
           execution, call, "its task was cancelled before the outcome was known", Duration.ZERO);

@@ -32,15 +32,13 @@ public record AnswerRequester(DecisionContext context, CallRefuser refuser) {
    *
    * @param approvals the approvals that follow, which a later decision could not always find again
    */
-  public boolean stopIfUnconfirmed(
+  boolean stopIfUnconfirmed(
       TaskExecution execution,
       ToolDefinition tool,
       JsonNode arguments,
       Set<String> granted,
       List<PolicyCheckResult.RequireApproval> approvals) {
-    if (!tool.confirm()
-        || granted.contains(CallHeld.CONFIRMATION_RULE)
-        || context.state().replay().filter(ReplayMode::confirmed).isPresent()) {
+    if (!isUnconfirmed(tool, granted)) {
       return false;
     }
     if (!SenderTools.canAskSender(context.state().startInfo()) || execution.asked().isEmpty()) {
@@ -60,6 +58,12 @@ public record AnswerRequester(DecisionContext context, CallRefuser refuser) {
     }
     hold(execution, tool, arguments, 0, granted, Optional.of(Json.tree(approvals)));
     return true;
+  }
+
+  boolean isUnconfirmed(ToolDefinition tool, Set<String> granted) {
+    return tool.confirm()
+        && !granted.contains(CallHeld.CONFIRMATION_RULE)
+        && context.state().replay().filter(ReplayMode::confirmed).isEmpty();
   }
 
   /** Hands a call that has passed the policies and the guardrails to the client. */

@@ -19,18 +19,17 @@ import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
 import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
-import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
- * Journals the steps of a call between its authorization and its outcome: it is sent again, held,
- * or referred to a person.
+ * Journals the steps of a call between its authorization and its outcome: it is held or referred to
+ * a person.
  */
 public record CallRecorder(DecisionContext context) {
   /** The allowance for the round trip between run and executor. */
@@ -60,42 +59,24 @@ public record CallRecorder(DecisionContext context) {
 
   private static final Duration RUN_WAIT = Duration.ofDays(30);
 
-  /** Sends the same call again under its key. */
-  public void resend(TaskExecution execution, TaskState.Calling call, String reason) {
-    resend(execution, call, reason, Optional.empty());
-  }
-
-  /** Sends the call again, and records the code of the reason. */
-  public void resend(
-      TaskExecution execution, TaskState.Calling call, String reason, Optional<String> code) {
-    if (holdIfOutdated(execution, call)) {
-      return;
+  /**
+   * Holds a permitted call for a freeze or for consent, and returns whether it did.
+   *
+   * @param continues whether the call was held or sent before
+   */
+  boolean holdIfBlocked(TaskExecution execution, TaskState.Calling call, boolean continues) {
+    if (continues && holdIfOutdated(execution, call)) {
+      return true;
     }
     // An earlier attempt may have had no effect, so a freeze also holds the next one.
     Optional<Freeze> freeze =
-        call.kind().durable() || call.tool().filter(ClientTool::runsInClient).isPresent()
+        continues
+                && (call.kind().durable()
+                    || call.tool().filter(ClientTool::runsInClient).isPresent())
             ? Optional.empty()
             : findFreeze(execution, call.kind(), call.target(), call.tool(), call.arguments());
-    if (freeze.isPresent()) {
-      hold(execution, call, freeze.get().rule(), reason(freeze.get()), Optional.empty());
-      return;
-    }
-    context.record(
-        new RunEvent.CallDispatched(
-            execution.id(),
-            execution.task(),
-            call.key(),
-            call.attempt() + 1,
-            call.kind(),
-            call.target(),
-            call.arguments(),
-            unlessRecorded(call.tool()),
-            call.onUnknownOutcome(),
-            leaseExpiry(call.kind(), call.tool()),
-            Optional.of(reason),
-            call.tool().map(ToolDefinition::risk),
-            call.cleared(),
-            code));
+    freeze.ifPresent(it -> holdUntilThaw(execution, call, it));
+    return freeze.isPresent() || holdIfUnconnected(execution, call);
   }
 
   /** A frozen run still gets the requests of its agents, so its own freeze holds calls too. */
@@ -109,53 +90,6 @@ public record CallRecorder(DecisionContext context) {
     return FreezeRules.findFreeze(context.rules(), kind, target, agent)
         .or(() -> FreezeRules.findFreeze(context.rules(), context.state().startInfo()))
         .or(() -> FreezeRules.findMemoryFreeze(context, tool, arguments));
-  }
-
-  /** Holds a tool call if a freeze covers it, and keeps the approvals that it already has. */
-  boolean holdIfFrozen(
-      TaskExecution execution, ToolDefinition tool, JsonNode arguments, Set<String> granted) {
-    return holdIfFrozen(
-        execution,
-        CallKind.TOOL,
-        tool.name(),
-        arguments,
-        Optional.of(tool),
-        tool.onUnknownOutcome(),
-        Optional.of(granted.stream().sorted().toList()),
-        Optional.empty());
-  }
-
-  /** Holds the call if a freeze covers it. */
-  boolean holdIfFrozen(
-      TaskExecution execution,
-      CallKind kind,
-      String target,
-      JsonNode arguments,
-      Optional<ToolDefinition> tool,
-      OnUnknownOutcome policy,
-      Optional<List<String>> granted,
-      Optional<String> cleared) {
-    Optional<Freeze> freeze = findFreeze(execution, kind, target, tool, arguments);
-    freeze.ifPresent(
-        it ->
-            context.record(
-                new RunEvent.CallHeld(
-                    execution.id(),
-                    execution.task(),
-                    context.keyOf(execution),
-                    0,
-                    kind,
-                    target,
-                    arguments,
-                    unlessRecorded(tool),
-                    policy,
-                    it.rule(),
-                    reason(it),
-                    Optional.empty(),
-                    granted,
-                    cleared,
-                    Optional.empty())));
-    return freeze.isPresent();
   }
 
   /**
@@ -203,16 +137,11 @@ public record CallRecorder(DecisionContext context) {
       String rule,
       String reason,
       Optional<Instant> until) {
-    hold(execution, call, rule, reason, until, Optional.empty());
-  }
-
-  private void hold(
-      TaskExecution execution,
-      TaskState.Calling call,
-      String rule,
-      String reason,
-      Optional<Instant> until,
-      Optional<List<String>> granted) {
+    // A node of release 0.5 asks for the approvals that are missing from this list.
+    Optional<List<String>> granted =
+        Optional.of(CallApprovals.of(context.state().get(execution.id())).ruleNames())
+            .filter(_ -> call.kind() == CallKind.TOOL && call.doubts() == 0)
+            .filter(_ -> !rule.equals(RunEvent.CallHeld.UNKNOWN_OUTCOME_RULE));
     context.record(
         new RunEvent.CallHeld(
             execution.id(),
@@ -232,19 +161,14 @@ public record CallRecorder(DecisionContext context) {
             Optional.empty()));
   }
 
-  /** Moves a call from waiting for a time to waiting for the end of a freeze. */
-  public void holdUntilThaw(TaskExecution execution, TaskState.Held call, Freeze freeze) {
+  /** Holds a call until the end of a freeze. */
+  public void holdUntilThaw(TaskExecution execution, TaskState.Calling call, Freeze freeze) {
     hold(
         execution,
-        CallEventApplier.asCalling(call),
+        call,
         freeze.rule(),
-        reason(freeze),
-        Optional.empty(),
-        call.granted());
-  }
-
-  private static String reason(Freeze freeze) {
-    return freeze.scope() + " is frozen: " + freeze.reason();
+        freeze.scope() + " is frozen: " + freeze.reason(),
+        Optional.empty());
   }
 
   /** Omits a definition that the run has already recorded, unless it differs from call to call. */
@@ -274,11 +198,11 @@ public record CallRecorder(DecisionContext context) {
             call.rule(),
             call.why(),
             call.until(),
-            // A call that reached a limit has passed the policies for the source run only.
+            // The approvals of a call that gets a new key were for the source run only.
             call.kind() == CallKind.TOOL && call.doubts() == 0
-                ? call.granted().or(() -> Optional.of(List.of()))
+                ? Optional.of(List.of())
                 : call.granted(),
-            call.cleared(),
+            call.cleared().filter(_ -> call.doubts() > 0 || context.isReplay()),
             Optional.empty()));
   }
 
@@ -296,34 +220,25 @@ public record CallRecorder(DecisionContext context) {
 
   // Waits for the consent of an account's holder. The tool must name that account.
 
-  /** Holds a call that was never sent if its account needs consent, and returns whether it did. */
-  public boolean holdIfUnconnected(
-      TaskExecution execution, ToolDefinition tool, JsonNode arguments, Set<String> granted) {
-    Optional<ConsentWait> wait =
-        new AccountSelector(context, execution)
-            .select(tool)
-            .filter(ActingAccount::needsConsent)
-            .map(it -> new ConsentWait(it.server(), it.principal()));
-    wait.ifPresent(
-        it ->
-            context.record(
-                new RunEvent.CallHeld(
-                    execution.id(),
-                    execution.task(),
-                    context.keyOf(execution),
-                    0,
-                    CallKind.TOOL,
-                    tool.name(),
-                    arguments,
-                    Optional.of(tool),
-                    tool.onUnknownOutcome(),
-                    it.rule(),
-                    it.remedy(context.run().tenant(), ""),
-                    Optional.of(consentDeadline()),
-                    Optional.of(granted.stream().sorted().toList()),
-                    Optional.empty(),
-                    Optional.empty())));
-    return wait.isPresent();
+  /** Holds a call if its account needs consent, and returns whether it did. */
+  boolean holdIfUnconnected(TaskExecution execution, TaskState.Calling call) {
+    Optional<ActingAccount> account =
+        call.tool()
+            .flatMap(new AccountSelector(context, execution)::select)
+            .filter(ActingAccount::needsConsent);
+    account.ifPresent(it -> awaitConsent(execution, call, it));
+    return account.isPresent();
+  }
+
+  private void awaitConsent(
+      TaskExecution execution, TaskState.Calling call, ActingAccount account) {
+    var wait = new ConsentWait(account.server(), account.principal());
+    hold(
+        execution,
+        call,
+        wait.rule(),
+        wait.remedy(context.run().tenant(), ""),
+        Optional.of(consentDeadline()));
   }
 
   /** Holds a call that its executor returned for want of consent, and returns whether it did. */
@@ -357,15 +272,7 @@ public record CallRecorder(DecisionContext context) {
 
   /** Holds a call until there is a newer consent than the one that its tool names. */
   public void holdForConsent(TaskExecution execution, TaskState.Calling call) {
-    ActingAccount account = call.tool().flatMap(ActingAccount::of).orElseThrow();
-    var wait = new ConsentWait(account.server(), account.principal());
-    hold(
-        execution,
-        call,
-        wait.rule(),
-        wait.remedy(context.run().tenant(), ""),
-        Optional.of(consentDeadline()),
-        execution.work() instanceof TaskState.Held held ? held.granted() : Optional.empty());
+    awaitConsent(execution, call, call.tool().flatMap(ActingAccount::of).orElseThrow());
     // The person may have consented again while the call was on its way.
     context.schedule(execution.id());
   }

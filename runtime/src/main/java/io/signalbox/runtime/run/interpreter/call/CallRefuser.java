@@ -6,6 +6,7 @@ import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.delegation.MissingPermission;
 import io.signalbox.runtime.policy.PolicyDecision;
@@ -38,8 +39,15 @@ public record CallRefuser(DecisionContext context, TaskCompleter completer, Call
           execution, unknownCall.get().key(), CallRecorder.EARLIER_ATTEMPT_PREFIX + reason);
       return;
     }
-    if (execution.asked().isPresent()) {
-      context.settle(execution, CallEventApplier.refusal(reason, execution.task(), rule), "person");
+    Outcome refusal = CallEventApplier.refusal(reason, execution.task(), rule);
+    if (execution.work() instanceof TaskState.Calling call && !call.kind().durable()) {
+      // Failing the task would abandon the call, although its attempts have had no effect.
+      context.record(
+          new RunEvent.CallSettled(
+              execution.id(), execution.task(), call.key(), refusal, "policy"));
+      context.schedule(execution.id());
+    } else if (execution.asked().isPresent()) {
+      context.settle(execution, refusal, "person");
     } else {
       completer.fail(
           execution,

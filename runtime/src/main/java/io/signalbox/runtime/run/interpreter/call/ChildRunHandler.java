@@ -37,7 +37,6 @@ public record ChildRunHandler(
     DecisionContext context,
     TaskCompleter completer,
     ToolCallAuthorizer policies,
-    CallRecorder recorder,
     CallRefuser refuser,
     CallSender calls) {
   /** The maximum length of a run id that can be stored. */
@@ -72,7 +71,6 @@ public record ChildRunHandler(
         execution.asked().isPresent()
             ? with
             : AgentMessageBuilder.withCrewAttachments(context.state().startInfo(), with),
-        Optional.empty(),
         OnUnknownOutcome.IDEMPOTENT);
   }
 
@@ -132,7 +130,9 @@ public record ChildRunHandler(
   public void onOutcome(TaskExecution execution, TaskState.Calling call, Outcome outcome) {
     if (outcome instanceof Outcome.Absent) {
       JsonNode arguments = ChildRunCall.unpinned(call.arguments());
-      recorder.resend(execution, call.withArguments(arguments), "its child run cannot continue");
+      calls
+          .gate()
+          .resend(execution, call.withArguments(arguments), "its child run cannot continue");
     } else if (outcome instanceof Outcome.Succeeded ok) {
       ChildRunCall child = ChildRunCall.read(call.arguments());
       JsonNode result =

@@ -17,7 +17,6 @@ import io.signalbox.runtime.run.state.CallSideEffects;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -57,7 +56,6 @@ public record HttpCallHandler(DecisionContext context, CallSender calls) {
             ? method + " " + recordedAddress(uri(task.with()), uri(arguments))
             : arguments.path("operationId").asText(),
         arguments,
-        Optional.empty(),
         unknownOutcomePolicy(execution, http, method));
   }
 

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Owner;
-import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
@@ -18,10 +17,8 @@ import io.signalbox.protocol.transcript.TranscriptAnalyzer;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.delegation.ModelCallPermissionCheck;
 import io.signalbox.runtime.delegation.ModelCallPermissionCheck.Result;
-import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
-import io.signalbox.runtime.run.interpreter.decision.RunCallers;
 import io.signalbox.runtime.run.job.JobTaintFacts;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
@@ -37,45 +34,13 @@ import java.util.Set;
  */
 public record ModelCallHandler(DecisionContext context, CallRefuser refuser, CallSender calls) {
   public void begin(TaskExecution execution, JsonNode with) {
-    RunStartInfo startInfo = context.state().startInfo();
-    String model = with.path("model").asText();
-    Result result =
-        directCallerRights(execution)
-            .map(
-                rights ->
-                    ModelCallPermissionCheck.check(
-                        rights,
-                        context.rules().modelRoutes().keySet(),
-                        model,
-                        with.path("request")))
-            .orElseGet(() -> new Result.Allowed(model));
-    switch (result) {
+    CallJudge judge = calls.gate().judge();
+    switch (judge.checkModel(execution, with)) {
       case Result.Allowed(String target) ->
-          calls.dispatch(
-              execution,
-              CallKind.MODEL,
-              target,
-              with,
-              Optional.empty(),
-              OnUnknownOutcome.IDEMPOTENT);
+          calls.dispatch(execution, CallKind.MODEL, target, with, OnUnknownOutcome.IDEMPOTENT);
       case Result.Denied(String permission) ->
-          refuser.refuse(
-              execution,
-              new PolicyDecision.Refused(
-                  "permission:" + permission,
-                  "%s lacks the permission %s, which this call of %s requires"
-                      .formatted(startInfo.startedBy(), permission, model)));
+          refuser.refuse(execution, judge.modelRefusal(permission, with.path("model").asText()));
     }
-  }
-
-  /**
-   * Returns the permissions that limit the call. In a tenant's workflow they are those of its
-   * author.
-   */
-  private Optional<Permissions> directCallerRights(TaskExecution execution) {
-    return context.state().startInfo().workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
-        ? RunCallers.of(context, execution).rights(context.rules().accessRules().roles())
-        : context.definition().delegated();
   }
 
   /**

@@ -25,7 +25,7 @@ import java.util.Optional;
  * of an earlier version can therefore never release a call that has not been judged.
  */
 public record PlanningCallHandler(
-    DecisionContext context, ToolCallAuthorizer policies, CallRecorder recorder) {
+    DecisionContext context, ToolCallAuthorizer policies, CallGate gate) {
   /** Starts the planning call if it is needed, and returns whether the request must wait for it. */
   public boolean awaitsPlan(
       TaskExecution caller, TaskState.Calling call, RunInput.ToolRequested wanted) {
@@ -57,32 +57,9 @@ public record PlanningCallHandler(
             "taint-plan",
             Optional.empty()));
     JsonNode with = Json.object().put("model", model).set("request", PlannerPrompt.request(input));
-    if (recorder.holdIfFrozen(
+    gate.send(
         context.state().get(id),
-        CallKind.MODEL,
-        model,
-        with,
-        Optional.empty(),
-        OnUnknownOutcome.FAIL,
-        Optional.empty(),
-        Optional.empty())) {
-      return;
-    }
-    context.record(
-        new RunEvent.CallDispatched(
-            id,
-            rootTask.task(),
-            context.run().id() + "-" + id,
-            1,
-            CallKind.MODEL,
-            model,
-            with,
-            Optional.empty(),
-            OnUnknownOutcome.FAIL,
-            context.now().plus(PlannerModel.LEASE),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty()));
+        OutgoingCall.of(CallKind.MODEL, model, with, OnUnknownOutcome.FAIL)
+            .withLease(context.now().plus(PlannerModel.LEASE)));
   }
 }

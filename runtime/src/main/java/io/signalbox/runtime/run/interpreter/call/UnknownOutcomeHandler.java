@@ -30,7 +30,11 @@ import java.util.TreeMap;
 
 /** Handles calls that were sent but whose effect is unknown. */
 public record UnknownOutcomeHandler(
-    DecisionContext context, CallRecorder recorder, CallSettler settler, TaskCompleter completer) {
+    DecisionContext context,
+    CallGate gate,
+    CallRecorder recorder,
+    CallSettler settler,
+    TaskCompleter completer) {
   /** Attempts that certainly had no effect may be made this many times more often. */
   private static final int HARMLESS_ATTEMPTS_FACTOR = 10;
 
@@ -74,7 +78,7 @@ public record UnknownOutcomeHandler(
     switch (policy) {
       case IDEMPOTENT -> {
         if (delay.isZero()) {
-          recorder.resend(execution, call, "sending again under the same key is harmless");
+          gate.resend(execution, call, "sending again under the same key is harmless");
         } else {
           recorder.holdUnknown(execution, call, reason, delay);
         }
@@ -137,7 +141,7 @@ public record UnknownOutcomeHandler(
           "the probe found nothing yet, but the request may still be in transit",
           remaining.isPositive() ? remaining : Duration.ofMillis(1));
     } else {
-      recorder.resend(execution, call, "the probe found no trace of it");
+      gate.resend(execution, call, "the probe found no trace of it");
     }
   }
 
@@ -235,7 +239,7 @@ public record UnknownOutcomeHandler(
     }
     outcome.ifPresentOrElse(
         result -> settler.settle(execution, call, result, "person"),
-        () -> recorder.resend(execution, call, "a person resolved it with a retry"));
+        () -> gate.resend(execution, call, "a person resolved it with a retry"));
     return Optional.empty();
   }
 
@@ -339,11 +343,12 @@ public record UnknownOutcomeHandler(
    */
   public void onLeaseExpired(TaskExecution execution, TaskState.Calling call) {
     if (call.attempt() < context.bounds().attempts()) {
-      recorder.resend(
+      gate.send(
           execution,
-          call,
-          "nothing was sent: its lease was over too soon",
-          ErrorCode.LEASE_EXPIRED.asField());
+          OutgoingCall.again(
+              call,
+              "nothing was sent: its lease was over too soon",
+              ErrorCode.LEASE_EXPIRED.asField()));
     } else {
       String detail =
           "nothing was sent: the lease was over before each of "

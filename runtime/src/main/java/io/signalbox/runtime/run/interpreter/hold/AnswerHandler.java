@@ -9,19 +9,15 @@ import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.agent.WaitAnswer;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.protocol.run.RunEvent.CallHeld;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
-import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.agent.GuardrailSelector;
-import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
-import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
-import io.signalbox.runtime.run.interpreter.call.CallRecorder;
-import io.signalbox.runtime.run.interpreter.call.CallRefuser;
+import io.signalbox.runtime.run.interpreter.call.CallGate;
 import io.signalbox.runtime.run.interpreter.call.CallSettler;
+import io.signalbox.runtime.run.interpreter.call.OutgoingCall;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.interpreter.tool.ToolCallHandler;
@@ -31,22 +27,14 @@ import io.signalbox.runtime.run.state.RunViews;
 import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * Continues a call that waits for the sender of the agent's message. No other principal can answer,
  * and an answer never stands for an approval.
  */
 public record AnswerHandler(
-    DecisionContext context,
-    ToolCallAuthorizer policies,
-    CallRefuser refuser,
-    CallSettler settler,
-    ToolCallHandler toolCalls) {
+    DecisionContext context, CallGate gate, CallSettler settler, ToolCallHandler toolCalls) {
 
   public Optional<Refusal> onAnswer(RunInput.Answered input) {
     if (!OwnedNames.isSame(input.by(), context.state().startInfo().owner())) {
@@ -68,16 +56,15 @@ public record AnswerHandler(
     }
     TaskExecution execution = found.get();
     if (execution.work() instanceof TaskState.Held held
-        && held.rule().startsWith(CallHeld.REPLAY_RULE_PREFIX)) {
+        && held.reason() == HoldReason.Delay.REPLAY) {
       // The recording supplies the result, whatever the answer is.
-      new CallRecorder(context)
-          .resend(execution, CallEventApplier.asCalling(held), "the recorded wait has ended");
+      gate.resend(execution, CallEventApplier.asCalling(held), "the recorded wait has ended");
       return Optional.empty();
     }
     boolean isConfirmation = answer instanceof WaitAnswer.Confirmation;
     if (!(execution.work() instanceof TaskState.Held call)
-        || !call.rule()
-            .equals(isConfirmation ? CallHeld.CONFIRMATION_RULE : CallHeld.CLIENT_RULE)) {
+        || call.reason()
+            != (isConfirmation ? HoldReason.Delay.CONFIRMATION : HoldReason.Delay.CLIENT)) {
       return Optional.of(
           new Refusal.Conflict(
               "This wait does not take such an answer. A confirmation takes confirmed, a client tool takes result or error, and no other wait can be answered."));
@@ -101,7 +88,8 @@ public record AnswerHandler(
             input.by().endUser()));
     Optional<Outcome> outcome = answer.outcome();
     if (outcome.isEmpty()) {
-      continueConfirmed(execution, call);
+      toolCalls.continueApproved(
+          execution, OutgoingCall.ofTool(call.target(), call.arguments(), Optional.empty()));
     } else if (isConfirmation || !hasGuardrails(execution, call)) {
       settler.settle(execution, call.key(), outcome.get(), "answer");
     } else {
@@ -114,7 +102,7 @@ public record AnswerHandler(
   void expireIfDue(TaskExecution execution, TaskState.Held call) {
     if (hasExpired(call)) {
       String detail =
-          call.rule().equals(CallHeld.CONFIRMATION_RULE)
+          call.reason() == HoldReason.Delay.CONFIRMATION
               ? "The user did not confirm this call in time, so it was not made."
               : "The client did not report a result in time. It may or may not have run the tool.";
       settler.settle(
@@ -143,41 +131,6 @@ public record AnswerHandler(
     };
   }
 
-  /** The rules may have changed during the wait, so the call is decided again. */
-  private void continueConfirmed(TaskExecution execution, TaskState.Held call) {
-    Set<String> granted = new TreeSet<>(call.granted().orElse(List.of()));
-    granted.add(CallHeld.CONFIRMATION_RULE);
-    switch (policies.decideAgain(execution, call.target(), call.arguments(), granted)) {
-      case PolicyDecision.Refused refusal -> refuser.refuse(execution, refusal);
-      case PolicyDecision.Allowed it -> proceed(execution, call, it.tool(), List.of(), granted);
-      case PolicyDecision.Held it -> proceed(execution, call, it.tool(), it.approvals(), granted);
-    }
-  }
-
-  /** The new decision does not know what the agent had read, so the earlier approvals stay due. */
-  private void proceed(
-      TaskExecution execution,
-      TaskState.Held call,
-      ToolDefinition tool,
-      List<RequireApproval> current,
-      Set<String> granted) {
-    Stream<RequireApproval> earlier =
-        call.approvals()
-            .orElseThrow()
-            .valueStream()
-            .map(it -> Json.fromTree(it, RequireApproval.class))
-            .filter(it -> current.stream().noneMatch(now -> now.rule().equals(it.rule())));
-    List<RequireApproval> due = Stream.concat(earlier, current.stream()).toList();
-    if (ApprovedTools.hasChanged(call.tool().orElseThrow(), tool)) {
-      refuser.refuse(execution, ApprovedTools.refusal(tool.name()));
-    } else if (due.isEmpty()) {
-      toolCalls.dispatch(execution, tool, call.arguments(), granted);
-    } else {
-      var held = new PolicyDecision.Held(due.getFirst().rule(), tool, due, List.of());
-      toolCalls.hold(execution, held, call.arguments(), granted);
-    }
-  }
-
   private boolean hasGuardrails(TaskExecution execution, TaskState.Held call) {
     return GuardrailSelector.forCall(
             context.rules(), context.state(), execution.id(), call.target(), false)
@@ -188,10 +141,9 @@ public record AnswerHandler(
   private void submitToGuardrails(TaskExecution execution, TaskState.Held call, JsonNode answer) {
     ToolDefinition tool =
         new ClientTool(call.target(), "", Json.object()).define(ClientTool.ANSWER_KIND);
-    new CallRecorder(context)
-        .resend(
-            execution,
-            CallEventApplier.asCalling(call).withTool(Optional.of(tool)).withArguments(answer),
-            "guardrails check the client's answer");
+    gate.resend(
+        execution,
+        CallEventApplier.asCalling(call).withTool(Optional.of(tool)).withArguments(answer),
+        "guardrails check the client's answer");
   }
 }

@@ -9,10 +9,10 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Vote;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.ArgumentSchemaValidator;
 import io.signalbox.runtime.definition.JsonHashes;
-import io.signalbox.runtime.policy.ActionIdentityCheck;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRules;
 import io.signalbox.runtime.run.interpreter.authorization.HeldArgumentCheck;
@@ -177,7 +177,9 @@ public record ApprovalVoteHandler(
    * Another call's target may equal a tool's name, and its arguments list the permitted secrets.
    */
   private static boolean isToolCall(ApprovalView approval) {
-    return GuardrailHold.find(approval).map(it -> it.kind() == CallKind.TOOL).orElse(true);
+    return GuardrailHold.find(approval)
+        .map(it -> it.kind() == CallKind.TOOL)
+        .orElseGet(() -> TaskCall.find(approval.tool(), approval.details()).isEmpty());
   }
 
   /** Edited arguments must match the tool's schema and pass the policies. */
@@ -218,17 +220,6 @@ public record ApprovalVoteHandler(
     // Further approvals that the edited arguments need are requested after this one is settled.
     return switch (policies.decideAgain(open.execution(), name, vote.arguments().get(), Set.of())) {
       case PolicyDecision.Refused it -> Optional.of(new Refusal.NotAllowed(it.reason(), it.rule()));
-      // No further approval follows a guardrail's.
-      case PolicyDecision.Held held
-          when open.approval().terms().isEmpty()
-              && !vote.arguments().equals(open.approval().arguments()) ->
-          held.approvals().stream()
-              .filter(
-                  it ->
-                      it.rule().startsWith(ActionIdentityCheck.RULE_PREFIX)
-                          || context.rules().accessRules().policies().readsHistory(it.rule()))
-              .findFirst()
-              .map(it -> new Refusal.NotAllowed(it.reason(), it.rule()));
       case PolicyDecision.Held _, PolicyDecision.Allowed _ -> Optional.empty();
     };
   }

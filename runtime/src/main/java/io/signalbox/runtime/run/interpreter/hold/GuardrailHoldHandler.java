@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.interpreter.hold;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
@@ -10,48 +9,34 @@ import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.protocol.tool.InternalTools;
-import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.definition.JsonHashes;
-import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRules;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
 import io.signalbox.runtime.run.interpreter.authorization.HeldArgumentCheck;
 import io.signalbox.runtime.run.interpreter.authorization.LocalCallHandler;
-import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.authorization.UserRequestRecorder;
 import io.signalbox.runtime.run.interpreter.call.CallFinder;
-import io.signalbox.runtime.run.interpreter.call.CallRecorder;
 import io.signalbox.runtime.run.interpreter.call.CallRefuser;
-import io.signalbox.runtime.run.interpreter.call.CallSender;
-import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.interpreter.tool.BuiltInToolCalls;
 import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.GuardrailHold;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Records guardrail findings, and requests approval for content that a guardrail held. A call that
- * was held before sending is sent after approval and marked as cleared. A held result is never
- * fetched again.
+ * was held before sending returns to the gate after approval. A held result is never fetched again.
  */
 public record GuardrailHoldHandler(
     DecisionContext context,
-    ToolCallAuthorizer policies,
     ApprovalRequester approvalRequests,
     LocalCallHandler localCalls,
-    CallRecorder recorder,
-    CallRefuser refuser,
-    CallSender calls,
-    BuiltInToolCalls builtInTools) {
+    CallRefuser refuser) {
   /** Records the findings and returns whether the call now waits for approval. */
   public boolean hold(
       TaskExecution execution, TaskState.Calling call, GuardrailReport guarded, Outcome outcome) {
@@ -110,77 +95,30 @@ public record GuardrailHoldHandler(
             Optional.empty()));
   }
 
-  /** Continues a held call after approval. */
-  void release(TaskExecution execution, ApprovalView approval, GuardrailHold held) {
-    if (held.result().isPresent()) {
-      Outcome outcome = held.result().get();
-      if (held.kind() == CallKind.MODEL) {
-        outcome =
-            localCalls.onReply(execution, approval.arguments().orElseGet(Json::object), outcome);
-      }
-      context.settle(execution, outcome, "person");
-      return;
+  /** Passes on or withholds a held result, and returns whether that has settled the call. */
+  boolean settleResult(TaskExecution execution, ApprovalView approval, GuardrailHold held) {
+    if (held.result().isEmpty()) {
+      return false;
     }
-    CallKind kind = held.kind();
-    String target = held.target();
-    Optional<ToolDefinition> tool =
-        kind == CallKind.TOOL
-            ? policies.findTool(policies.agent(execution), target)
-            : Optional.empty();
-    if (kind == CallKind.TOOL && tool.isEmpty()) {
-      refuser.refuse(
-          execution,
-          new PolicyDecision.Refused(
-              "tool-known", "there is no tool named " + target + " any more"));
-      return;
+    if (!approval.status().equals("approved")) {
+      return withholdResult(execution, approval, held);
     }
-    // The rules may have changed while the approval was open.
-    if (kind == CallKind.TOOL
-        && policies.decideAgain(
-                execution,
-                target,
-                approval.arguments().orElseGet(Json::object),
-                Set.copyOf(approval.termsOrDefault().rules()))
-            instanceof PolicyDecision.Refused refusal) {
-      refuser.refuse(execution, refusal);
-      return;
+    Outcome outcome = held.result().get();
+    if (held.kind() == CallKind.MODEL) {
+      outcome =
+          localCalls.onReply(execution, approval.arguments().orElseGet(Json::object), outcome);
     }
-    Optional<TaskState.Calling> unknownCall =
-        CallEventApplier.heldUnknownCall(context.state(), approval);
-    Optional<ToolDefinition> toSend = unknownCall.flatMap(TaskState.Calling::tool).or(() -> tool);
-    if (toSend.filter(it -> ApprovedTools.hasChanged(approval, it)).isPresent()) {
-      refuser.refuse(execution, ApprovedTools.refusal(target));
-      return;
-    }
-    if (unknownCall.isPresent()) {
-      recorder.resend(execution, unknownCall.get(), "an approver released it");
-      return;
-    }
-    JsonNode arguments = approval.arguments().orElseGet(Json::object);
-    // An approver who edits the arguments must not be able to choose scopes or trust.
-    tool.filter(InternalTools::isInternal)
-        .map(it -> builtInTools.prepare(execution, it, arguments))
-        .orElse(Optional.of(arguments))
-        .ifPresent(
-            it ->
-                calls.dispatch(
-                    execution,
-                    kind,
-                    target,
-                    it,
-                    tool.map(new AccountSelector(context, execution)::bind),
-                    held.onUnknownOutcome(),
-                    Optional.of(approval.id())));
+    context.settle(execution, outcome, "person");
+    return true;
   }
 
   /**
    * Withholds the rejected result of a call that has taken effect, and returns whether it did. The
    * call is not reported as failed, because it would then be repeated.
    */
-  boolean withholdResult(TaskExecution execution, ApprovalView approval, GuardrailHold held) {
-    if (held.result().isPresent()
-        && held.kind() == CallKind.AGENT
-        && execution.asked().isPresent()) {
+  private boolean withholdResult(
+      TaskExecution execution, ApprovalView approval, GuardrailHold held) {
+    if (held.kind() == CallKind.AGENT && execution.asked().isPresent()) {
       // The asked agent has done its work, so the sender must not take this for a refusal.
       String reason = ApprovalRules.rejectionReason(approval);
       var error = CallEventApplier.refusal(reason, execution.task(), "tool-approvers").error();
@@ -188,8 +126,7 @@ public record GuardrailHoldHandler(
           execution, new Outcome.Failed("runtime", 403, reason, Optional.empty(), error), "person");
       return true;
     }
-    if (held.result().isEmpty()
-        || held.kind().durable()
+    if (held.kind().durable()
         || held.kind() == CallKind.MODEL
         || approval.risk().equals(Optional.of(ToolRisk.READ.text()))) {
       return false;
@@ -197,7 +134,7 @@ public record GuardrailHoldHandler(
     Outcome outcome =
         new Outcome.Succeeded(
             HeldResults.withheld(ApprovalRules.rejectionReason(approval)),
-            held.result().get().usage());
+            held.result().orElseThrow().usage());
     context.settle(execution, outcome, "person");
     return true;
   }

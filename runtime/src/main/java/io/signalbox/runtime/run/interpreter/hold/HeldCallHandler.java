@@ -2,162 +2,95 @@ package io.signalbox.runtime.run.interpreter.hold;
 
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.account.ActingAccount;
-import io.signalbox.protocol.account.ConsentWait;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.SessionWait;
-import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
-import io.signalbox.runtime.policy.PolicyDecision;
-import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
-import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
+import io.signalbox.runtime.run.interpreter.call.CallGate;
 import io.signalbox.runtime.run.interpreter.call.CallRecorder;
-import io.signalbox.runtime.run.interpreter.call.CallRefuser;
+import io.signalbox.runtime.run.interpreter.call.CallSender;
 import io.signalbox.runtime.run.interpreter.call.CallSettler;
+import io.signalbox.runtime.run.interpreter.call.OutgoingCall;
 import io.signalbox.runtime.run.interpreter.call.UnknownOutcomeHandler;
 import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.interpreter.tool.JobToolCallHandler;
-import io.signalbox.runtime.run.interpreter.tool.ToolCallHandler;
 import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
- * Releases a held call when its freeze has ended, its limit has capacity or its account is
- * connected, or withdraws it.
+ * Takes a held call back to the gate when its freeze has ended, its limit has capacity or its
+ * account is connected, or withdraws it.
  */
 public record HeldCallHandler(
     DecisionContext context,
-    ToolCallAuthorizer policies,
     CallRecorder recorder,
-    CallRefuser refuser,
     CallSettler settler,
     UnknownOutcomeHandler unknownOutcomes,
-    ToolCallHandler toolCalls,
+    CallSender calls,
     JobToolCallHandler jobToolCalls,
     AnswerHandler answers) {
-  /**
-   * Checks the call again, because the rules may have changed while it was held. It may be refused
-   * or need approval.
-   */
-  private boolean stillAllowed(TaskExecution execution, TaskState.Held call) {
-    Set<String> granted = Set.copyOf(call.granted().orElse(List.of()));
-    PolicyDecision decision =
-        policies.decideAgain(execution, call.target(), call.arguments(), granted);
-    if (hasToolChanged(call) && mayBeApproved(execution, call, decision)) {
-      decision = ApprovedTools.refusal(call.target());
-    }
-    return switch (decision) {
-      case PolicyDecision.Allowed allowed when call.granted().isPresent() && call.doubts() == 0 ->
-          !toolCalls
-              .answerRequests()
-              .stopIfUnconfirmed(execution, allowed.tool(), call.arguments(), granted, List.of());
-      case PolicyDecision.Allowed _ -> true;
-      case PolicyDecision.Refused refusal when call.doubts() > 0 -> {
-        recorder.referToPerson(
-            execution, call.key(), CallRecorder.EARLIER_ATTEMPT_PREFIX + refusal.reason());
-        yield false;
-      }
-      case PolicyDecision.Refused refusal -> {
-        refuser.refuse(execution, refusal);
-        yield false;
-      }
-      case PolicyDecision.Held heldAgain when call.granted().isPresent() -> {
-        toolCalls.hold(execution, heldAgain, call.arguments(), granted);
-        yield false;
-      }
-      case PolicyDecision.Held _ -> true; // It was already dispatched once and reached a limit.
-    };
-  }
-
-  /** A call that may have taken effect is sent with its old definition, so no change affects it. */
-  private boolean hasToolChanged(TaskState.Held call) {
-    return call.doubts() == 0
-        && call.tool()
-            .flatMap(
-                old ->
-                    context
-                        .rules()
-                        .tool(old.name())
-                        .filter(it -> ApprovedTools.hasChanged(old, it)))
-            .isPresent();
-  }
-
-  /**
-   * A call that reached a limit has no record of its approvals. An agent's call may have needed one
-   * because of what the agent had read, which the decision does not show.
-   */
-  private static boolean mayBeApproved(
-      TaskExecution execution, TaskState.Held call, PolicyDecision decision) {
-    return call.cleared().isPresent()
-        || call.granted()
-            .map(rules -> !rules.isEmpty())
-            .orElseGet(
-                () ->
-                    decision instanceof PolicyDecision.Held
-                        || execution.asked().isPresent()
-                        || call.tool().filter(it -> !it.approvers().isEmpty()).isPresent());
-  }
-
-  /** Sends the call if nothing holds it any more and the current rules allow it. */
+  /** Ends the wait if its reason has passed. */
   public void releaseIfPossible(TaskExecution execution, TaskState.Held call) {
-    if (JobToolCallHandler.awaitsEvidence(execution)) {
-      jobToolCalls.review(execution);
-      return;
+    boolean isDue = call.until().filter(context.now()::isBefore).isEmpty();
+    switch (call.reason()) {
+      case JOB_EVIDENCE -> jobToolCalls.review(execution);
+      case CONFIRMATION, CLIENT -> answers.expireIfDue(execution, call);
+      case CONSENT -> {
+        if (!stillAwaitsConsent(execution, call)) {
+          endWait(execution, call);
+        } else if (isDue) {
+          giveUp(execution, call);
+        }
+      }
+      case FREEZE, LIMIT, UNKNOWN_OUTCOME, REPLAY -> {
+        if (isDue) {
+          endWait(execution, call);
+        }
+      }
     }
-    if (RunEvent.CallHeld.awaitsAnswer(call.rule())) {
-      answers.expireIfDue(execution, call);
-      return;
-    }
-    boolean early = call.until().map(at -> at.isAfter(context.now())).orElse(false);
+  }
+
+  private void endWait(TaskExecution execution, TaskState.Held held) {
     String agent = FreezeRules.requestingAgent(execution);
-    boolean awaitedConsent = ConsentWait.parse(call.rule()).isPresent();
-    if (awaitedConsent && stillAwaitsConsent(execution, call)) {
-      if (!early) {
-        giveUp(execution, call);
-      }
-      return;
-    }
-    if (early && !awaitedConsent) {
-      return;
-    }
     Optional<Freeze> freeze =
-        FreezeRules.findFreeze(context.rules(), call.kind(), call.target(), agent)
-            .or(() -> FreezeRules.findMemoryFreeze(context, call.tool(), call.arguments()));
+        FreezeRules.findFreeze(context.rules(), held.kind(), held.target(), agent)
+            .or(() -> FreezeRules.findMemoryFreeze(context, held.tool(), held.arguments()));
     if (freeze.isPresent()) {
-      if (call.until().isPresent()) {
-        recorder.holdUntilThaw(execution, call, freeze.get());
+      if (held.reason() != HoldReason.Delay.FREEZE) {
+        recorder.holdUntilThaw(execution, CallEventApplier.asCalling(held), freeze.get());
       }
       return;
     }
-    if (call.kind() == CallKind.TOOL
-        && !(mayUseAccount(execution, call) && stillAllowed(execution, call))) {
+    var accounts = new AccountSelector(context, execution);
+    if (held.doubts() > 0 && held.tool().filter(accounts::hasChanged).isPresent()) {
+      recorder.referToPerson(
+          execution, held.key(), CallRecorder.EARLIER_ATTEMPT_PREFIX + "its account has changed");
       return;
     }
-    Optional<ToolDefinition> tool =
-        toolToSend(call).map(new AccountSelector(context, execution)::bind);
-    if (awaitedConsent && call.doubts() > 0 && call.onUnknownOutcome() == OnUnknownOutcome.PROBE) {
+    TaskState.Calling call =
+        CallEventApplier.asCalling(held).withTool(held.tool().map(accounts::bind));
+    if (held.reason() == HoldReason.Delay.CONSENT
+        && held.doubts() > 0
+        && held.onUnknownOutcome() == OnUnknownOutcome.PROBE) {
       // A probe's event has no tool. Without the new consent, a rejected probe would repeat at
       // once.
-      recorder.holdForConsent(execution, CallEventApplier.asCalling(call).withTool(tool));
+      recorder.holdForConsent(execution, call);
     }
-    if (unknownOutcomes.applyPolicyToHeld(execution, call)) {
-      return;
+    if (!unknownOutcomes.applyPolicyToHeld(execution, held)) {
+      String reason = "it is no longer held by " + held.rule();
+      calls.send(
+          execution, OutgoingCall.again(call, reason, Optional.empty()), CallGate.Preparation.NONE);
     }
-    recorder.resend(
-        execution,
-        CallEventApplier.asCalling(call).withTool(tool),
-        "it is no longer held by " + call.rule());
   }
 
   /** A changed tool is called with its new definition, unless the old one may have taken effect. */
@@ -192,22 +125,6 @@ public record HeldCallHandler(
       settler.settle(
           execution, call.key(), failure.withCode(ErrorCode.CONNECTION_REQUIRED), "policy");
     }
-  }
-
-  /** A call keeps its account once it is approved or may have taken effect. */
-  private boolean mayUseAccount(TaskExecution execution, TaskState.Held call) {
-    if (call.doubts() > 0
-        && call.tool().filter(new AccountSelector(context, execution)::hasChanged).isPresent()) {
-      recorder.referToPerson(
-          execution, call.key(), CallRecorder.EARLIER_ATTEMPT_PREFIX + "its account has changed");
-      return false;
-    }
-    Optional<PolicyDecision.Refused> refusal =
-        ApprovedTools.checkAccount(
-            call.tool().flatMap(ActingAccount::of).filter(it -> !it.approvedBy().isEmpty()),
-            currentAccount(execution, call));
-    refusal.ifPresent(it -> refuser.refuse(execution, it));
-    return refusal.isEmpty();
   }
 
   // Withdraws an agent's call while it is held, which also closes its approval. A call that was

@@ -253,7 +253,6 @@ public record AgentMessageHandler(
       // The receiver's instructions may have placeholders for its data.
       AgentCall.of(predecessor.get()).content().data().ifPresent(it -> with.set("data", it));
     }
-    calls.dispatch(
-        execution, CallKind.AGENT, to, with, Optional.empty(), OnUnknownOutcome.IDEMPOTENT);
+    calls.dispatch(execution, CallKind.AGENT, to, with, OnUnknownOutcome.IDEMPOTENT);
   }
 }

@@ -16,8 +16,10 @@ import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.run.interpreter.agent.ActionScopes;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
 import io.signalbox.runtime.run.interpreter.authorization.LocalCallHandler;
+import io.signalbox.runtime.run.interpreter.call.CallGate;
 import io.signalbox.runtime.run.interpreter.call.ChildRunHandler;
 import io.signalbox.runtime.run.interpreter.call.ModelCallHandler;
+import io.signalbox.runtime.run.interpreter.call.OutgoingCall;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.JobAnswer;
 import io.signalbox.runtime.run.interpreter.decision.RunCallers;
@@ -53,28 +55,18 @@ public record JobHandler(
     ModelCallHandler modelCalls,
     ChildRunHandler children,
     ReplayHandler replays,
-    JobToolCallHandler jobToolCalls) {
+    JobToolCallHandler jobToolCalls,
+    CallGate gate) {
   /** The limit exists because all calls stay in the run's state. */
   private static final int MAX_CALLS = 2_000;
 
   public void open(TaskExecution execution, JsonNode with) {
     Duration idle = context.durationFromNow(with.path("idle"));
-    context.record(
-        new RunEvent.CallDispatched(
-            execution.id(),
-            execution.task(),
-            context.keyOf(execution),
-            1,
-            CallKind.JOB,
-            JobRequest.JOB,
-            Json.object().put(JobEventApplier.IDLE_MILLIS, idle.toMillis()),
-            Optional.empty(),
-            OnUnknownOutcome.IDEMPOTENT,
-            context.now().plus(idle),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty()));
+    JsonNode arguments = Json.object().put(JobEventApplier.IDLE_MILLIS, idle.toMillis());
+    gate.send(
+        execution,
+        OutgoingCall.of(CallKind.JOB, JobRequest.JOB, arguments, OnUnknownOutcome.IDEMPOTENT)
+            .withLease(context.now().plus(idle)));
   }
 
   public Optional<Refusal> onRequest(RunInput.JobRequested it) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.job.JobRequestFacts;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.policy.ChangedEffectCheck;
@@ -102,9 +103,9 @@ public record JobToolCallHandler(
   }
 
   /** Returns whether the call waits for evidence that it repeats no earlier call. */
-  public static boolean awaitsEvidence(TaskExecution execution) {
+  private static boolean awaitsEvidence(TaskExecution execution) {
     return execution.work() instanceof TaskState.Held held
-        && held.rule().startsWith(RunEvent.CallHeld.JOB_RULE_PREFIX);
+        && held.reason() == HoldReason.Delay.JOB_EVIDENCE;
   }
 
   /** Checks the calls that wait for evidence again. */

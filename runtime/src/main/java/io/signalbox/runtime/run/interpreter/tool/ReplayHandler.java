@@ -8,16 +8,12 @@ import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RecordedApproval;
-import io.signalbox.protocol.run.ReplayMode;
 import io.signalbox.protocol.run.ReplayNote;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.replay.RecordedToolMatcher;
-import io.signalbox.runtime.policy.ChangedEffectCheck;
-import io.signalbox.runtime.policy.PolicyCheckResult;
-import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.call.CallSender;
 import io.signalbox.runtime.run.interpreter.call.CallSettler;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
@@ -37,31 +33,8 @@ public record ReplayHandler(
     CallSender calls,
     CallSettler settler,
     BuiltInToolCalls builtInTools) {
-  /** Dispatches a call that needs an approval, with the rule that requires it. */
-  void dispatchHeld(TaskExecution execution, PolicyDecision.Held held, JsonNode arguments) {
-    ToolDefinition tool = held.tool();
-    Optional<String> rule =
-        held.approvals().stream()
-            .map(PolicyCheckResult.RequireApproval::rule)
-            .filter(it -> !it.equals(ChangedEffectCheck.RULE))
-            .findFirst();
-    (InternalTools.isInternal(tool) && !startsAgents(tool)
-            ? builtInTools.prepare(execution, tool, arguments)
-            : Optional.of(arguments))
-        .ifPresent(
-            it ->
-                calls.dispatch(
-                    execution,
-                    CallKind.TOOL,
-                    tool.name(),
-                    it,
-                    Optional.of(tool),
-                    OnUnknownOutcome.IDEMPOTENT,
-                    rule.map(ReplayMode.APPROVAL_PREFIX::concat)));
-  }
-
   /** The agents that such a tool starts work within the replay, once the call is approved. */
-  private static boolean startsAgents(ToolDefinition tool) {
+  static boolean startsAgents(ToolDefinition tool) {
     return InternalTools.sendsMessage(tool)
         || (InternalTools.isInternal(tool) && tool.name().startsWith(InternalTools.CREW));
   }
@@ -72,13 +45,7 @@ public record ReplayHandler(
         Json.object().put("title", with.path("title").asText("Approval of " + execution.task()));
     arguments.set("details", with.has("details") ? with.get("details") : Json.object());
     calls.dispatch(
-        execution,
-        CallKind.APPROVAL,
-        "approval",
-        arguments,
-        Optional.empty(),
-        OnUnknownOutcome.IDEMPOTENT,
-        Optional.of(ReplayMode.APPROVAL_PREFIX + "workflow-definition"));
+        execution, CallKind.APPROVAL, "approval", arguments, OnUnknownOutcome.IDEMPOTENT);
   }
 
   /** Dispatches a job's model request to an agent as a call of that agent's tool. */
@@ -88,7 +55,6 @@ public record ReplayHandler(
         CallKind.TOOL,
         "agent." + input.path("agent").asText(),
         Json.object().set("message", input.get("message")),
-        Optional.empty(),
         OnUnknownOutcome.IDEMPOTENT);
   }
 
@@ -113,7 +79,7 @@ public record ReplayHandler(
     TaskExecution current = context.state().get(execution.id());
     if (note.waitsFor().isPresent() && call.attempt() == 1) {
       // The end of the wait sends the call again, and it then gets the same answer.
-      calls.recorder().holdInReplay(current, call, note.waitsFor().get());
+      calls.gate().recorder().holdInReplay(current, call, note.waitsFor().get());
       return;
     }
     Optional<ToolDefinition> approved =

@@ -1,0 +1,73 @@
+package io.signalbox.protocol.run;
+
+import io.signalbox.protocol.approval.ApprovalTerms;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Why a call waits. The reason is derived from the fields that every release has stored, and this
+ * is the only place that interprets them.
+ */
+public sealed interface HoldReason {
+
+  /** A wait for approvers. */
+  enum Review implements HoldReason {
+    /** A workflow's own {@code call: approval} task. */
+    TASK,
+    /** A policy, a taint rule or the tool's definition requires the approval. */
+    POLICY,
+    /** A guardrail holds the call's arguments or its result. */
+    GUARDRAIL
+  }
+
+  /** A wait that no approver can end. */
+  enum Delay implements HoldReason {
+    FREEZE,
+    /** A budget or a rate limit has no capacity. */
+    LIMIT,
+    /** The holder of an account must connect it. */
+    CONSENT,
+    /** The end user must confirm the call. */
+    CONFIRMATION,
+    /** The end user's client must report the result. */
+    CLIENT,
+    /** An earlier attempt may have taken effect, and the next step is not due yet. */
+    UNKNOWN_OUTCOME,
+    /** A job's call waits for evidence that it repeats no earlier call. */
+    JOB_EVIDENCE,
+    /** A replay repeats a recorded wait. */
+    REPLAY
+  }
+
+  static Review of(ApprovalView approval) {
+    return review(approval.tool(), approval.terms());
+  }
+
+  static Review of(RunEvent.ApprovalRequested request) {
+    return review(request.tool(), request.terms());
+  }
+
+  static Delay of(RunEvent.CallHeld held) {
+    return of(held.rule(), held.until());
+  }
+
+  /** Returns the reason of a hold with this rule and this time of the next try. */
+  static Delay of(String rule, Optional<Instant> until) {
+    return switch (rule) {
+      case RunEvent.CallHeld.CONFIRMATION_RULE -> Delay.CONFIRMATION;
+      case RunEvent.CallHeld.CLIENT_RULE -> Delay.CLIENT;
+      case RunEvent.CallHeld.UNKNOWN_OUTCOME_RULE -> Delay.UNKNOWN_OUTCOME;
+      case String it when it.startsWith(RunEvent.CallHeld.CONNECTION_KIND + ":") -> Delay.CONSENT;
+      case String it when it.startsWith(RunEvent.CallHeld.JOB_RULE_PREFIX) -> Delay.JOB_EVIDENCE;
+      case String it when it.startsWith(RunEvent.CallHeld.REPLAY_RULE_PREFIX) -> Delay.REPLAY;
+      default -> until.isPresent() ? Delay.LIMIT : Delay.FREEZE;
+    };
+  }
+
+  private static Review review(Optional<String> tool, Optional<ApprovalTerms> terms) {
+    if (tool.isEmpty()) {
+      return Review.TASK;
+    }
+    return terms.isPresent() ? Review.POLICY : Review.GUARDRAIL;
+  }
+}

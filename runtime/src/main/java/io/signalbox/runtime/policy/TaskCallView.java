@@ -1,0 +1,93 @@
+package io.signalbox.runtime.policy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.tool.OnUnknownOutcome;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.protocol.tool.ToolRisk;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/** Presents a {@link TaskCall} to the policies as the call of a tool. All methods are pure. */
+final class TaskCallView {
+
+  private TaskCallView() {}
+
+  /** Returns a definition that stands in for the tool. */
+  static ToolDefinition definition(String name, JsonNode arguments) {
+    boolean reads =
+        name.equals("call:http") && Set.of("GET", "HEAD", "OPTIONS").contains(method(arguments));
+    return new ToolDefinition(
+        name,
+        "task",
+        name.startsWith("run:")
+            ? "A workflow starts this process."
+            : "A workflow sends this request.",
+        Json.object().put("type", "object"),
+        Optional.empty(),
+        reads ? ToolRisk.READ : ToolRisk.WRITE,
+        OnUnknownOutcome.ASK,
+        Duration.ZERO,
+        List.of(),
+        Json.object());
+  }
+
+  /**
+   * Returns the task's arguments with the address in one spelling. A part that cannot be determined
+   * is left out, so that a condition which reads it restricts the call.
+   */
+  static JsonNode arguments(String name, JsonNode given) {
+    if (!(given instanceof ObjectNode fields)) {
+      return given;
+    }
+    ObjectNode view =
+        Json.object().<ObjectNode>setAll(fields).remove(List.of("url", "host", "path", "secrets"));
+    if (name.equals("call:http")) {
+      view.put("method", method(given));
+    }
+    if (name.equals("call:http") || name.equals("call:a2a")) {
+      JsonNode endpoint = given.path("endpoint");
+      String url = (endpoint.isTextual() ? endpoint : endpoint.path("uri")).asText();
+      view.put("url", url);
+      parse(url)
+          .ifPresent(
+              it ->
+                  view.put("host", it.getHost().toLowerCase(Locale.ROOT).replaceFirst("\\.$", ""))
+                      .put("path", normalize(it.getPath())));
+    }
+    return view;
+  }
+
+  private static String method(JsonNode arguments) {
+    return arguments.path("method").asText("get").toUpperCase(Locale.ROOT);
+  }
+
+  private static Optional<URI> parse(String url) {
+    try {
+      return Optional.of(new URI(url.split("[?#]", 2)[0])).filter(it -> it.getHost() != null);
+    } catch (URISyntaxException _) {
+      return Optional.empty();
+    }
+  }
+
+  /** Resolves the dot segments of a decoded path, and drops its empty segments. */
+  private static String normalize(String path) {
+    Deque<String> segments = new ArrayDeque<>();
+    for (String segment : path.split("/", -1)) {
+      if (segment.equals("..")) {
+        segments.pollLast();
+      } else if (!segment.isEmpty() && !segment.equals(".")) {
+        segments.addLast(segment);
+      }
+    }
+    return "/" + String.join("/", segments);
+  }
+}

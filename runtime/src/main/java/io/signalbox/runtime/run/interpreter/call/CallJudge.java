@@ -1,0 +1,264 @@
+package io.signalbox.runtime.run.interpreter.call;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.account.ActingAccount;
+import io.signalbox.protocol.agent.ClientTool;
+import io.signalbox.protocol.agent.MessageOrigin;
+import io.signalbox.protocol.policy.Policy;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.HoldReason;
+import io.signalbox.protocol.run.TaskCall;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.definition.JsonHashes;
+import io.signalbox.runtime.delegation.ModelCallPermissionCheck;
+import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
+import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
+import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
+import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
+import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunCallers;
+import io.signalbox.runtime.run.state.CallApprovals;
+import io.signalbox.runtime.run.state.JobEventApplier;
+import io.signalbox.runtime.run.state.PlanningCalls;
+import io.signalbox.runtime.run.state.RunWaits;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Decides a call for the {@link CallGate}: with its final arguments, the current rules and the
+ * approvals that are bound to those arguments. It runs before every attempt.
+ */
+public record CallJudge(
+    DecisionContext context, ToolCallAuthorizer policies, ApprovalRequester approvalRequests) {
+
+  /** The field of an approval's details for the approvals that a later decision would not find. */
+  static final String LATER_APPROVALS = "laterApprovals";
+
+  /**
+   * A decision and what it is about.
+   *
+   * @param arguments the arguments as the rules and the approvers see them
+   * @param granted the rules whose approval is still valid
+   */
+  record Judgement(PolicyDecision decision, JsonNode arguments, Set<String> granted) {}
+
+  /** Returns the decision, or nothing if no rule restricts such a call. */
+  Optional<Judgement> decide(TaskExecution execution, OutgoingCall call) {
+    if (context.isReplay() && call.attempts() > 0) {
+      return Optional.empty(); // The recording has already decided the call's approvals.
+    }
+    return switch (call.kind()) {
+      case TOOL ->
+          isAnswer(execution, call)
+              ? Optional.empty()
+              : Optional.of(
+                  decideTool(execution, call.target(), call.arguments(), call.decision()));
+      case HTTP, OPENAPI, A2A, PROCESS -> decideTask(execution, call);
+      case AGENT, WORKFLOW -> decideDelegation(execution);
+      case MODEL -> decideModel(execution, call);
+      case APPROVAL, JOB -> Optional.empty();
+    };
+  }
+
+  /** A client's result only passes guardrails, and a replayed job's agent only answers. */
+  private boolean isAnswer(TaskExecution execution, OutgoingCall call) {
+    return call.tool().filter(it -> it.kind().equals(ClientTool.ANSWER_KIND)).isPresent()
+        || (context.isReplay()
+            && call.decision().isEmpty()
+            && call.tool().isEmpty()
+            && JobEventApplier.delivery(execution).isPresent());
+  }
+
+  private Judgement decideTool(
+      TaskExecution execution, String name, JsonNode arguments, Optional<PolicyDecision> first) {
+    if (first.isPresent()) {
+      return new Judgement(first.get(), arguments, Set.of());
+    }
+    Set<String> granted =
+        granted(execution, policies.findTool(policies.agent(execution), name), arguments);
+    PolicyDecision decision =
+        execution.asked().isPresent()
+                || RunCallers.reaches(context, execution, context.rules().reach().idOfTool(name))
+            ? policies.decideAgain(execution, name, arguments, granted)
+            : new PolicyDecision.Refused("tool-known", "there is no tool named " + name);
+    return new Judgement(withLaterApprovals(execution, decision), arguments, granted);
+  }
+
+  private Optional<Judgement> decideTask(TaskExecution execution, OutgoingCall call) {
+    if (context.rules().accessRules().policies().all().isEmpty()) {
+      return Optional.empty();
+    }
+    String name = new TaskCall(call.kind(), call.target(), call.onUnknownOutcome()).name();
+    Set<String> granted = granted(execution, Optional.empty(), call.arguments());
+    PolicyDecision decision = policies.decideTaskCall(name, call.arguments(), granted);
+    if (execution.work() instanceof TaskState.Fresh && call.continuation().isEmpty()) {
+      policies.recordDecision(execution, "", name, call.arguments(), decision);
+    }
+    return Optional.of(new Judgement(decision, call.arguments(), granted));
+  }
+
+  /**
+   * A message or a crew's run that has waited is decided as the tool call that requested it. A
+   * one-way message is not, because that call has returned.
+   */
+  private Optional<Judgement> decideDelegation(TaskExecution execution) {
+    boolean hasWaited =
+        execution.work() instanceof TaskState.Held
+            || (execution.work() instanceof TaskState.Approving(ApprovalView approval)
+                && HoldReason.of(approval) == HoldReason.Review.GUARDRAIL);
+    return execution
+        .asked()
+        .filter(_ -> hasWaited && !context.isReplay() && !RunWaits.isOneWay(execution))
+        .filter(_ -> !policies.agent(execution).isEmpty())
+        .map(
+            it ->
+                decideTool(
+                    execution, it.tool(), it.edited().orElse(it.arguments()), Optional.empty()));
+  }
+
+  /** A model call was checked when it began, and its caller may have lost the permission since. */
+  private Optional<Judgement> decideModel(TaskExecution execution, OutgoingCall call) {
+    return !(execution.work() instanceof TaskState.Fresh)
+            && !PlanningCalls.isPlanning(execution)
+            && checkModel(execution, call.arguments())
+                instanceof ModelCallPermissionCheck.Result.Denied(String permission)
+        ? Optional.of(
+            new Judgement(modelRefusal(permission, call.target()), call.arguments(), Set.of()))
+        : Optional.empty();
+  }
+
+  /** In a tenant's workflow, the permissions that limit a model call are those of its author. */
+  ModelCallPermissionCheck.Result checkModel(TaskExecution execution, JsonNode with) {
+    String model = with.path("model").asText();
+    Optional<Permissions> rights =
+        context.state().startInfo().workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+            ? RunCallers.of(context, execution).rights(context.rules().accessRules().roles())
+            : context.definition().delegated();
+    return rights
+        .map(
+            it ->
+                ModelCallPermissionCheck.check(
+                    it, context.rules().modelRoutes().keySet(), model, with.path("request")))
+        .orElseGet(() -> new ModelCallPermissionCheck.Result.Allowed(model));
+  }
+
+  PolicyDecision.Refused modelRefusal(String permission, String model) {
+    return new PolicyDecision.Refused(
+        "permission:" + permission,
+        "%s lacks the permission %s, which this call of %s requires"
+            .formatted(context.state().startInfo().startedBy(), permission, model));
+  }
+
+  /** Returns the approved rules that still ask the same people about the same arguments. */
+  private Set<String> granted(
+      TaskExecution execution, Optional<ToolDefinition> tool, JsonNode arguments) {
+    CallApprovals approvals = CallApprovals.of(execution);
+    // The run adds its own arguments to the approved call of a built-in tool.
+    if (tool.filter(InternalTools::isInternal).isEmpty()
+        && approvals
+            .argumentsHash()
+            .filter(it -> !it.equals(JsonHashes.of(arguments)))
+            .isPresent()) {
+      return Set.of();
+    }
+    Set<String> granted = new TreeSet<>();
+    approvals
+        .rules()
+        .forEach(
+            (rule, asked) -> {
+              Optional<List<String>> current =
+                  rule.equals("tool-approvers")
+                      ? tool.map(ToolDefinition::approvers)
+                      : context
+                          .rules()
+                          .accessRules()
+                          .policies()
+                          .findRule(rule)
+                          .map(Policy.Rule::approvers);
+              if (current.map(approvalRequests::approvers).orElse(asked).containsAll(asked)) {
+                granted.add(rule);
+              }
+            });
+    return granted;
+  }
+
+  /** Returns those of the approvals that depend on what an agent has read. */
+  List<RequireApproval> notFoundLater(
+      TaskExecution execution, String tool, Judgement judgement, List<RequireApproval> approvals) {
+    if (approvals.isEmpty() || policies.agent(execution).isEmpty()) {
+      return List.of();
+    }
+    return policies.decideAgain(execution, tool, judgement.arguments(), judgement.granted())
+            instanceof PolicyDecision.Held later
+        ? except(approvals, later.approvals())
+        : approvals;
+  }
+
+  /** The new decision does not know what the agent had read, so the wait has kept what is due. */
+  private static PolicyDecision withLaterApprovals(
+      TaskExecution execution, PolicyDecision decision) {
+    Optional<JsonNode> stored = Optional.empty();
+    if (execution.work() instanceof TaskState.Held held) {
+      stored = held.approvals();
+    } else if (execution.work() instanceof TaskState.Approving(ApprovalView approval)) {
+      stored = Optional.ofNullable(approval.details().get(LATER_APPROVALS));
+    }
+    List<RequireApproval> kept =
+        stored.stream()
+            .flatMap(JsonNode::valueStream)
+            .map(it -> Json.fromTree(it, RequireApproval.class))
+            .toList();
+    if (kept.isEmpty()) {
+      return decision;
+    }
+    return switch (decision) {
+      case PolicyDecision.Refused _ -> decision;
+      case PolicyDecision.Allowed it ->
+          new PolicyDecision.Held(kept.getFirst().rule(), it.tool(), kept, it.notes());
+      case PolicyDecision.Held it -> {
+        List<RequireApproval> due =
+            Stream.concat(except(kept, it.approvals()).stream(), it.approvals().stream()).toList();
+        yield new PolicyDecision.Held(due.getFirst().rule(), it.tool(), due, it.notes());
+      }
+    };
+  }
+
+  static List<RequireApproval> except(List<RequireApproval> all, List<RequireApproval> others) {
+    return all.stream()
+        .filter(it -> others.stream().noneMatch(other -> other.rule().equals(it.rule())))
+        .toList();
+  }
+
+  /** Refuses an approved call whose tool or account is no longer the one that was approved. */
+  Optional<PolicyDecision.Refused> checkUnchanged(TaskExecution execution, ToolDefinition tool) {
+    Optional<ActingAccount> account;
+    boolean hasChanged;
+    if (execution.work() instanceof TaskState.Approving(ApprovalView approval)) {
+      account = ActingAccount.of(approval);
+      hasChanged = ApprovedTools.hasChanged(approval, tool);
+    } else if (execution.work() instanceof TaskState.Held held) {
+      account = held.tool().flatMap(ActingAccount::of).filter(it -> !it.approvedBy().isEmpty());
+      // Release 0.5 did not record whether an agent's call that reached a limit had been approved.
+      boolean mayBeApproved =
+          held.cleared().isPresent()
+              || !CallApprovals.of(execution).rules().isEmpty()
+              || (held.granted().isEmpty() && held.attempt() > 0 && execution.asked().isPresent());
+      hasChanged =
+          mayBeApproved && held.tool().filter(it -> ApprovedTools.hasChanged(it, tool)).isPresent();
+    } else {
+      return Optional.empty();
+    }
+    return ApprovedTools.checkAccount(account, new AccountSelector(context, execution).select(tool))
+        .or(() -> Optional.of(ApprovedTools.refusal(tool.name())).filter(_ -> hasChanged));
+  }
+}

@@ -1,0 +1,195 @@
+package io.signalbox.runtime.run.state;
+
+import io.signalbox.protocol.guardrail.GuardrailAction;
+import io.signalbox.protocol.guardrail.GuardrailFinding;
+import io.signalbox.protocol.guardrail.GuardrailReport;
+import io.signalbox.protocol.guardrail.HeldResults;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.CallTimeline;
+import io.signalbox.protocol.run.HoldReason;
+import io.signalbox.protocol.run.RunEvent;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What people have approved about one call. It is folded from the call's events, so it outlasts
+ * every wait, also in the journals of earlier releases. An edit of the arguments voids it.
+ *
+ * @param rules the approved rules, each with the approvers who were asked if those are known
+ * @param argumentsHash the arguments that the approvers saw
+ * @param cleared the approval that let the arguments pass guardrails
+ * @param guardrails the names of the guardrails in each review of these arguments, oldest first
+ * @param interrupted the last attempt of a call that had to wait for a person after it
+ */
+public record CallApprovals(
+    Map<String, List<String>> rules,
+    Optional<String> argumentsHash,
+    Optional<String> cleared,
+    List<List<String>> guardrails,
+    Optional<Attempt> interrupted) {
+
+  private static final CallApprovals NONE =
+      new CallApprovals(Map.of(), Optional.empty(), Optional.empty(), List.of(), Optional.empty());
+
+  /** The key of a call, and the number of its dispatches. */
+  public record Attempt(String key, int number) {}
+
+  public CallApprovals {
+    rules = Map.copyOf(rules);
+    guardrails = List.copyOf(guardrails);
+  }
+
+  /**
+   * Returns the approvals of the execution's call. A snapshot of release 0.5 has only those that
+   * the current wait names, so any other one is requested again.
+   */
+  public static CallApprovals of(TaskExecution execution) {
+    if (execution.approvals().isPresent()) {
+      return execution.approvals().get();
+    }
+    if (execution.work() instanceof TaskState.Approving(ApprovalView approval)) {
+      return NONE.withOnly(approval.termsOrDefault().granted()).afterVote(approval);
+    }
+    return execution.work() instanceof TaskState.Held held
+        ? NONE.withOnly(held.granted().orElse(List.of()))
+        : NONE;
+  }
+
+  /** Returns the names of the approved rules in order. */
+  public List<String> ruleNames() {
+    return rules.keySet().stream().sorted().toList();
+  }
+
+  /** Updates the approvals in the state that an event has led to. It is pure and total. */
+  static RunState apply(RunState before, RunEvent event, RunState after) {
+    if (event instanceof RunEvent.RunForked) {
+      return forked(after);
+    }
+    Optional<TaskExecution> earlier = CallTimeline.callId(event).map(before.live()::get);
+    Optional<TaskExecution> current = earlier.map(it -> after.live().get(it.id()));
+    if (current.isEmpty()) {
+      return after;
+    }
+    Optional<Attempt> attempt =
+        CallEventApplier.currentCall(before, current.get().id())
+            .filter(it -> it.attempt() > 0 && !it.kind().durable())
+            .map(it -> new Attempt(it.key(), it.attempt()));
+    CallApprovals next = of(earlier.orElseThrow()).after(event, current.get().work(), attempt);
+    Optional<CallApprovals> stored = Optional.of(next).filter(it -> !it.equals(NONE));
+    return stored.equals(current.get().approvals())
+        ? after
+        : after.put(current.get().withApprovals(stored));
+  }
+
+  private CallApprovals after(RunEvent event, TaskState work, Optional<Attempt> attempt) {
+    return switch (event) {
+      case RunEvent.ApprovalRequested it when HoldReason.of(it) == HoldReason.Review.POLICY ->
+          withOnly(it.terms().orElseThrow().granted()).interrupting(attempt.or(this::interrupted));
+      case RunEvent.ApprovalDecided it when work instanceof TaskState.Approving(var approval) ->
+          (it.arguments().isPresent() ? afterEdit(approval) : this).afterVote(approval);
+      case RunEvent.GrantUsed it ->
+          plus(List.of(it.rule()), List.of(), Optional.of(it.argumentsHash()));
+      case RunEvent.CallAnswered it when it.answer().equals("confirmed") ->
+          plus(List.of(RunEvent.CallHeld.CONFIRMATION_RULE), List.of(), argumentsHash);
+      case RunEvent.CallHeld it when HoldReason.of(it) == HoldReason.Delay.CONFIRMATION ->
+          interrupting(attempt.or(this::interrupted));
+      case RunEvent.CallHeld it -> it.granted().map(this::withOnly).orElse(this);
+      case RunEvent.CallGuarded it when it.guarded().verdict() == GuardrailReport.Verdict.HELD ->
+          heldBy(it.guarded());
+      case RunEvent.CallDispatched _ -> interrupting(Optional.empty());
+      case RunEvent.CallSettled _ -> NONE;
+      default -> this;
+    };
+  }
+
+  /** An approval is valid for one call, so only a call that keeps its key takes it into a fork. */
+  private static RunState forked(RunState state) {
+    RunState next = state;
+    for (TaskExecution execution : state.live().values()) {
+      boolean keepsKey =
+          CallEventApplier.currentCall(state, execution.id())
+              .filter(it -> !it.kind().durable())
+              .filter(it -> it.doubts() > 0 || execution.work() instanceof TaskState.Calling)
+              .isPresent();
+      CallApprovals earlier = of(execution);
+      if (!keepsKey && !earlier.equals(NONE)) {
+        CallApprovals kept =
+            execution.work() instanceof TaskState.Approving(ApprovalView approval)
+                ? earlier.afterEdit(approval).interrupting(Optional.empty())
+                : NONE;
+        next = next.put(execution.withApprovals(Optional.of(kept)));
+      }
+    }
+    return next;
+  }
+
+  /** Only the reviewers who are being asked see the new arguments. */
+  private CallApprovals afterEdit(ApprovalView approval) {
+    boolean isReview =
+        HoldReason.of(approval) == HoldReason.Review.GUARDRAIL && !guardrails.isEmpty();
+    return new CallApprovals(
+        Map.of(),
+        Optional.empty(),
+        Optional.empty(),
+        isReview ? List.of(guardrails.getLast()) : List.of(),
+        interrupted);
+  }
+
+  private CallApprovals afterVote(ApprovalView approval) {
+    if (!approval.status().equals("approved")) {
+      return this;
+    }
+    return switch (HoldReason.of(approval)) {
+      case TASK -> this;
+      case POLICY ->
+          plus(approval.termsOrDefault().rules(), askedFirst(approval), approval.argumentsHash());
+      // The approvals of the oldest journals have no terms either, and clear nothing.
+      case GUARDRAIL ->
+          guardrails.isEmpty() && !approval.details().has(HeldResults.FIELD)
+              ? this
+              : new CallApprovals(
+                  rules, argumentsHash, Optional.of(approval.id()), guardrails, interrupted);
+    };
+  }
+
+  /** Each escalation has appended its approvers. */
+  private static List<String> askedFirst(ApprovalView approval) {
+    int added =
+        approval.escalate().stream()
+            .limit(approval.escalated())
+            .mapToInt(it -> it.to().size())
+            .sum();
+    return List.copyOf(
+        approval.approvers().subList(0, Math.max(0, approval.approvers().size() - added)));
+  }
+
+  private CallApprovals heldBy(GuardrailReport report) {
+    List<List<String>> reviews = new ArrayList<>(guardrails);
+    reviews.add(
+        report.findings().stream()
+            .filter(it -> it.action() == GuardrailAction.ASK)
+            .map(GuardrailFinding::guardrail)
+            .distinct()
+            .toList());
+    return new CallApprovals(rules, argumentsHash, Optional.empty(), reviews, interrupted);
+  }
+
+  private CallApprovals plus(List<String> names, List<String> approvers, Optional<String> hash) {
+    Map<String, List<String>> all = new HashMap<>(rules);
+    names.forEach(it -> all.put(it, approvers));
+    return new CallApprovals(all, hash, cleared, guardrails, interrupted);
+  }
+
+  private CallApprovals withOnly(List<String> names) {
+    Map<String, List<String>> kept = new HashMap<>();
+    names.forEach(it -> kept.put(it, rules.getOrDefault(it, List.of())));
+    return new CallApprovals(kept, argumentsHash, cleared, guardrails, interrupted);
+  }
+
+  private CallApprovals interrupting(Optional<Attempt> attempt) {
+    return new CallApprovals(rules, argumentsHash, cleared, guardrails, attempt);
+  }
+}
