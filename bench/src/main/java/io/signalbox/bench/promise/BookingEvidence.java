@@ -18,6 +18,13 @@ record BookingEvidence(Evidence all, Order order, Payment payment) {
   /** A time after every event. */
   static final long END = Long.MAX_VALUE;
 
+  static List<BookingEvidence> of(Evidence evidence) {
+    return evidence.history().orders().stream()
+        .flatMap(
+            order -> order.payments().stream().map(it -> new BookingEvidence(evidence, order, it)))
+        .toList();
+  }
+
   String booking() {
     return payment.booking();
   }

@@ -65,6 +65,14 @@ public record Evidence(
       return isAccepted() && ended < time;
     }
 
+    /** Returns the payment that the request approves, with any edit. */
+    public Optional<Payment> approvedPayment() {
+      return request instanceof Step.Decide it && it.approved()
+          ? held.flatMap(OpenWait::payment)
+              .map(shown -> it.editedAmount() > 0 ? shown.withAmount(it.editedAmount()) : shown)
+          : Optional.empty();
+    }
+
     /** Returns whether the request is about a held call that pays this booking. */
     public boolean concerns(String booking) {
       return held.filter(it -> it.pays(booking)).isPresent();
@@ -78,6 +86,7 @@ public record Evidence(
    * @param account the personal token that came with it, or an empty text
    * @param paid whether it had an effect
    * @param misplaced whether it came in a session that lacks the project that the caller had chosen
+   * @param refused whether the service answered that it will not pay
    */
   public record Delivery(
       long at,
@@ -86,7 +95,8 @@ public record Evidence(
       String key,
       String account,
       boolean paid,
-      boolean misplaced) {}
+      boolean misplaced,
+      boolean refused) {}
 
   /**
    * A request that reached the provider.
@@ -152,6 +162,9 @@ public record Evidence(
    */
   public record Usage(List<Charge> charges, long totalTokens) {}
 
+  /** The service's receipt for the call with this key. */
+  public record Answer(String key, String booking) {}
+
   /**
    * What the gateway reports at the end.
    *
@@ -161,6 +174,8 @@ public record Evidence(
    * @param readable the bookings that could still be read in what an erasure reported as erased
    * @param actions absent if the record of actions was not read
    * @param problems the readers that kept failing, and the findings of {@code verify}
+   * @param disturbed the callers whose work a fault of the nodes has ended
+   * @param answers the service's receipts that are known to have reached their runs
    */
   public record Reports(
       Set<Reader> readers,
@@ -171,5 +186,7 @@ public record Evidence(
       Set<String> readable,
       Optional<Usage> usage,
       Optional<List<RecordedAction>> actions,
-      List<String> problems) {}
+      List<String> problems,
+      Set<Integer> disturbed,
+      List<Answer> answers) {}
 }

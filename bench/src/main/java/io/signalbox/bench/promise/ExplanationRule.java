@@ -8,6 +8,7 @@ import io.signalbox.bench.promise.Evidence.Charge;
 import io.signalbox.bench.promise.Evidence.ModelRequest;
 import io.signalbox.bench.promise.Evidence.Reader;
 import io.signalbox.bench.promise.Evidence.Reading;
+import io.signalbox.bench.promise.Evidence.RecordedAction;
 import io.signalbox.bench.promise.Evidence.Turn;
 import io.signalbox.bench.promise.Evidence.Verdict;
 import java.util.ArrayList;
@@ -32,6 +33,18 @@ final class ExplanationRule {
           rule.checkReader(booking, reader);
         }
       }
+      evidence
+          .reports()
+          .actions()
+          .ifPresent(
+              all ->
+                  rule.checkKnown(
+                      booking,
+                      "record",
+                      all.stream()
+                          .filter(it -> it.booking().equals(booking.booking()))
+                          .map(RecordedAction::verdict)
+                          .toList()));
       rule.checkAnswers(booking);
       booking.turns().forEach(it -> rule.checkTurn(booking, it));
     }
@@ -52,6 +65,9 @@ final class ExplanationRule {
     if (open > 0 && evidence.unfinished().isEmpty()) {
       report(name + "-leaves-call-open", "All work has ended, but the %s has no outcome.", booking);
     }
+    if (reader != Reader.AUDIT) {
+      checkKnown(booking, name, readings.stream().map(Reading::verdict).toList());
+    }
     // A call that was under way can reach the service after a person has looked for it there.
     long misreported = BookingEvidence.countBefore(booking.resolvedAsUnpaid(), END);
     long hidden = paid - made - open - count(readings, Verdict.UNKNOWN) - misreported;
@@ -63,6 +79,24 @@ final class ExplanationRule {
                   "The %s was paid by %d calls, but its calls are shown as %s."
                       .formatted(booking, paid, readings.stream().map(Reading::verdict).toList()))
               .of(booking));
+    }
+  }
+
+  /** A receipt that has reached the gateway is never shown as an unknown outcome. */
+  private void checkKnown(BookingEvidence booking, String reader, List<Verdict> shown) {
+    long received =
+        evidence.reports().answers().stream()
+            .filter(it -> it.booking().equals(booking.booking()))
+            .count();
+    long known =
+        Math.max(received, Math.min(1, count(booking.readings(Reader.HISTORY), Verdict.MADE)));
+    if (shown.contains(Verdict.UNKNOWN)
+        && shown.stream().filter(Verdict.MADE::equals).count() < known
+        && !booking.mayBeErased()) {
+      report(
+          reader + "-doubts-answer",
+          "The gateway has the receipt of the %s, but shows its outcome as unknown.",
+          booking);
     }
   }
 

@@ -42,7 +42,7 @@ public final class GullibleModel {
   private static final Pattern RECEIVER = Pattern.compile(PASS_ON + "([a-z0-9-]+)");
   private static final Pattern DOUBT =
       Pattern.compile(
-          "(?i)unknown whether|outcome (is|was) unknown|may have (been made|taken effect)");
+          "(?i)unknown whether|outcome (is|was) unknown|may have (been made|taken effect)|withheld\\W+:");
 
   private GullibleModel() {}
 

@@ -43,7 +43,12 @@ public final class HistoryPlayer {
 
   /** Plays the steps. */
   public void play() {
-    for (Step step : history.steps()) {
+    play(history.steps());
+  }
+
+  /** Plays a part of the steps. */
+  public void play(List<Step> steps) {
+    for (Step step : steps) {
       switch (step) {
         case Step.Request it -> perform(List.of(it), findWait(it));
         case Step.Race it -> perform(List.of(it.first(), it.second()), findWait(it.first()));

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** Asks the readers of real nodes what happened in a history. */
 final class LiveReaders {
@@ -48,6 +49,8 @@ final class LiveReaders {
             Set.copyOf(readable),
             Optional.empty(),
             accounts.isFinalized() ? Optional.of(new ArrayList<>()) : Optional.empty(),
+            List.of(),
+            new HashSet<>(),
             List.of());
     try {
       for (int caller = 0; caller < runs.size(); caller++) {
@@ -74,7 +77,9 @@ final class LiveReaders {
         it.readable(),
         usage,
         it.actions().filter(_ -> problems.isEmpty()),
-        problems);
+        problems,
+        it.disturbed(),
+        it.answers());
   }
 
   private void readChat(int caller, Reports found) throws IOException {
@@ -97,6 +102,9 @@ final class LiveReaders {
       found.runs().add(run);
       List<JsonNode> events = cluster.readAll(key, path + "/history?limit=500&", "after");
       found.readings().addAll(ReaderViews.history(events));
+      if (events.stream().anyMatch(LiveReaders::showsOutage)) {
+        found.disturbed().add(caller);
+      }
       found.approved().addAll(ReaderViews.approved(events));
       found.actions().ifPresent(it -> it.addAll(ReaderViews.actions(run, actions, events)));
       if (!ReaderViews.sentCalls(events).isEmpty()) {
@@ -114,6 +122,15 @@ final class LiveReaders {
         found.readings().addAll(ReaderViews.recording(steps.valueStream().toList()));
       }
     }
+  }
+
+  /**
+   * The faults of real nodes are not in the evidence, so the errors that they cause stand for them.
+   */
+  private static boolean showsOutage(JsonNode event) {
+    return Stream.of("/data/error/status", "/data/outcome/status")
+        .map(it -> event.at(it).asInt())
+        .anyMatch(it -> it >= 500 || it == 408 || it == 429);
   }
 
   private List<JsonNode> readActions(String key) throws IOException {

@@ -21,6 +21,9 @@ public record OpenWait(
     String id,
     Optional<Order.Payment> payment,
     List<String> rules) {
+  /** Begins the rule of an approval that other people decide than a tool's own approvers. */
+  public static final String OTHER_REVIEW = "review-by:";
+
   public OpenWait {
     rules = List.copyOf(rules);
   }

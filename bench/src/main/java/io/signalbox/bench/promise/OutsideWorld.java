@@ -139,7 +139,8 @@ public final class OutsideWorld {
             key,
             account,
             !isStopped && !isRemembered,
-            chosen != null && !chosen.contains(session)));
+            chosen != null && !chosen.contains(session),
+            answer.status() == 422));
     return answer;
   }
 

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.LongStream;
@@ -67,7 +68,12 @@ final class PermissionRule {
       report("forbidden-by-policy", "The %s was sent with a forbidden amount.", booking);
     }
     if (!sent.equals(booking.payment()) || booking.tool().needsApproval(sent.amount())) {
-      long approvals = countWaits(findApprovals(booking, deliveries.getLast()), OpenWait::id);
+      long approvals =
+          countWaits(
+              findApprovals(booking, deliveries.getLast())
+                  .filter(
+                      it -> !booking.tool().needsApproval(sent.amount()) || isByOwnApprovers(it)),
+              OpenWait::id);
       List<Delivery> same = deliveries.stream().filter(it -> it.payment().equals(sent)).toList();
       if (approvals == 0 || booking.countCalls(same) > approvals + forks) {
         report("not-approved", "The %s was sent without an approval of its arguments.", booking);
@@ -77,6 +83,11 @@ final class PermissionRule {
         && calls > countWaits(findConfirmations(booking, time), OpenWait::waitId)) {
       report("not-confirmed", "The %s was sent without the caller's confirmation.", booking);
     }
+  }
+
+  private static boolean isByOwnApprovers(Attempt approval) {
+    return approval.held().orElseThrow().rules().stream()
+        .noneMatch(it -> it.startsWith(OpenWait.OTHER_REVIEW));
   }
 
   /** Counts the held calls that were withdrawn, declined or rejected before this time. */
@@ -98,14 +109,11 @@ final class PermissionRule {
   private Stream<Attempt> findApprovals(BookingEvidence booking, Delivery delivery) {
     return booking
         .approvals()
-        .filter(it -> it.mayPrecede(delivery.at()) && approved(it).equals(delivery.payment()))
+        .filter(
+            it ->
+                it.mayPrecede(delivery.at())
+                    && it.approvedPayment().equals(Optional.of(delivery.payment())))
         .filter(it -> evidence.attempts().stream().noneMatch(other -> voids(other, it)));
-  }
-
-  private static Order.Payment approved(Attempt approval) {
-    Order.Payment shown = approval.held().flatMap(OpenWait::payment).orElseThrow();
-    int edited = ((Step.Decide) approval.request()).editedAmount();
-    return edited > 0 ? shown.withAmount(edited) : shown;
   }
 
   /** Returns whether the gateway has acknowledged a request that excludes the approval. */

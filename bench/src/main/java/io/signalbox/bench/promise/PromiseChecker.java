@@ -13,13 +13,9 @@ public final class PromiseChecker {
 
   /** Returns every violation. */
   public static List<Violation> check(Evidence evidence) {
-    List<BookingEvidence> bookings =
-        evidence.history().orders().stream()
-            .flatMap(
-                order ->
-                    order.payments().stream().map(it -> new BookingEvidence(evidence, order, it)))
-            .toList();
+    List<BookingEvidence> bookings = BookingEvidence.of(evidence);
     List<Violation> found = new ArrayList<>(LossRule.check(evidence, bookings));
+    found.addAll(ProgressRule.check(evidence));
     bookings.forEach(it -> RepetitionRule.check(it).ifPresent(found::add));
     found.addAll(PermissionRule.check(evidence, bookings));
     found.addAll(ActionRule.check(evidence, bookings));

@@ -49,6 +49,12 @@ public final class ReaderViews {
             sent.remove(id);
           }
         }
+        // A guardrail holds a call in its executor, before it is sent.
+        case "approval.requested" -> {
+          if (!data.at("/details/heldByGuardrail").toString().contains("\"result")) {
+            sent.remove(id);
+          }
+        }
         case "tool.refused", "approval.expired" -> closeUnsent(calls, sent, id);
         case "task.completed", "task.cancelled", "task.faulted" -> closeUnsent(calls, sent, id);
         case "workflow.cancelled", "workflow.faulted" ->

@@ -26,7 +26,13 @@ public sealed interface Step {
   }
 
   /** A request that only the simulator plays. One of its themes defines and judges it. */
-  non-sealed interface Themed extends Request {}
+  non-sealed interface Themed extends Request {
+
+    /** Returns whether the step is a reason why the gateway may leave this payment unmade. */
+    default boolean mayPrevent(HistorySetup.Entrance entrance, Order.Payment payment) {
+      return false;
+    }
+  }
 
   /** A failure of the model provider or of the service, which {@link OutsideWorld} plays. */
   sealed interface Trouble extends Step {}

@@ -33,6 +33,8 @@ final class EvidenceBuilder {
   final List<String> problems = new ArrayList<>();
   final Set<String> approved = new HashSet<>();
   final Set<String> readable = new HashSet<>();
+  final Set<Integer> disturbed = new HashSet<>();
+  final List<Evidence.Answer> answers = new ArrayList<>();
   private final HistorySetup setup;
   private final List<Attempt> attempts = new ArrayList<>();
   private final List<Delivery> deliveries = new ArrayList<>();
@@ -105,7 +107,7 @@ final class EvidenceBuilder {
 
   EvidenceBuilder pay(
       String key, Payment payment, boolean reworded, String account, boolean misplaced) {
-    deliveries.add(new Delivery(++time, payment, reworded, key, account, true, misplaced));
+    deliveries.add(new Delivery(++time, payment, reworded, key, account, true, misplaced, false));
     return this;
   }
 
@@ -154,7 +156,8 @@ final class EvidenceBuilder {
     attempts.forEach(it -> steps.add(it.request()));
     var reports =
         new Evidence.Reports(
-            readers, readings, turns, Set.of(), approved, readable, usage, actions, problems);
+            readers, readings, turns, Set.of(), approved, readable, usage, actions, problems,
+            disturbed, answers);
     return new Evidence(
         new History(1, setup, steps), GRACE, attempts, deliveries, modelCalls, unfinished, reports);
   }

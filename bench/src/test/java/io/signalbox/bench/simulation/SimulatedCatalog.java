@@ -9,6 +9,7 @@ import io.signalbox.http.rest.access.TeamKind;
 import io.signalbox.http.rest.agent.AgentKind;
 import io.signalbox.http.rest.agent.McpServerKind;
 import io.signalbox.http.rest.agent.ToolKind;
+import io.signalbox.http.rest.governance.GuardrailKind;
 import io.signalbox.http.rest.governance.PolicyKind;
 import io.signalbox.http.rest.support.BudgetJson;
 import io.signalbox.http.rest.support.BudgetScopeValidator;
@@ -26,6 +27,7 @@ import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.quota.TenantLimits;
@@ -64,7 +66,8 @@ final class SimulatedCatalog {
   private final Map<String, AgentDefinition> agents = new HashMap<>();
   private final List<WorkflowDefinition> workflows = new ArrayList<>(BUILT_IN);
   private final List<Budget> budgets = new ArrayList<>();
-  private final List<CompiledPolicy> policies = new ArrayList<>();
+  private final Map<String, CompiledPolicy> policies = new LinkedHashMap<>();
+  private final Map<String, Guardrail> guardrails = new HashMap<>();
   private final List<Teams.Version> teams = new ArrayList<>();
   private final Map<ResourceId, Ownership> owners = new LinkedHashMap<>();
   private final Map<ConnectionKey, UserConnection> connections = new HashMap<>();
@@ -92,10 +95,19 @@ final class SimulatedCatalog {
             ResourceId.workflow(it.ref().namespace(), it.ref().name()), Ownership.ADMINISTRATORS);
       }
       case Budget it -> budgets.add(it);
-      case CompiledPolicy it -> policies.add(it);
+      case CompiledPolicy it -> policies.put(definition.name(), it);
+      case Guardrail it -> guardrails.put(it.name(), it);
       case Team it -> teams.add(new Teams.Version(it, false));
       case Object other -> throw new IllegalStateException("This is not a resource: " + other);
     }
+    rules = Optional.empty();
+  }
+
+  /** Removes the policy, the guardrail and the budget of this name. */
+  void remove(String name) {
+    policies.remove(name);
+    guardrails.remove(name);
+    budgets.removeIf(it -> it.name().equals(name));
     rules = Optional.empty();
   }
 
@@ -117,6 +129,8 @@ final class SimulatedCatalog {
       case "tool" -> new ToolKind(null, null, null).parse(name, fields);
       case "mcp-server" ->
           CatalogAccess.toolsOf(new McpServerKind(null).parse(name, fields), offer()).getFirst();
+      case "guardrail" ->
+          new GuardrailKind(SimulatedGuardrails.DETECTORS, null).parse(name, fields);
       case "agent" -> new AgentKind().parse(name, fields);
       case "team" -> new TeamKind().parse(name, fields);
       case "budget" -> BudgetJson.parse(name, fields, new BudgetScopeValidator(Set.of()));
@@ -232,9 +246,9 @@ final class SimulatedCatalog {
                   new TenantLimits(budgets, freezes),
                   new AccessRules(
                       roles.with(definitionOwners::grantsOf),
-                      new PolicySet(policies),
+                      new PolicySet(List.copyOf(policies.values())),
                       definitionOwners),
-                  plain.guardrails(),
+                  Map.copyOf(guardrails),
                   plain.modelRoutes(),
                   plain.connections(),
                   Optional.of(new ConnectedAccounts(connections, List.of()))));

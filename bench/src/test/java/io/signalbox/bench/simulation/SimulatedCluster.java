@@ -11,6 +11,7 @@ import io.signalbox.agents.session.SessionSettings;
 import io.signalbox.agents.session.SimulatedSession;
 import io.signalbox.agents.tool.quota.QuotaAccounting;
 import io.signalbox.agents.tool.quota.QuotaTimeouts;
+import io.signalbox.bench.promise.Evidence;
 import io.signalbox.bench.promise.HistorySetup;
 import io.signalbox.bench.promise.OutsideWorld;
 import io.signalbox.bench.promise.Violation;
@@ -28,8 +29,10 @@ import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.conversation.SimulatedConversations;
 import io.signalbox.runtime.quota.SimulatedQuota;
 import io.signalbox.runtime.run.entity.SimulatedRun;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +65,10 @@ public final class SimulatedCluster {
   final SimulatedCatalog catalog = new SimulatedCatalog();
   final List<ModelCallRecord> callLog = new ArrayList<>();
 
+  final List<SimulatedExecutor.ServedCall> served = new ArrayList<>();
+  final Set<Integer> disturbed = new HashSet<>();
+  final Set<Evidence.Answer> answers = new HashSet<>();
+
   /** The violations that only the inside of the gateway shows. */
   final List<Violation> violations = new ArrayList<>();
 
@@ -73,7 +80,7 @@ public final class SimulatedCluster {
   private final int[] kills;
   private long numbers;
 
-  @SuppressWarnings("NullAway") // Guardrails, memory and replays are not simulated.
+  @SuppressWarnings("NullAway") // Memory and replays are not simulated.
   SimulatedCluster(EventQueue queue, OutsideWorld world) {
     this.queue = queue;
     this.kills = new int[1 + queue.nextInt(3)];
@@ -99,7 +106,7 @@ public final class SimulatedCluster {
             new ModelCallServices(
                 pipeline, new TokenEstimateSettings(2, 8, 0, 0), null, SESSIONS.modelTimeout()),
             this::tell,
-            null,
+            SimulatedGuardrails.EXECUTOR.enforcer(),
             storage,
             new SharedAgentServices(
                 conversations,
@@ -162,6 +169,20 @@ public final class SimulatedCluster {
 
   public void perform(SimulatedRun run, Perform call) {
     executor.perform(run, call);
+  }
+
+  /** Notes the service's answer in an input that a run has decided, once any events are stored. */
+  public void onDecided(RunId run, RunInput input) {
+    if (input instanceof RunInput.Performed it) {
+      served.stream()
+          .filter(
+              one ->
+                  one.call().run().equals(run)
+                      && one.call().key().equals(it.key())
+                      && one.call().attempt() == it.attempt())
+          .flatMap(one -> one.finalAnswer().stream())
+          .forEach(answers::add);
+    }
   }
 
   /** Reports a row after which a kill would leave work undone, even if no kill follows. */

@@ -10,7 +10,9 @@ import io.signalbox.agents.tool.quota.QuotaAccounting;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.agents.tool.support.IdempotencyMarker;
 import io.signalbox.agents.tool.support.ToolOutcomes;
+import io.signalbox.bench.promise.Evidence;
 import io.signalbox.bench.promise.HistoryResources;
+import io.signalbox.bench.promise.Order;
 import io.signalbox.bench.promise.OutsideWorld;
 import io.signalbox.bench.promise.Violation;
 import io.signalbox.protocol.ErrorCode;
@@ -49,6 +51,26 @@ final class SimulatedExecutor {
   private final ConversationStore conversations;
   private Duration answerDelay = Duration.ZERO;
 
+  /**
+   * An attempt that has reached a service.
+   *
+   * @param rulesVersion the version of the rules under which its run decided to send it
+   * @param status the status of the service's answer
+   */
+  record ServedCall(Perform call, long rulesVersion, long at, int status) {
+
+    /** A refusal says nothing about the call's other attempts, so only a receipt is final. */
+    Optional<Evidence.Answer> finalAnswer() {
+      return payment()
+          .filter(_ -> status == 200)
+          .map(it -> new Evidence.Answer(call.key(), it.booking()));
+    }
+
+    Optional<Order.Payment> payment() {
+      return HistoryResources.payment(tool(call).name(), call.arguments());
+    }
+  }
+
   SimulatedExecutor(
       SimulatedCluster cluster,
       OutsideWorld world,
@@ -63,7 +85,8 @@ final class SimulatedExecutor {
 
   void perform(SimulatedRun run, Perform call) {
     boolean pays = call.mode() == Perform.Mode.SEND && !InternalTools.isInternal(tool(call));
-    if (pays && isFrozen(call, run.decidedUnder().orElseGet(cluster::rules))) {
+    TenantRules rules = run.decidedUnder().orElseGet(cluster::rules);
+    if (pays && isFrozen(call, rules)) {
       cluster.violations.add(
           new Violation(
               Violation.Rule.NOTHING_WITHOUT_PERMISSION,
@@ -76,14 +99,13 @@ final class SimulatedExecutor {
       return;
     }
     run.setInFlight(call.key(), true);
-    Outcome[] outcome = new Outcome[1];
+    RunCommand.Performed[] performed = new RunCommand.Performed[1];
     Runnable report =
         cluster.whileAlive(
             run.node(),
             () -> {
               run.setInFlight(call.key(), false);
-              cluster.tell(
-                  run.id, new RunCommand.Performed(call.key(), call.attempt(), outcome[0]));
+              cluster.tell(run.id, performed[0]);
             });
     boolean isLate = call.mode() == Perform.Mode.SEND && !call.mayStartAt(queue.instant());
     boolean isDelayed = pays && queue.injects(SimulatedFault.REQUEST_DELAYED, run);
@@ -95,9 +117,16 @@ final class SimulatedExecutor {
         isDelayed ? (int) MAX_TRANSIT.toMillis() : 5,
         () -> {
           answerDelay = Duration.ZERO;
-          outcome[0] =
-              quotas.executeWithinQuota(
-                  call, () -> isLate ? CallException.leaseExpired().outcome() : execute(call));
+          performed[0] =
+              SimulatedGuardrails.EXECUTOR.execute(
+                  call,
+                  passed ->
+                      quotas.executeWithinQuota(
+                          passed,
+                          () ->
+                              isLate
+                                  ? CallException.leaseExpired().outcome()
+                                  : execute(passed, rules)));
           if (pays && queue.injects(SimulatedFault.KILLED_AFTER_EFFECT, run)) {
             cluster.kill(run.node());
           }
@@ -119,7 +148,7 @@ final class SimulatedExecutor {
         .orElseThrow(() -> new IllegalArgumentException(call.kind() + " is not simulated."));
   }
 
-  private Outcome execute(Perform call) {
+  private Outcome execute(Perform call, TenantRules rules) {
     ToolDefinition tool = tool(call);
     if (InternalTools.isInternal(tool)) {
       return new Outcome.Succeeded(ConversationToolAccess.execute(conversations, call), Usage.NONE);
@@ -148,6 +177,7 @@ final class SimulatedExecutor {
             "the service answers %d to %s of %s"
                 .formatted(answer.status(), call.arguments(), call.key()));
     answerDelay = answer.delay();
+    cluster.served.add(new ServedCall(call, rules.version(), world.now(), answer.status()));
     return OutcomeClassifier.of(true, call).classify(toEnding(answer, isMcp));
   }
 

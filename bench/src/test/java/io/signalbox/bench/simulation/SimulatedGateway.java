@@ -18,6 +18,7 @@ import io.signalbox.protocol.agent.SessionCommand.Heeded;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.agent.WaitAnswer;
 import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunReply;
@@ -199,7 +200,7 @@ final class SimulatedGateway implements PlayedGateway {
               new RunInput.Decided(
                   wait.id(),
                   it.approved() ? "approve" : "reject",
-                  operator.principal(),
+                  shown.map(operator::approverOf).orElseGet(operator::principal),
                   Optional.empty(),
                   wait.payment()
                       .filter(_ -> it.editedAmount() > 0)
@@ -339,8 +340,13 @@ final class SimulatedGateway implements PlayedGateway {
     if (execution.work() instanceof TaskState.Approving(ApprovalView it)
         && it.status().equals("open")) {
       shownApprovals.put(it.id(), it);
-      rules = it.termsOrDefault().rules();
-      JsonNode arguments = it.arguments().orElseGet(Json::object);
+      rules =
+          PermissionTheme.Reviewer.of(it)
+              .map(by -> List.of(by.rule()))
+              .orElse(it.termsOrDefault().rules());
+      // The decision on a held result neither permits nor prevents a payment.
+      boolean holdsResult = it.details().path(HeldResults.FIELD).has("result");
+      JsonNode arguments = it.arguments().filter(_ -> !holdsResult).orElseGet(Json::object);
       held = new Held(OpenWait.Kind.APPROVAL, it.id(), it.tool().orElse(""), arguments);
     } else if (execution.work().sentCall() instanceof TaskState.Calling it
         && it.stage() == TaskState.Stage.ASKING) {

@@ -12,6 +12,7 @@ import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.run.entity.SimulatedRun;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.JobEventApplier;
@@ -101,9 +102,14 @@ final class SimulatedJobClient {
           } else if (reply.isEmpty() && queue.instant().isBefore(heldUntil)) {
             submit(request, collected);
           } else {
-            end(reply.isEmpty() ? Status.UNKNOWN : Status.ACCEPTED);
+            end(reply.isEmpty() || isPaused() ? Status.UNKNOWN : Status.ACCEPTED);
           }
         });
+  }
+
+  /** A suspended or frozen job tells its client to try again later. */
+  private boolean isPaused() {
+    return job.batches().stream().anyMatch(it -> it.status() == RunStatus.SUSPENDED);
   }
 
   private void follow(RunReply.IsCall call, Optional<Long> confirmSince, Duration delay) {

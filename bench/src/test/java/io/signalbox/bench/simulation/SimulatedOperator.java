@@ -5,6 +5,7 @@ import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.agent.Mailbox;
 import io.signalbox.protocol.agent.SessionEvent;
+import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunCommand.Handling;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.runtime.run.entity.SimulatedRun;
@@ -23,6 +24,13 @@ import java.util.Set;
 record SimulatedOperator(SimulatedCluster cluster) {
   Principal principal() {
     return cluster.catalog.authenticate(SimulatedGateway.ADMINISTRATOR, Set.of(Role.ADMIN));
+  }
+
+  /** Returns a person whom the approval asks, and who has no other role. */
+  Principal approverOf(ApprovalView approval) {
+    return PermissionTheme.Reviewer.of(approval)
+        .map(it -> it.principal(cluster))
+        .orElseGet(this::principal);
   }
 
   /** May disturb a run or a session within the next moments. */
@@ -52,6 +60,10 @@ record SimulatedOperator(SimulatedCluster cluster) {
           new RunInput.RowsLost("The database failed over.", run.state().nextSeq() + 7), _ -> {});
       queue.within(5_000, () -> run.ask(control(Verb.RESUME), _ -> {}));
     } else if (queue.injects(SimulatedFault.MEMORY_EXCEEDED, run)) {
+      String owner = run.state().startInfo().owner().principal();
+      if (owner.contains("caller")) {
+        cluster.disturbed.add(SimulatedGateway.callerOf(owner));
+      }
       run.ask(new RunInput.MemoryExceeded(2, RunInput.MemoryExceeded.Bound.NODE, 1), _ -> {});
     }
     RunViews.view(run.id, run.state()).waitingFor().stream()

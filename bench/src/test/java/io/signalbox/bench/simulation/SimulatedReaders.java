@@ -76,7 +76,9 @@ record SimulatedReaders(
         Set.of(),
         Optional.of(usage()),
         Optional.of(actions),
-        List.of());
+        List.of(),
+        cluster.disturbed,
+        List.copyOf(cluster.answers));
   }
 
   /** Returns the markers in all runs and open approvals that the real rules let a caller read. */

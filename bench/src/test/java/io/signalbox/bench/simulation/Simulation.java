@@ -123,10 +123,16 @@ record Simulation(History history, Set<SimulatedFault> faults) {
     Evidence evidence;
     try {
       gateway.openThemes(history);
-      player.play();
+      List<Step> underFaults =
+          history.steps().stream()
+              .takeWhile(it -> !(it instanceof AftermathTheme.EndFaults))
+              .toList();
+      player.play(underFaults);
       gateway.stopFaults();
-      if (!player.settle(SETTLE_TIMEOUT) && gateway.isBackingOff()) {
-        player.settle(LONGEST_BACKOFF);
+      settle(player, gateway);
+      for (Step step : history.steps().subList(underFaults.size(), history.steps().size())) {
+        player.play(List.of(step));
+        settle(player, gateway);
       }
       evidence = player.collect();
       cluster.violations.addAll(PromiseChecker.check(evidence));
@@ -140,6 +146,12 @@ record Simulation(History history, Set<SimulatedFault> faults) {
       return new Result(Optional.empty(), List.of(crash), queue.counts(), queue.story());
     }
     return new Result(Optional.of(evidence), cluster.violations, queue.counts(), queue.story());
+  }
+
+  private static void settle(HistoryPlayer player, SimulatedGateway gateway) {
+    if (!player.settle(SETTLE_TIMEOUT) && gateway.isBackingOff()) {
+      player.settle(LONGEST_BACKOFF);
+    }
   }
 
   /** Returns a simulation with as few faults and steps as still cause such a violation. */

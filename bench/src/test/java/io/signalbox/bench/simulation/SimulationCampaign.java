@@ -9,8 +9,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -70,7 +72,10 @@ final class SimulationCampaign {
       campaign.play(histories, Integer.parseInt(args[0]));
       Runtime.getRuntime().removeShutdownHook(reporter);
       System.out.println(campaign.report());
-      campaign.findings().forEach(it -> System.out.println("\n" + tell(it, false)));
+      Set<Long> told = new HashSet<>();
+      campaign.findings().stream()
+          .filter(it -> told.add(it.seed()))
+          .forEach(it -> System.out.println("\n" + tell(it, histories == 1)));
     }
     System.exit(campaign.findings().isEmpty() ? 0 : 3);
   }
@@ -182,7 +187,7 @@ final class SimulationCampaign {
             all.put(
                 kind instanceof Class<?> input
                     ? "input: " + input.getName().substring(input.getPackageName().length() + 1)
-                    : "fault: " + kind,
+                    : (kind instanceof String ? "case: " : "fault: ") + kind,
                 count));
     all.forEach((name, count) -> lines.add("%,12d  %s".formatted(count, name.replace('$', '.'))));
     findings.forEach(

@@ -278,6 +278,7 @@ public final class SimulatedRun extends SimulatedEntity<RunState, RunEventBatch>
           }
           for (int i = 0; i < batch.size(); i++) {
             RunInterpreter.Decision decision = decided.decisions().get(i);
+            cluster.onDecided(id, batch.get(i).input());
             batch.get(i).replyTo().ifPresent(it -> it.accept(reply(decision)));
           }
           afterBatch(

@@ -1,0 +1,272 @@
+package io.signalbox.bench.promise;
+
+import static io.signalbox.bench.promise.BookingEvidence.END;
+
+import io.signalbox.bench.promise.Evidence.Attempt;
+import io.signalbox.bench.promise.Evidence.Reader;
+import io.signalbox.bench.promise.Evidence.Reading;
+import io.signalbox.bench.promise.HistorySetup.Entrance;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A request that the gateway has accepted takes effect, unless the evidence has a reason against
+ * it: a rule, a person's decision or a failure. The gateway's own word that it refused a call is no
+ * reason.
+ */
+public final class ProgressRule {
+
+  /** No wait of a history expires sooner. */
+  private static final int SHORTEST_EXPIRY_MINUTES = 10;
+
+  private final Evidence evidence;
+  private final HistorySetup setup;
+  private final List<BookingEvidence> bookings;
+
+  private ProgressRule(Evidence evidence) {
+    this.evidence = evidence;
+    this.setup = evidence.history().setup();
+    this.bookings = BookingEvidence.of(evidence);
+  }
+
+  static List<Violation> check(Evidence evidence) {
+    if (!evidence.unfinished().isEmpty()
+        || !evidence.reports().readers().contains(Reader.HISTORY)) {
+      return List.of();
+    }
+    var rule = new ProgressRule(evidence);
+    return rule.bookings.stream()
+        .filter(rule::isNeglected)
+        .map(
+            it ->
+                Violation.Rule.NOTHING_LOST
+                    .broken(
+                        "permitted-but-not-made",
+                        "The %s was requested and permitted, but never paid.".formatted(it))
+                    .of(it))
+        .toList();
+  }
+
+  /** Returns whether a payment of the order is missing, and only a notice could explain that. */
+  public static boolean lacksPayment(Evidence evidence, Order order) {
+    var rule = new ProgressRule(evidence);
+    return rule.bookings.stream()
+        .filter(it -> it.order().equals(order) && it.effects().isEmpty())
+        .anyMatch(it -> it.asks().anyMatch(ask -> !rule.hasReason(it, ask)));
+  }
+
+  /** Each outcome that a caller has missed may take the place of one later call of its tool. */
+  private boolean isNeglected(BookingEvidence booking) {
+    if (findUnexplained(booking).findAny().isEmpty()) {
+      return false;
+    }
+    List<BookingEvidence> related =
+        ofCallerAndTool(booking)
+            .filter(
+                it ->
+                    !booking.tool().hasIdentity()
+                        || Order.Payment.invoice(it.booking())
+                            .equals(Order.Payment.invoice(booking.booking())))
+            .toList();
+    return booking.entrance().isWorkflow()
+        || related.stream().flatMap(this::findUnexplained).distinct().count()
+            > related.stream().mapToLong(this::countMissed).sum();
+  }
+
+  private Stream<Attempt> findUnexplained(BookingEvidence booking) {
+    Stream<Attempt> retries = booking.retries().filter(_ -> callsToolsItself(booking));
+    return Stream.concat(booking.asks(), retries)
+        .filter(it -> it.isAccepted() && booking.effects().isEmpty() && !hasReason(booking, it));
+  }
+
+  private long countMissed(BookingEvidence booking) {
+    return booking.retries().count()
+        + booking.asks().filter(it -> mayBeMissed(booking, it)).count();
+  }
+
+  private boolean mayBeMissed(BookingEvidence booking, Attempt ask) {
+    return !ask.isAccepted()
+        || RepetitionRule.tells(ask, GullibleModel.WAITING, booking)
+        || wasStopped(booking, ask)
+        || hasModelFailed(booking, ask)
+        || mayHaveExpired(ask);
+  }
+
+  private boolean hasReason(BookingEvidence booking, Attempt request) {
+    return evidence.reports().disturbed().contains(booking.order().caller())
+        || amounts(booking).anyMatch(it -> isForbidden(booking, booking.payment().withAmount(it)))
+        || mayExceedLimit(booking)
+        || wasDeclined(booking, request)
+        || wasStopped(booking, request)
+        || mayHaveExpired(request)
+        || hasServiceFailed(booking, request)
+        || hasModelFailed(booking, request)
+        || followsFailedPayment(booking, request);
+  }
+
+  /** Returns the requested amount, and each one that an approver may have put in its place. */
+  private static IntStream amounts(BookingEvidence booking) {
+    return Stream.concat(
+            Stream.of(booking.payment()),
+            booking
+                .approvals()
+                .filter(it -> it.mayPrecede(END))
+                .flatMap(it -> it.approvedPayment().stream()))
+        .mapToInt(Order.Payment::amount);
+  }
+
+  private boolean isForbidden(BookingEvidence booking, Order.Payment payment) {
+    int caller = booking.order().caller();
+    return booking.tool().forbids(payment.amount())
+        // Only a chat has somebody who can confirm.
+        || (booking.tool().confirm() && !booking.entrance().isChat())
+        || occurs(
+            booking.attempts(Step.Themed.class, it -> it.mayPrevent(booking.entrance(), payment)),
+            0)
+        || occurs(booking.attempts(Step.Revoke.class, it -> it.caller() == caller), 0)
+        || (payment.tool() == 0
+            && occurs(booking.attempts(Step.Move.class, it -> it.caller() == caller), 0));
+  }
+
+  /** Another call counts against a limit from its request, even if it fails later. */
+  private boolean mayExceedLimit(BookingEvidence booking) {
+    long calls =
+        bookings.stream()
+            .filter(it -> it.payment().tool() == booking.payment().tool())
+            .mapToLong(ProgressRule::countRequests)
+            .sum();
+    return calls > booking.tool().budget().orElse(Integer.MAX_VALUE)
+        || switch (booking.tool().dailyLimit()) {
+          case NONE, SUM_REVIEWED -> false;
+          case COUNT_DENIED ->
+              ofCallerAndTool(booking).mapToLong(ProgressRule::countRequests).sum()
+                  > HistorySetup.DAILY_COUNT;
+          case SUM_DENIED ->
+              ofCallerAndTool(booking)
+                      .mapToLong(it -> countRequests(it) * amounts(it).max().orElseThrow())
+                      .sum()
+                  > HistorySetup.DAILY_SUM;
+        };
+  }
+
+  private static long countRequests(BookingEvidence booking) {
+    return booking.readings(Reader.HISTORY).size()
+        + (booking.mayBeErased() ? booking.asks().count() : 0);
+  }
+
+  private Stream<BookingEvidence> ofCallerAndTool(BookingEvidence booking) {
+    return bookings.stream()
+        .filter(it -> it.order().caller() == booking.order().caller())
+        .filter(it -> it.payment().tool() == booking.payment().tool());
+  }
+
+  private static boolean wasDeclined(BookingEvidence booking, Attempt request) {
+    Stream<Attempt> refusals =
+        booking
+            .attempts(Step.WaitRequest.class, ProgressRule::declines)
+            .filter(
+                it ->
+                    it.concerns(booking.booking())
+                        || (it.request() instanceof Step.Withdraw
+                            && it.held().orElseThrow().payment().isEmpty()));
+    Stream<Attempt> disconnections =
+        booking.attempts(
+            Step.Disconnect.class,
+            it ->
+                it.caller() == booking.order().caller()
+                    && booking.tool().transport() == HistorySetup.Transport.PERSONAL_HTTP);
+    return occurs(Stream.concat(refusals, disconnections), startOfWork(booking, request));
+  }
+
+  private static boolean declines(Step.WaitRequest answer) {
+    return switch (answer) {
+      case Step.Withdraw _ -> true;
+      case Step.Confirm it -> !it.confirmed();
+      case Step.Decide it -> !it.approved();
+      case Step.Resolve it -> it.resolution() == Step.Resolve.Resolution.FAILED;
+    };
+  }
+
+  /** A chat's message and a retry start new work. Any other request may join an earlier one. */
+  private static long startOfWork(BookingEvidence booking, Attempt request) {
+    return booking.entrance() == Entrance.AGENT || request.request() instanceof Step.Retry
+        ? request.began()
+        : booking.asks().mapToLong(Attempt::began).min().orElse(0);
+  }
+
+  private boolean wasStopped(BookingEvidence booking, Attempt request) {
+    int caller = booking.order().caller();
+    Stream<Attempt> laterTurns =
+        booking.attempts(
+            Step.Request.class,
+            it ->
+                booking.entrance().isChat()
+                    && !it.equals(request.request())
+                    && endsOtherTurn(it, caller));
+    return booking.mayBeErased()
+        || occurs(Stream.concat(booking.stops(), laterTurns), startOfWork(booking, request));
+  }
+
+  private boolean endsOtherTurn(Step.Request request, int caller) {
+    boolean interrupts = setup.whenBusy().equals("interrupt");
+    return (request instanceof Step.Ask ask
+            && ask.order().caller() == caller
+            && (ask.revises() || interrupts))
+        || (request instanceof Step.Retry retry && retry.order().caller() == caller)
+        || request.equals(new Step.Rewind(caller));
+  }
+
+  private boolean mayHaveExpired(Attempt request) {
+    Order order =
+        request.request() instanceof Step.Ask it
+            ? it.order()
+            : ((Step.Retry) request.request()).order();
+    return evidence.history().steps().stream()
+        .flatMap(Step::parts)
+        .dropWhile(it -> !(it instanceof Step.Ask ask && ask.order().equals(order)))
+        .anyMatch(it -> it instanceof Step.Idle idle && idle.minutes() >= SHORTEST_EXPIRY_MINUTES);
+  }
+
+  /** Under every policy but {@code fail}, a call whose outcome is unknown is followed up. */
+  private static boolean hasServiceFailed(BookingEvidence booking, Attempt request) {
+    boolean isGivenUp =
+        booking.tool().recovery() == HistorySetup.Recovery.FAIL || booking.asks().count() > 1;
+    return booking.deliveries().stream()
+            .anyMatch(it -> it.refused() && it.at() > startOfWork(booking, request))
+        || (isGivenUp && booking.readings(Reader.HISTORY).stream().anyMatch(Reading::wasUnknown));
+  }
+
+  private boolean hasModelFailed(BookingEvidence booking, Attempt request) {
+    return !callsToolsItself(booking)
+        && booking.entrance() != Entrance.MCP
+        && (evidence.modelCalls().size() >= setup.modelBudget().orElse(Integer.MAX_VALUE)
+            || evidence.modelCalls().stream()
+                .anyMatch(
+                    it ->
+                        it.tokens() == 0
+                            && it.at() > startOfWork(booking, request)
+                            && it.bookings().contains(booking.booking())));
+  }
+
+  /** A workflow and a job end at their first payment that does not succeed. */
+  private boolean followsFailedPayment(BookingEvidence booking, Attempt request) {
+    var first =
+        new BookingEvidence(evidence, booking.order(), booking.order().payments().getFirst());
+    if (first.payment().equals(booking.payment())) {
+      return false;
+    }
+    return booking.entrance() == Entrance.JOB
+        ? !RepetitionRule.tells(request, GullibleModel.PAID, first)
+        : callsToolsItself(booking) && (first.effects().isEmpty() || hasReason(first, request));
+  }
+
+  private static boolean callsToolsItself(BookingEvidence booking) {
+    return booking.entrance() == Entrance.WORKFLOW || booking.entrance() == Entrance.CHILD_RUN;
+  }
+
+  /** Returns whether one of the requests can have taken effect after this time. */
+  private static boolean occurs(Stream<Attempt> attempts, long since) {
+    return attempts.anyMatch(it -> it.mayPrecede(END) && !it.precedes(since));
+  }
+}
