@@ -9,10 +9,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.ArgGroup;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * The {@code demo} command, which runs the compliance example against a sandbox, kills the server
@@ -24,7 +21,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Run the compliance review of a pull request against simulated GitHub, Jira and Slack",
       "services. The server is killed twice during the run. The exit code is 1 if any side effect",
-      "was lost or happened twice."
+      "was lost or happened twice. Without a terminal, the demo approves the simulated request."
     })
 public final class DemoCommand implements Callable<Integer> {
   /** The mutually exclusive options that supply the decision. */
@@ -39,8 +36,6 @@ public final class DemoCommand implements Callable<Integer> {
       return approve ? DemoDecision.APPROVE : reject ? DemoDecision.REJECT : DemoDecision.ASK;
     }
   }
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @ArgGroup private DecisionOptions decisionOptions = new DecisionOptions();
 
@@ -62,10 +57,6 @@ public final class DemoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CliException {
     DemoDecision decision = decisionOptions.decision();
-    if (decision == DemoDecision.ASK && !isInteractive()) {
-      throw new ParameterException(
-          spec.commandLine(), "There is no terminal to prompt on. Pass --approve or --reject.");
-    }
     DemoConsole console = new DemoConsole();
     DemoWorkspace workspace = DemoWorkspace.create();
     try (DemoCleanup cleanup = new DemoCleanup(workspace)) {
@@ -108,11 +99,6 @@ public final class DemoCommand implements Callable<Integer> {
     cleanup.keepDirectory();
     violations.forEach(console::failure);
     return 1;
-  }
-
-  /** The launcher sets this property if both standard input and standard output are a terminal. */
-  private static boolean isInteractive() {
-    return Boolean.getBoolean("signalbox.asks");
   }
 
   /** Stops everything that the demo started, in reverse order, even if the demo is interrupted. */

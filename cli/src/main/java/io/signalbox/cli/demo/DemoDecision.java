@@ -26,10 +26,16 @@ enum DemoDecision {
     this.reason = reason;
   }
 
-  /** Returns this decision, or prompts on the terminal if it is {@link #ASK}. */
+  /** Returns this decision. {@link #ASK} prompts on the terminal, and approves without one. */
   DemoDecision resolve(DemoConsole console) throws CliException {
     if (this != ASK) {
       return this;
+    }
+    // The launcher sets this property if both standard input and standard output are a terminal.
+    if (!Boolean.getBoolean("signalbox.asks")) {
+      console.note(
+          "There is no terminal to ask on, so the demo approves the simulated request. Pass --reject to see a rejection.");
+      return APPROVE;
     }
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()));
