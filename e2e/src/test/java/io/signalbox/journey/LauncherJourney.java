@@ -16,6 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the launcher from an unpacked distribution. */
 class LauncherJourney {
@@ -215,6 +217,28 @@ class LauncherJourney {
         .filteredOn(line -> line.contains("io.signalbox.boot.Main"))
         .hasSize(2)
         .allMatch(line -> line.contains("reader.jar: io.") != line.contains("AOTMode=record"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "25,true",
+    "25.0.4.1,true",
+    "25.0.5,true",
+    "26.0.1,true",
+    "25.0.5.1,false",
+    "25.0.10,false"
+  })
+  void everyProcessOfAVulnerableJavaStartsWithoutTheBase64Intrinsics(
+      String version, boolean isVulnerable) throws Exception {
+    replaceJava();
+    Files.writeString(folder.resolve("runtime/release"), "JAVA_VERSION=\"" + version + "\"\n");
+    for (String command : List.of("build", "start", "status", "verify", "connector", "sandbox")) {
+      launch(command);
+    }
+
+    assertThat(Files.readAllLines(folder.resolve("commands")))
+        .hasSize(9)
+        .allMatch(it -> it.contains("-XX:-UseBASE64Intrinsics") == isVulnerable);
   }
 
   /** Replaces uname. Programs that only Linux has record their use and fail. */

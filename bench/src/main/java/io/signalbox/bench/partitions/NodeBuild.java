@@ -30,6 +30,7 @@ record NodeBuild(String name, String classPath, String cache) {
         new ArrayList<>(
             List.of(
                 Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
+                "-XX:-UseBASE64Intrinsics",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-Xms192m",

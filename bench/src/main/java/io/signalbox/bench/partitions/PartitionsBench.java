@@ -106,6 +106,7 @@ public final class PartitionsBench implements Benchmark {
     command.addAll(
         List.of(
             Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
+            "-XX:-UseBASE64Intrinsics",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-XX:-UsePerfData",

@@ -71,6 +71,7 @@ enum PeerEngine {
   private static List<String> dbosCommand(BenchPostgres.DatabaseHandle database) {
     return List.of(
         Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
+        "-XX:-UseBASE64Intrinsics",
         "-cp",
         "target/classes" + File.pathSeparator + "target/lib/*",
         "io.signalbox.bench.peers.Dbos",

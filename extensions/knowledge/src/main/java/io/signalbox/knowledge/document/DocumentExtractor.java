@@ -90,6 +90,7 @@ final class DocumentExtractor {
               "-Xmx" + (settings.readerHeap() >> 10) + "k",
               "-XX:+UseSerialGC",
               "-XX:TieredStopAtLevel=1",
+              "-XX:-UseBASE64Intrinsics", // Java before 25.0.5.1 has CVE-2026-114938.
               "-XX:+ExitOnOutOfMemoryError",
               "-Djava.awt.headless=true",
               "-Djava.io.tmpdir=" + folder,
