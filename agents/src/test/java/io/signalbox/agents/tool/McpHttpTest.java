@@ -49,6 +49,7 @@ class McpHttpTest {
   private static final String ERROR =
       "{\"jsonrpc\": \"2.0\", \"id\": %s, \"error\": {\"code\": %d, \"message\": \"%s\"}}";
 
+  private String sessionScope = "caller";
   private Optional<Perform.EarlierCalls> earlier = Optional.empty();
   private List<Action> chatActions = List.of();
   private final AtomicInteger sessions = new AtomicInteger();
@@ -99,7 +100,7 @@ class McpHttpTest {
             ToolExecutorRegistry.open(
                 settings, servers, _ -> new Outcome.Unknown(""), InstantSource.system())) {
       ObjectNode config = Json.object().put("server", "test").put("tool", "do");
-      config.put("pin", McpPins.digest(offered()));
+      config.put("pin", McpPins.digest(offered())).put("session", sessionScope);
       config.set(
           "reach",
           Json.MAPPER.valueToTree(
@@ -399,6 +400,23 @@ class McpHttpTest {
   }
 
   @Test
+  void aWorkflowsWriteSurvivesALostSessionUnlessTheServerDeclaresState() {
+    IntFunction<Reply> answers = n -> n == 2 ? Reply.json(404, "") : result("ID", Json.object());
+    earlier = Optional.of(new Perform.EarlierCalls(false, Optional.empty(), true));
+
+    assertThat(calls(2, ToolRisk.WRITE, answers, Optional.empty(), "unused").getLast().toString())
+        .contains("Succeeded", "ran in a new session");
+    assertThat(calls.getAndSet(0)).isEqualTo(3);
+
+    sessionScope = "run";
+    assertThat(
+            failed(calls(2, ToolRisk.WRITE, answers, Optional.empty(), "unused").getLast())
+                .errorCode())
+        .isEqualTo(ErrorCode.UPSTREAM_SESSION_LOST);
+    assertThat(calls).hasValue(2);
+  }
+
+  @Test
   void aCancellationReachesTheServerAndTheWriteKeepsItsRealOutcome() {
     Outcome finished = cancelDuring(ToolRisk.WRITE, result("ID", Json.object()));
 
@@ -477,7 +495,7 @@ class McpHttpTest {
   }
 
   private List<Boolean> marksOnANewNode(boolean inRun, Optional<ActionScope> chat) {
-    earlier = Optional.of(new Perform.EarlierCalls(inRun, chat));
+    earlier = Optional.of(new Perform.EarlierCalls(inRun, chat, false));
     return calls(2, ToolRisk.WRITE, _ -> result("ID", Json.object()), Optional.empty(), "unused")
         .stream()
         .map(it -> it.toString().contains("ran in a new session"))

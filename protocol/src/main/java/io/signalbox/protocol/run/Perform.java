@@ -56,8 +56,10 @@ public record Perform(
    *
    * @param inRun whether the server has answered an earlier call of this run
    * @param chat the chat for which the run works, whose earlier turns are other runs
+   * @param byWorkflow whether a workflow's own task makes the call, which cannot restore lost state
+   *     as an agent can
    */
-  public record EarlierCalls(boolean inRun, Optional<ActionScope> chat) {}
+  public record EarlierCalls(boolean inRun, Optional<ActionScope> chat, boolean byWorkflow) {}
 
   /** Creates a request without a bill or guardrails. */
   public Perform(

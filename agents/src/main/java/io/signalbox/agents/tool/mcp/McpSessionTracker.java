@@ -100,20 +100,24 @@ final class McpSessionTracker {
             Caller.of(key, call),
             entered,
             (last, _) ->
-                new Use(session, call.run(), changeSince(last, entered, key), last.toldAt));
+                new Use(session, call.run(), changeSince(last, entered, key, call), last.toldAt));
     return use.change == Change.NONE && numberOf(key, call) < use.toldAt
         ? Change.REPLACED
         : use.change;
   }
 
-  private static Change changeSince(Use last, Use next, McpConnectionKey key) {
+  private static Change changeSince(Use last, Use next, McpConnectionKey key, Perform call) {
     boolean isSameCaller =
         key.owner() instanceof McpSessionOwner.OfClient || last.run.equals(next.run);
     Change change = last.change;
     if (!last.session.equals(next.session) && last.session.mayHaveState) {
       change = last.session.isLost || change == Change.LOST ? Change.LOST : Change.REPLACED;
     }
-    return change == Change.LOST && !isSameCaller ? Change.REPLACED : change;
+    // Most servers issue session ids without keeping state, so a workflow has to declare it.
+    boolean reliesOnState =
+        key.owner() instanceof McpSessionOwner.OfRun
+            || call.earlier().filter(Perform.EarlierCalls::byWorkflow).isEmpty();
+    return change == Change.LOST && !(isSameCaller && reliesOnState) ? Change.REPLACED : change;
   }
 
   /** Notes what is left to tell after a refusal or a result. */

@@ -225,7 +225,9 @@ public final class RunEffectDeriver {
                 new Perform.EarlierCalls(
                     state.startInfo().hasCalled(server),
                     ActionScopes.of(run, state, state.get(state.get(call.id()).parent()))
-                        .filter(ActionScope::isSession)));
+                        .filter(ActionScope::isSession),
+                    state.get(call.id()).asked().isEmpty()
+                        && !ActionScopes.isJob(state.startInfo())));
   }
 
   /** Returns the idempotent effect that sends a tool call's outcome to the agent's session. */
