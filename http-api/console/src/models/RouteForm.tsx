@@ -32,7 +32,7 @@ export function RouteForm({ route, done }: { route?: Route; done: (saved: unknow
   const [form, setForm] = useState({
     name: route?.name ?? '', description: route?.description ?? '', retries: amountText(route?.retries),
     firstToken: secondsText(route?.firstToken), cache: secondsText(route?.cache), live: route?.live ?? true, metadata: route?.content === 'metadata',
-    cacheMarkers: route?.cacheMarkers ?? true,
+    cacheMarkers: route?.cacheMarkers ?? true, timeout: secondsText(route?.timeout),
   })
   const set = <K extends keyof typeof form>(key: K) => (value: (typeof form)[K]) => setForm({ ...form, [key]: value })
 
@@ -47,6 +47,7 @@ export function RouteForm({ route, done }: { route?: Route; done: (saved: unknow
         ...target, ...toOptions(options), order: order[i], weight: parseAmount('Weight', weight, 'whole'), when: toConditions(conditions),
       })),
       retries: parseAmount('Retries', form.retries, 'whole'),
+      timeout: parseSeconds('Reply within', form.timeout),
       firstToken: parseSeconds('First token within', form.firstToken),
       cache: parseSeconds('Cache replies for', form.cache),
       live: form.live,
@@ -65,6 +66,9 @@ export function RouteForm({ route, done }: { route?: Route; done: (saved: unknow
       <MoreFields title="Retries, timeout, cache and content">
         <FieldRow>
           <TextInput label="Retries" kind="number" placeholder="1" value={form.retries} onChange={set('retries')} hint="Extra rounds over all models" />
+          <TextInput label="Reply within" kind="number" value={form.timeout} onChange={set('timeout')} hint="Seconds for each model, without a stream" />
+        </FieldRow>
+        <FieldRow>
           <TextInput label="First token within" kind="number" value={form.firstToken} onChange={set('firstToken')} hint="Seconds" />
           <TextInput label="Cache replies for" kind="number" value={form.cache} onChange={set('cache')} hint="Seconds" />
         </FieldRow>

@@ -190,6 +190,30 @@ class ModelFaultsJourney {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"timeout, false", "timeout, true", "firstToken, false"})
+  void aSilentModelMissesTheDeadlineOfItsAttemptAndOpensItsCircuit(String field, boolean stream)
+      throws Exception {
+    String name = "deadline-" + field.length() + stream;
+    crews.put(
+        "model-routes/" + name,
+        "{%s: PT0.9S, circuit: {failures: 1}, models: [{model: bad/slow}, {model: openai/m}]}"
+            .formatted(field));
+
+    assertThat(client.run(ask(name, stream).expect(200).header("Signalbox-Run")).toString())
+        .contains("did not answer within PT0.9S");
+    assertThat(ask(name, false).expect(200).response().body()).contains("circuit is open");
+  }
+
+  @Test
+  void onlyAStatedTimeoutEndsTheLastModelsAttemptWithoutAStream() throws Exception {
+    String route = "{%s: PT0.1S, retries: 0, models: [{model: bad/slow}]}";
+    crews.put("model-routes/last", route.formatted("timeout"));
+    assertThat(ask("last", false).expect(504).response().body()).contains("PT0.1S");
+    crews.put("model-routes/last", route.formatted("firstToken"));
+    assertThat(ask("last", false).expect(504).response().body()).doesNotContain("PT0.1S");
+  }
+
   @Test
   void aStreamingRouteFallsBackUntilTheFirstToken() throws Exception {
     crews.put(

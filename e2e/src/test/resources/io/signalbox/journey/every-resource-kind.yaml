@@ -195,6 +195,7 @@ kind: model-route
 name: full
 spec:
   models: [{model: local/small, weight: 2, when: {tools: false, maxInputTokens: 99}, maxInFlight: 4}]
+  timeout: PT1M
   firstToken: PT10S
   cache: PT1H
   content: metadata

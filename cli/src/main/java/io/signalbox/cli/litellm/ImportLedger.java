@@ -53,7 +53,9 @@ final class ImportLedger {
               "environment_variables",
               "The import reads addresses from these variables. Set those that hold secrets before you run apply."),
           new Hint("mode|supports_\\w+", "Signalbox needs no declaration of what a model can do."),
-          new Hint("(request_)?timeout", "A call that is not streamed has the provider's timeout."),
+          new Hint(
+              "(request_)?timeout",
+              "A route has one timeout, which comes from the most specific setting."),
           new Hint(
               "access_groups", "Access groups only select the models of imported keys and teams."),
           new Hint(

@@ -195,28 +195,20 @@ final class RouteImporter {
   private void addResilience(ObjectNode spec, List<Deployment> models, String route) {
     common(models, it -> it.parameter("num_retries").or(config.router("num_retries")), 0, 5, route)
         .ifPresent(it -> spec.put("retries", it.intValue()));
-    Function<Deployment, Setting> streamTimeout =
-        it -> it.parameter("stream_timeout").or(config.router("stream_timeout"));
     Function<Deployment, Setting> timeout =
         it ->
-            streamTimeout
-                .apply(it)
-                .or(it.parameter("timeout"))
+            it.parameter("timeout")
                 .or(config.router("timeout"))
                 .or(config.library("request_timeout"));
-    common(models, timeout, 1, 5400, route)
+    Function<Deployment, Setting> streamTimeout =
+        it ->
+            it.parameter("stream_timeout")
+                .or(config.router("stream_timeout"))
+                .or(timeout.apply(it));
+    common(models, timeout, 1, 5400, route).ifPresent(it -> spec.put("timeout", seconds(it)));
+    common(models, streamTimeout, 1, 5400, route)
         .map(RouteImporter::seconds)
-        .ifPresent(
-            limit -> {
-              spec.put("firstToken", limit).put("betweenTokens", limit);
-              models.stream()
-                  .filter(it -> !streamTimeout.apply(it).isSet())
-                  .map(timeout)
-                  .forEach(
-                      it ->
-                          it.change(
-                              "This limit applies only to streamed calls. Other calls have the provider's timeout."));
-            });
+        .ifPresent(it -> spec.put("firstToken", it).put("betweenTokens", it));
     Setting disabled = config.router("disable_cooldowns");
     if (isOn(disabled)) {
       spec.putObject("circuit").put("failures", 0);

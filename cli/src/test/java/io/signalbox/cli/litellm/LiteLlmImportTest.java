@@ -25,6 +25,8 @@ class LiteLlmImportTest extends ImportFixture {
             router_settings:
               fallbacks: [{"team/gpt:4": [spare]}, {spare: [last, "team/gpt:4"]}]
               num_retries: 3
+              timeout: 30
+              stream_timeout: 5
               allowed_fails: 2
               model_group_alias: {other: last}
             """);
@@ -38,6 +40,9 @@ class LiteLlmImportTest extends ImportFixture {
           - {model: imported-anthropic/c, order: 2}
           - {model: imported-groq/org/d, order: 3}
         retries: 3
+        timeout: PT30S
+        firstToken: PT5S
+        betweenTokens: PT5S
         circuit: {failures: 3}
         """);
     assertYaml(

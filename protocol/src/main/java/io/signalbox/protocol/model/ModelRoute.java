@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A named fallback chain of models. The first eligible model that responds supplies the response.
  *
  * @param retries the number of extra rounds over the models whose failure was transient
+ * @param timeout the deadline of an attempt without a stream, and the default of the next two
  * @param firstToken the timeout for a model's first token
  * @param betweenTokens the timeout between two tokens
  * @param cache how long an identical request of the same tenant gets the cached response
@@ -32,6 +33,7 @@ public record ModelRoute(
     String description,
     List<Target> models,
     int retries,
+    Optional<Duration> timeout,
     Optional<Duration> firstToken,
     Optional<Duration> betweenTokens,
     CircuitBreakerConfig circuit,
@@ -60,6 +62,7 @@ public record ModelRoute(
         0,
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         CircuitBreakerConfig.DEFAULT,
         Optional.empty(),
         true,
@@ -81,6 +84,7 @@ public record ModelRoute(
         description,
         models.stream().map(it -> it.withModel(it.model().replace("*", matched))).toList(),
         retries,
+        timeout,
         firstToken,
         betweenTokens,
         circuit,

@@ -305,9 +305,9 @@ final class ProviderConnection {
   }
 
   /**
-   * Computes how long a call may wait for its provider's next bytes. A route's timeout for the
-   * first token, or between tokens, replaces the provider's limit on silence while a stream is
-   * read. Times are values of {@link System#nanoTime}. Instances are not thread-safe.
+   * Computes how long a call may wait for its provider's next bytes. A route's timeouts replace the
+   * provider's limit on silence, and bytes that are no tokens do not extend them. Times are values
+   * of {@link System#nanoTime}. Instances are not thread-safe.
    */
   static final class CallTimer {
     /** A longer wait is treated as this one, so that no sum overflows. */
@@ -377,7 +377,7 @@ final class ProviderConnection {
 
     private Optional<Duration> tokenLimit() {
       if (!streaming) {
-        return Optional.empty();
+        return timeouts.response();
       }
       return firstToken.isPresent() ? timeouts.betweenTokens() : timeouts.firstToken();
     }

@@ -75,7 +75,11 @@ record ProviderProbe(
             provider.name() + "/" + model,
             new ClientRequest(ModelApi.CHAT, model, false, RawJson.of(body), Map.of()),
             new ResponseIdentity("test", model, now),
-            new ModelTimeouts(Optional.empty(), Optional.empty(), Optional.of(now.plus(timeout))),
+            new ModelTimeouts(
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(now.plus(timeout))),
             Optional.empty());
     return switch (new ForwardedCall(provider, model, call, new RefusalCache()).execute()) {
       case ProviderResult.Answered<ObjectNode> _ ->

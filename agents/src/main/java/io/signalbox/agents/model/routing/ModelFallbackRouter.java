@@ -162,9 +162,7 @@ public final class ModelFallbackRouter {
       Function<Attempt, ProviderResult<T>> modelCall,
       BooleanSupplier isFinal) {
     ModelRoute route = routingRequest.route();
-    ModelTimeouts timeouts =
-        new ModelTimeouts(
-            route.firstToken(), route.betweenTokens(), Optional.of(routingRequest.deadline()));
+
     List<RoutedResult.Tried> attempts = new ArrayList<>();
     List<ModelRoute.Target> targets = selected;
     for (int round = 1; ; round++) {
@@ -177,7 +175,7 @@ public final class ModelFallbackRouter {
                     route, target, routingRequest.caller(), routingRequest.affinity().thread()),
                 attempts.size() + 1,
                 targets.stream().skip(i + 1L).findFirst(),
-                timeouts);
+                ModelTimeouts.of(route, i + 1 < targets.size(), routingRequest.deadline()));
         ProviderResult<T> result = callThroughBreaker(routingRequest, attempt, modelCall);
         result
             .contact()

@@ -91,7 +91,7 @@ class ModelForwardingTest {
                 ProviderCalls.call(
                     "openai/m",
                     ProviderCalls.request(ModelApi.CHAT, CHAT),
-                    new ModelTimeouts(minute, minute, Optional.empty()),
+                    new ModelTimeouts(minute, minute, minute, Optional.empty()),
                     Optional.empty())));
     assertThat(server.got.remove().body().has("stream")).isFalse();
   }

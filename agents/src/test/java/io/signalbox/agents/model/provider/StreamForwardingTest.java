@@ -208,20 +208,25 @@ class StreamForwardingTest {
     models = models("600ms");
     timeouts =
         new ModelTimeouts(
-            Optional.empty(), Optional.empty(), Optional.of(Instant.now().plusMillis(1_500)));
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(Instant.now().plusMillis(1_500)));
     assertThat(pingUntilDone(open("anthropic", ModelApi.ANTHROPIC)).detail()).contains("deadline");
   }
 
   @Test
   void pingsAreNoTokensForTheTimeoutsOfARoute() throws Exception {
     Optional<Duration> brief = Optional.of(Duration.ofMillis(200));
-    timeouts = new ModelTimeouts(Optional.of(Duration.ofMinutes(1)), brief, Optional.empty());
+    timeouts =
+        new ModelTimeouts(
+            Optional.empty(), Optional.of(Duration.ofMinutes(1)), brief, Optional.empty());
     Future<ProviderResult<ObjectNode>> result = open("anthropic", ModelApi.CHAT);
     server.send(MESSAGE_START + textDelta("Hi"));
     assertThat(pingUntilDone(result).detail())
         .isEqualTo("anthropic stopped sending tokens for PT0.2S");
 
-    timeouts = new ModelTimeouts(brief, Optional.empty(), Optional.empty());
+    timeouts = new ModelTimeouts(Optional.empty(), brief, Optional.empty(), Optional.empty());
     assertThat(pingUntilDone(open("anthropic", ModelApi.CHAT)).detail())
         .isEqualTo("anthropic did not answer within PT0.2S");
   }

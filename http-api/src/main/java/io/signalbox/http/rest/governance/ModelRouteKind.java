@@ -61,6 +61,7 @@ public record ModelRouteKind(ConnectionDirectory directory) implements ResourceK
 
   @Override
   public Catalog.Saved store(ResourceContext context, String name, ModelRoute route) {
+    route.timeout().ifPresent(_ -> context.formatLevel().require(9, "The timeout of a route"));
     new SecretUseCheck(directory)
         .require(
             context.call(),
@@ -86,6 +87,7 @@ public record ModelRouteKind(ConnectionDirectory directory) implements ResourceK
         fields.text("description").orElse(""),
         targets,
         fields.integer("retries", 1, 0, 5),
+        optionalDuration(fields, "timeout", ChatFormat.MAX_CALL_DURATION),
         optionalDuration(fields, "firstToken", ChatFormat.MAX_CALL_DURATION),
         optionalDuration(fields, "betweenTokens", ChatFormat.MAX_CALL_DURATION),
         fields
