@@ -175,6 +175,7 @@ public final class AgentsModule {
     QuotaAccounting accounts =
         new QuotaAccounting(QuotaEntityClient.sharded(system), settings.quota(), NodeClock.SOURCE);
     SecretStore secrets = new SecretStore(settings.tools().secrets(), NodeClock.SOURCE);
+    var _ = secrets.has(""); // Starts the first read, before which every name seems to exist.
     ModelDispatcher models =
         ModelDispatcher.of(settings.models(), settings.tools().egress(), secrets);
     ModelPipeline pipeline =

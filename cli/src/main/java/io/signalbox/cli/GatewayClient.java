@@ -63,7 +63,7 @@ public final class GatewayClient implements AutoCloseable {
   }
 
   /** Returns the response, or an empty object after any failure, such as a lack of permission. */
-  JsonNode getOrEmpty(String path) {
+  public JsonNode getOrEmpty(String path) {
     try {
       return get(path);
     } catch (CliException _) {

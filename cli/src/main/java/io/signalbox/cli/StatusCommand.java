@@ -37,7 +37,13 @@ final class StatusCommand extends ServerCommand {
           .filter(it -> it.has("finalized"))
           .ifPresent(it -> status.set("upgrade", it));
       status.set("caller", client.getOrEmpty("/v1/me"));
-      if (client.getOrEmpty("/v1/access-settings").path("separation").asText().equals("off")
+      client
+          .getOrEmpty("/v1/unsafe-states")
+          .optional("items")
+          .ifPresent(it -> status.set("unsafeStates", it));
+      // Released programs read this warning, and an earlier gateway lists no states.
+      if ((isJsonOutput() || !status.has("unsafeStates"))
+          && client.getOrEmpty("/v1/access-settings").path("separation").asText().equals("off")
           && hasSeveralTeams(client)) {
         status.put(
             "warning",
@@ -75,6 +81,7 @@ final class StatusCommand extends ServerCommand {
       if (status.has("warning")) {
         TerminalWriter.warn(status.path("warning").asText());
       }
+      status.path("unsafeStates").forEach(this::printUnsafeState);
       if (!status.at("/upgrade/finalized").asBoolean(true)) {
         out.println(UpgradeCommand.describe(status.path("upgrade")));
       }
@@ -91,6 +98,16 @@ final class StatusCommand extends ServerCommand {
           : CliException.local("The server is running but is not ready.", "See `signalbox logs`.");
     }
     return 0;
+  }
+
+  private void printUnsafeState(JsonNode state) {
+    out.println("");
+    out.println(new StyledText("Unsafe: ", AnsiStyle.YELLOW), state.path("detail").asText());
+    state.path("subjects").forEach(it -> out.println("  - ", it.asText()));
+    if (state.path("omitted").asInt() > 0) {
+      out.println("  - and ", state.path("omitted").asText(), " more");
+    }
+    out.println("  Remedy: ", state.path("remedy").asText());
   }
 
   /** A team exists if it is defined, or if it has the key of a service. */

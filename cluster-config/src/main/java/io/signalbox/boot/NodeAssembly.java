@@ -33,10 +33,12 @@ import io.signalbox.runtime.RuntimeModule;
 import io.signalbox.runtime.RuntimeSettings;
 import io.signalbox.runtime.SharedServicesModule;
 import io.signalbox.runtime.access.JdbcTerminalLoginStore;
+import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.erasure.ExtensionEraser;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.view.ForeignTenantFinder;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -267,7 +269,12 @@ final class NodeAssembly implements AutoCloseable {
             settings.agents().guardrails().credentials().keySet()),
         metrics,
         health::latest,
-        JournalLatency.of(system)::delay);
+        JournalLatency.of(system)::delay,
+        NodeSafetyCheck.find(
+            node.config(),
+            ContentKeyStore.of(system.classicSystem()).isEnabled(),
+            Runtime.version(),
+            ManagementFactory.getRuntimeMXBean().getInputArguments()));
   }
 
   /**

@@ -98,6 +98,7 @@ final class TenantSeedData {
         "policy",
         "description: " + MARKER + "\nrules: [{effect: deny, tools: [" + MARKER + "-nothing]}]");
     put(admin, "teams", "team", "members: ['user:" + MARKER + "-person']");
+    put(admin, "reservations", "reserved", "tools: [" + MARKER + "-tool]");
     put(admin, "price-lists", "prices", "prices: {" + MARKER + ": {input: 1, output: 2}}");
     put(admin, "taint-rules", "taint", "description: " + MARKER + "\nonSteered: block");
     put(
@@ -247,6 +248,7 @@ final class TenantSeedData {
             "taint-rules",
             "taint")
         .forEach((kind, name) -> it.values.put(kind + "/name", MARKER + "-" + name));
+    it.values.put("reservations/name", MARKER + "-reserved");
     it.values.put("price-lists/name", MARKER + "-prices");
     put(
         admin,
@@ -471,6 +473,7 @@ final class TenantSeedData {
           case "POST /v1/tools/{name}/call" -> "{arguments: {}}";
           case "PUT /v1/mcp-servers/{name}" -> "{transport: http, url: 'STUB/x'}";
           case "POST /v1/mcp-servers/{name}/accept" -> "{}";
+          case "PUT /v1/reservations/{name}" -> "{tools: [own]}";
           case "PUT /v1/secrets/{name}" -> "{value: own-value}";
           case "PUT /v1/providers/{name}" -> "{kind: openai, baseUrl: 'STUB/v1'}";
           case "POST /v1/providers/{name}/test" -> "{}";

@@ -86,6 +86,10 @@ kind: toolset
 name: support
 spec: {tools: [lookup], search: true}
 ---
+kind: reservation
+name: ledger
+spec: {tools: [lookup]}
+---
 kind: price-list
 name: local
 spec:

@@ -198,6 +198,9 @@ unrelated:
     /v1/roles: GET
     /v1/roles/{name}: GET PUT DELETE
     /v1/access-settings: GET PUT
+    /v1/unsafe-states: GET
+    /v1/reservations: GET
+    /v1/reservations/{name}: GET PUT DELETE
     /v1/policies: GET
     /v1/policies/{name}: GET PUT DELETE
     /v1/policies/{name}/versions: GET

@@ -26,6 +26,7 @@ import io.signalbox.http.rest.access.TerminalLoginRoutes;
 import io.signalbox.http.rest.account.ConnectionLoanRoutes;
 import io.signalbox.http.rest.account.UserConnectionRoutes;
 import io.signalbox.http.rest.approval.SlackDecisionHandler;
+import io.signalbox.http.rest.ops.UnsafeStateRoutes;
 import io.signalbox.http.rest.ops.UpgradeRoutes;
 import io.signalbox.http.rest.support.FeedFollower;
 import io.signalbox.http.rest.support.RequestTimeouts;
@@ -147,6 +148,7 @@ final class ApiEndpoints {
                 .endpoints(),
             models.endpoints(),
             new UpgradeRoutes(dependencies.upgrade(), AuditTrail.of(system)).endpoints(),
+            new UnsafeStateRoutes(modules, dependencies.unsafeStates()).endpoints(),
             personalKeys.endpoints(),
             new BrowserTokenRoutes(
                     modules, AuditTrail.of(system), RequestAuthenticator::credentialOf)

@@ -4,6 +4,7 @@ import io.signalbox.http.core.ModuleClient;
 import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.rest.ApiParts;
 import io.signalbox.http.rest.ResourceKindRegistry;
+import io.signalbox.http.rest.ops.UnsafeState;
 import io.signalbox.http.runs.BlobInliner;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.QuotaQueryClient;
@@ -50,6 +51,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param prometheus supplies the metrics in Prometheus text format
  * @param health supplies the readiness checks from memory, without blocking
  * @param journalLatency supplies the current latency of journal writes, also from memory
+ * @param unsafeStates the unsafe states of this node's settings and runtime
  */
 public record HttpDependencies(
     Catalog catalog,
@@ -72,7 +74,8 @@ public record HttpDependencies(
     ExternalResources externalResources,
     Supplier<String> prometheus,
     Supplier<List<HealthCheck>> health,
-    Supplier<Duration> journalLatency) {
+    Supplier<Duration> journalLatency,
+    List<UnsafeState> unsafeStates) {
   /** Creates clients for the other modules that use the configured request timeout. */
   ModuleClients moduleClients(ActorSystem<?> system, HttpSettings settings) {
     ClientPolicy policy = new ClientPolicy(settings.askTimeout(), ProblemMapper::toProblem);

@@ -3675,6 +3675,15 @@ paths:
       responses:
         "200": {description: The users., content: {application/json: {schema: {$ref: "#/components/schemas/ResourceUsers"}}}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/unsafe-states:
+    get:
+      operationId: listUnsafeStates
+      summary: List where the gateway is open
+      description: Lists each unsafe state of the tenant with its remedy. An operator also gets those of the node that answers. Requires `admin:role:read`.
+      tags: [governance]
+      responses:
+        "200": {description: The states., content: {application/json: {schema: {$ref: "#/components/schemas/UnsafeStateList"}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/access-settings:
     get:
       operationId: getAccessSettings
@@ -3890,6 +3899,37 @@ paths:
         "200": {$ref: "#/components/responses/DeletedInUse"}
         "204": {$ref: "#/components/responses/Gone"}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/reservations:
+    get:
+      operationId: listReservations
+      summary: List reserved credentials
+      description: A lead gets only the reservations of its teams' secrets.
+      tags: [secrets]
+      parameters: [{$ref: "#/components/parameters/Limit"}, {$ref: "#/components/parameters/Cursor"}]
+      responses:
+        "200": {description: A page of reservations., content: {application/json: {schema: {$ref: "#/components/schemas/ReservationPage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/reservations/{name}:
+    parameters: [{$ref: "#/components/parameters/Name"}]
+    get:
+      operationId: getReservation
+      summary: Get the reservation of a credential
+      description: Returns the tools that may use the credential.
+      tags: [secrets]
+      responses:
+        "200": {description: The reservation., content: {application/json: {schema: {$ref: "#/components/schemas/Reservation"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      operationId: putReservation
+      summary: Reserve a credential for named tools
+      description: The name is that of a secret, a credential in the settings or a data source. All other tools and all workflows lose it at once, and the warnings name them. A lead may reserve the secrets named `team-TEAM--NAME` without the permission. It is refused with 409 until an upgrade from 0.5 is finalized.
+      tags: [secrets]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ReservationDefinition"}}}}
+      responses:
+        "201": {description: Saved., content: {application/json: {schema: {$ref: "#/components/schemas/Reservation"}}}}
+        "200": {description: An identical reservation already exists., content: {application/json: {schema: {$ref: "#/components/schemas/Reservation"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete: {operationId: deleteReservation, summary: Delete a reservation, description: Other definitions can use the credential again., tags: [secrets], responses: {"204": {$ref: "#/components/responses/Gone"}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/price-lists:
     get:
       operationId: listPriceLists
@@ -6130,6 +6170,30 @@ components:
             type: object
             properties: {item: {type: string}, kind: {enum: [added, changed, removed]}, accepted: {}, offered: {}}
         leftOut: {type: object, description: "Accepted tools that the gateway does not expose, keyed by the server's tool names, with the reason for each. Returned only when a single server is requested.", additionalProperties: {type: string}}
+    ReservationDefinition:
+      type: object
+      required: [tools]
+      properties:
+        tools: {type: array, minItems: 1, maxItems: 100, items: {type: string}, description: "The names of tools, in which `*` stands for any text."}
+    Reservation:
+      allOf: [{$ref: "#/components/schemas/Stamp"}, {$ref: "#/components/schemas/ReservationDefinition"}]
+    ReservationPage:
+      type: object
+      required: [items]
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/Reservation"}}, nextCursor: {type: string}, unreadable: {$ref: "#/components/schemas/UnreadableItems"}}
+    UnsafeState:
+      type: object
+      required: [code, detail, remedy, subjects, omitted]
+      properties:
+        code: {type: string, description: "`teams_not_separated`, `tool_credential_unpermitted`, `workflow_credential_unpermitted`, `database_unencrypted`, `sample_secret` or `java_vulnerable`. Later releases may add others."}
+        detail: {type: string}
+        remedy: {type: string, description: The step that ends the state. Commands stand between backticks.}
+        subjects: {type: array, maxItems: 200, items: {type: string}, description: The definitions or settings that are in this state.}
+        omitted: {type: integer, description: The number of further subjects.}
+    UnsafeStateList:
+      type: object
+      required: [items]
+      properties: {items: {type: array, items: {$ref: "#/components/schemas/UnsafeState"}}}
     ToolsetDefinition:
       type: object
       required: [tools]

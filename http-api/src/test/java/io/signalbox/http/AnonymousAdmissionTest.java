@@ -1,7 +1,6 @@
 package io.signalbox.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
 import com.typesafe.config.ConfigFactory;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -60,7 +59,7 @@ class AnonymousAdmissionTest {
             dependencies.externalResources(),
             dependencies.prometheus(),
             dependencies.health(),
-            () -> Duration.ofSeconds(10));
+            () -> Duration.ofSeconds(10), List.of());
     return TestHttpServer.listen(BUSY, slow).binding();
   }
 

@@ -17,6 +17,7 @@ import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.catalog.AgentVersion;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.catalog.CredentialUse;
 import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.catalog.McpServerCatalog;
 import io.signalbox.protocol.catalog.WorkflowCatalog;
@@ -171,7 +172,9 @@ final class FakeCatalog implements Catalog {
     return answer(() -> ReferenceGraph.EMPTY);
   }
 
-  @Override
+  @Override public CompletionStage<List<CredentialUse>> credentialUses(String tenant) { return answer(List::of); }
+
+@Override
   public CompletionStage<TenantRoles> roles(String tenant) {
     return answer(() -> TenantRoles.BUILT_IN);
   }

@@ -128,7 +128,7 @@ final class TestHttpServer {
         ExternalResources.NONE,
         () -> "# metrics\n",
         () -> List.of(new HealthCheck("database", true, "")),
-        () -> Duration.ZERO);
+        () -> Duration.ZERO, List.of());
   }
 
   /** A stand-in for a cluster that has nothing to finalize. */

@@ -188,6 +188,7 @@ public final class RuntimeModule {
                 new DefinitionPermissions(Optional.of(processes), settings.catalogs())),
             DryRunExecutor.withBounds(settings.limits()),
             keys,
+            secrets,
             settings.catalogRefresh(),
             FormatLevel.of(system)::require);
     catalog.startRefreshing(system);

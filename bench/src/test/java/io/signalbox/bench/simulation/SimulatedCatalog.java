@@ -19,6 +19,7 @@ import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Team;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.access.TenantRoles;
+import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.account.ConnectedAccounts;
 import io.signalbox.protocol.account.ConnectionKey;
 import io.signalbox.protocol.account.ConnectionTarget;
@@ -114,7 +115,7 @@ final class SimulatedCatalog {
   /** Stores a workflow as this person's, so that it belongs to their team. */
   void deploy(Definition definition, Principal author) {
     var workflow = (WorkflowDefinition) PARSED.computeIfAbsent(definition, SimulatedCatalog::parse);
-    workflows.add(workflow.withAuthor(Optional.of(author.caller())));
+    workflows.add(workflow.deployedBy(Optional.of(WorkflowAuthor.of(author))));
     owners.put(
         ResourceId.workflow(workflow.ref().namespace(), workflow.ref().name()),
         Ownership.ofNew(author));

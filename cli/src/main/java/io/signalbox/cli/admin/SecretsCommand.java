@@ -17,11 +17,17 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The {@code secrets} command, which lists the names of secrets. Its subcommand stores one. */
+/**
+ * The {@code secrets} command, which lists the names of secrets. Its subcommands store or reserve
+ * one.
+ */
 @CommandLine.Command(
     name = "secrets",
-    description = "List secrets, or store one.",
-    subcommands = SecretsCommand.SetSecretCommand.class)
+    description = "List secrets, or store or reserve one.",
+    subcommands = {
+      SecretsCommand.SetSecretCommand.class,
+      SecretsCommand.ReserveSecretCommand.class
+    })
 public final class SecretsCommand extends ServerCommand {
   @Override
   protected int execute(GatewayClient client) throws CliException {
@@ -104,6 +110,36 @@ public final class SecretsCommand extends ServerCommand {
       }
       char[] typed = console.get().readPassword("Value (not shown): ");
       return typed == null ? "" : new String(typed);
+    }
+  }
+
+  @CommandLine.Command(
+      name = "reserve",
+      description =
+          "Let only the named tools use a secret, a configured credential or a data source.")
+  static final class ReserveSecretCommand extends ServerCommand {
+    @Parameters(
+        paramLabel = "NAME",
+        description = "The name of the secret, credential or data source.")
+    private String name = "";
+
+    @Option(
+        names = "--tools",
+        required = true,
+        split = ",",
+        paramLabel = "TOOL",
+        description = "The tools that may use it, such as 'shop.*'. They replace the earlier list.")
+    private List<String> tools = new ArrayList<>();
+
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      ObjectNode body = CliJson.object();
+      tools.stream().map(String::strip).forEach(body.putArray("tools")::add);
+      JsonNode saved = client.put("/v1/reservations/" + CliPathEncoder.encode(name), body);
+      if (!isJsonOutput()) {
+        printWarnings(saved);
+      }
+      return showLine(saved, "Reserved ", name, " for ", String.join(", ", tools), ".");
     }
   }
 }

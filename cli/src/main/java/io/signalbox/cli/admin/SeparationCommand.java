@@ -1,10 +1,13 @@
 package io.signalbox.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.GatewayClient;
 import io.signalbox.cli.ServerCommand;
+import io.signalbox.cli.TerminalWriter;
+import java.io.Console;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -53,5 +56,45 @@ public final class SeparationCommand extends ServerCommand {
               : "Teams are separated.");
     }
     return 0;
+  }
+
+  /** Offers separation if it is off. Without a terminal, it only names the command. */
+  static void offer(GatewayClient client, TerminalWriter out) throws CliException {
+    if (!client.getOrEmpty(PATH).path("separation").asText().equals("off")) {
+      return;
+    }
+    String risk = "Separation is off, so members of different teams can read each other's content.";
+    String later = "Turn it on with `signalbox separation teams`.";
+    Optional<Console> console = Optional.ofNullable(System.console()).filter(Console::isTerminal);
+    if (console.isEmpty()) {
+      TerminalWriter.warn(risk + " " + later);
+      return;
+    }
+    ObjectNode separated = CliJson.object().put("separation", "teams");
+    JsonNode losses;
+    try {
+      losses = client.put(PATH + "?dryRun=true", separated).path("keys");
+    } catch (CliException e) {
+      // The team is saved, so the command succeeds even if the caller may not change the setting.
+      TerminalWriter.warn(risk + " " + e.getMessage());
+      return;
+    }
+    out.println(risk);
+    losses.forEach(
+        it ->
+            out.println(
+                "With separation, ",
+                it.path("principal").asText(),
+                " loses access. ",
+                it.path("reason").asText()));
+    String answer =
+        console.get().readLine("Turn separation on now? %s ", losses.isEmpty() ? "[Y/n]" : "[y/N]");
+    if (answer != null
+        && (answer.isBlank() ? losses.isEmpty() : answer.strip().matches("(?i)y(es)?"))) {
+      client.put(PATH, separated);
+      out.println("Teams are separated.");
+    } else {
+      out.println("Separation stays off. ", later);
+    }
   }
 }

@@ -156,12 +156,19 @@ public final class TeamsCommand extends ServerCommand {
           (person, amount) ->
               setText(
                   team.withObjectProperty("allowances"), PeopleCommand.principal(person), amount));
+      boolean isFirst =
+          !isJsonOutput()
+              && !team.has("version")
+              && client.getOrEmpty("/v1/teams?limit=1").path("items").isEmpty();
       JsonNode saved = client.put(path, team);
       if (isJsonOutput()) {
         printJson(saved);
       } else {
         printWarnings(saved);
         out.println("Saved the team ", name, ".");
+      }
+      if (isFirst) {
+        SeparationCommand.offer(client, out);
       }
       return 0;
     }

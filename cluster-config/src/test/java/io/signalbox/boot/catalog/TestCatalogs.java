@@ -26,6 +26,7 @@ public final class TestCatalogs {
         new DefinitionReader(),
         DryRunExecutor.withBounds(RunBounds.STANDARD),
         keys,
+        _ -> false,
         Duration.ofSeconds(1),
         (_, _) -> {});
   }

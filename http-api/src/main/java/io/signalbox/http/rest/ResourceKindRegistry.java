@@ -12,6 +12,7 @@ import io.signalbox.http.rest.approval.ChannelKind;
 import io.signalbox.http.rest.approval.StandingGrantKind;
 import io.signalbox.http.rest.connection.PriceListKind;
 import io.signalbox.http.rest.connection.ProviderKind;
+import io.signalbox.http.rest.connection.ReservationKind;
 import io.signalbox.http.rest.connection.SecretKind;
 import io.signalbox.http.rest.connection.SecretUseCheck;
 import io.signalbox.http.rest.governance.BudgetKind;
@@ -78,6 +79,7 @@ public final class ResourceKindRegistry {
         .with(new PolicyKind())
         .with(new PriceListKind())
         .with(new ProviderKind(connections))
+        .with(new ReservationKind(connections))
         .with(new RoleKind(PermissionKinds.BUILT_IN))
         .with(new SecretKind(connections))
         .with(new StandingGrantKind(NodeClock.SOURCE))

@@ -19,7 +19,7 @@ public record PermissionKinds(Set<String> names) {
                       + " connection connector dead-letter event freeze grant guardrail incident key mailboxe mcp mcp-server"
                       + " memory metric model model-call model-route"
                       + " openapi-service people policy price-list provider provider-tool"
-                      + " revocation role run schedule scim searche secret suite summary taint-rule team thread tool"
+                      + " reservation revocation role run schedule scim searche secret suite summary taint-rule team thread tool"
                       + " toolset usage workflow")
                   .split(" ")));
 

@@ -3,16 +3,19 @@ package io.signalbox.protocol.access;
 import java.util.Optional;
 
 /**
- * The principal that deployed a workflow version.
+ * The principal that deployed a workflow version, or saved a tool with a credential.
  *
  * @param caller its credential, from which its current permissions follow
  * @param delegated its permissions at deployment, which limit the workflow's runs; absent if it had
  *     all ordinary permissions
+ * @param secretsChecked whether the secrets of the settings need its permission; false if release
+ *     0.5 or an earlier one deployed the version
  */
-public record WorkflowAuthor(Caller caller, Optional<Permissions> delegated) {
+public record WorkflowAuthor(
+    Caller caller, Optional<Permissions> delegated, boolean secretsChecked) {
   /** Returns the principal as the author of a workflow that it deploys now. */
   public static WorkflowAuthor of(Principal principal) {
-    return new WorkflowAuthor(principal.caller(), limitOf(principal.rights()));
+    return new WorkflowAuthor(principal.caller(), limitOf(principal.rights()), true);
   }
 
   /**

@@ -112,6 +112,9 @@ public interface Catalog {
   /** Gets the references between the stored and built-in resources of a tenant. */
   CompletionStage<ReferenceGraph> references(String tenant);
 
+  /** Lists the credentials that the tenant's tools and deployed workflow versions use. */
+  CompletionStage<List<CredentialUse>> credentialUses(String tenant);
+
   /** Gets the tenant's current roles. */
   CompletionStage<TenantRoles> roles(String tenant);
 

@@ -48,6 +48,11 @@ public interface ConnectionDirectory {
     return false;
   }
 
+  /** Returns the rules for the tenant's credentials. Blocks. */
+  default CredentialRules credentialRules(String tenant) {
+    return CredentialRules.UNRESERVED;
+  }
+
   /** Returns what a provider of a known kind lacks, without any I/O. */
   default List<ValidationError> validate(ProviderDefinition provider) {
     return List.of();

@@ -1,6 +1,7 @@
 package io.signalbox.protocol.connection;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -36,5 +37,10 @@ public record StoredSecret(String version, Optional<SecretValue> value, List<Str
    */
   public static String permission(String name) {
     return "admin:secret:" + name + ":use";
+  }
+
+  /** Returns the name under which the environment supplies a secret, without the prefix. */
+  public static String environmentName(String name) {
+    return name.replaceAll("[^A-Za-z0-9]", "_").toUpperCase(Locale.ROOT);
   }
 }

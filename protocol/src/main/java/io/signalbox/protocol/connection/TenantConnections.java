@@ -3,11 +3,15 @@ package io.signalbox.protocol.connection;
 import java.util.List;
 import java.util.Map;
 
-/** The secrets, providers and price lists that one tenant has stored, at one catalog revision. */
+/**
+ * The secrets, providers, price lists and reservations that one tenant has stored, at one catalog
+ * revision.
+ */
 public record TenantConnections(
     Map<String, StoredSecret> secrets,
     Map<String, ProviderDefinition> providers,
-    List<PriceList> priceLists) {
+    List<PriceList> priceLists,
+    CredentialRules credentials) {
   public static final TenantConnections NONE = new TenantConnections(Map.of(), Map.of());
 
   public TenantConnections {
@@ -18,6 +22,6 @@ public record TenantConnections(
 
   public TenantConnections(
       Map<String, StoredSecret> secrets, Map<String, ProviderDefinition> providers) {
-    this(secrets, providers, List.of());
+    this(secrets, providers, List.of(), CredentialRules.UNRESERVED);
   }
 }

@@ -5,10 +5,12 @@ import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.access.WorkflowAuthor;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * A workflow definition that passed validation at deployment.
@@ -22,6 +24,7 @@ import java.util.Set;
  * @param delegated the permissions that its author had at deployment, which limit its runs; absent
  *     if there is no limit
  * @param author the principal that deployed it, if that is known
+ * @param secretsChecked whether the secrets of the settings need the permission of that author
  */
 public record WorkflowDefinition(
     WorkflowRef ref,
@@ -35,7 +38,8 @@ public record WorkflowDefinition(
     Map<String, WorkflowStep> steps,
     List<WorkflowExtension> extensions,
     Optional<Permissions> delegated,
-    Optional<Caller> author) {
+    Optional<Caller> author,
+    boolean secretsChecked) {
   public WorkflowDefinition {
     secrets = Map.copyOf(secrets);
     steps = Map.copyOf(steps);
@@ -61,11 +65,12 @@ public record WorkflowDefinition(
         steps,
         extensions,
         limit,
-        author);
+        author,
+        secretsChecked);
   }
 
-  /** Returns a copy whose runs may use the stored secrets that this principal may use. */
-  public WorkflowDefinition withAuthor(Optional<Caller> caller) {
+  /** Returns a copy whose runs may use the secrets that this principal may use. */
+  public WorkflowDefinition deployedBy(Optional<WorkflowAuthor> principal) {
     return new WorkflowDefinition(
         ref,
         digest,
@@ -78,7 +83,15 @@ public record WorkflowDefinition(
         steps,
         extensions,
         delegated,
-        caller);
+        principal.map(WorkflowAuthor::caller),
+        principal.filter(WorkflowAuthor::secretsChecked).isPresent());
+  }
+
+  /** Returns the names under {@code use.secrets}, in alphabetical order. */
+  public Set<String> declaredSecrets() {
+    Set<String> names = new TreeSet<>();
+    source.at("/use/secrets").forEach(it -> names.add(it.asText()));
+    return names;
   }
 
   /** Returns the step at a pointer that comes from a run of this definition. */

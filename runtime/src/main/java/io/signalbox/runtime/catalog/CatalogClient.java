@@ -18,9 +18,12 @@ import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.catalog.AgentVersion;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.catalog.CredentialUse;
 import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.catalog.McpServerCatalog;
 import io.signalbox.protocol.catalog.WorkflowCatalog;
+import io.signalbox.protocol.connection.CredentialReservation;
+import io.signalbox.protocol.connection.CredentialRules;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailCheck;
@@ -80,6 +83,21 @@ record CatalogClient(
       return staged.stream()
           .filter(it -> it.kind().equals(kind) && it.name().equals(name))
           .findAny();
+    }
+
+    CredentialRules addTo(CredentialRules stored) {
+      Stream<CredentialReservation> added =
+          staged.stream()
+              .filter(it -> it.kind().equals(CredentialReservation.KIND))
+              .map(
+                  it ->
+                      new CredentialReservation(
+                          it.name(),
+                          it.body().path("tools").valueStream().map(JsonNode::asText).toList()));
+      Stream<CredentialReservation> kept =
+          stored.reservations().stream()
+              .filter(it -> find(CredentialReservation.KIND, it.name()).isEmpty());
+      return new CredentialRules(Stream.concat(added, kept).toList());
     }
 
     Page addTo(Page page, String kind, boolean isFirstPage) {
@@ -290,14 +308,17 @@ record CatalogClient(
 
   @Override
   public CompletionStage<Saved> putTool(Principal by, ToolDefinition tool) {
-    Work<Saved> work =
-        connection -> {
-          OpenApiServiceRepository.requireNotImported(connection, by.tenant(), tool.name());
-          return SafeguardCheck.putTool(connection, by, tool);
-        };
     return run(
         operation -> {
           requireValid("tool", AgentAndToolValidator.validate(tool, node.builtinTools));
+          TenantRules rules = Blocking.join(node.tenantRules().loadLatest(by.tenant()));
+          CredentialRules stored = rules.connections().credentials();
+          CredentialRules credentials = mode instanceof Trial trial ? trial.addTo(stored) : stored;
+          Work<Saved> work =
+              connection -> {
+                OpenApiServiceRepository.requireNotImported(connection, by.tenant(), tool.name());
+                return ToolCredentialCheck.put(connection, by, tool, credentials, rules.tools());
+              };
           return operation.change(by.tenant(), new ResourceId(ResourceId.TOOL, tool.name()), work);
         });
   }
@@ -368,6 +389,16 @@ record CatalogClient(
   @Override
   public CompletionStage<ReferenceGraph> references(String tenant) {
     return transaction(it -> node.references.read(it, tenant));
+  }
+
+  @Override
+  public CompletionStage<List<CredentialUse>> credentialUses(String tenant) {
+    return run(
+        operation -> {
+          TenantRules rules = Blocking.join(node.tenantRules().loadLatest(tenant));
+          return operation.transaction(
+              it -> new CredentialUseReader(operation, rules).read(it, tenant));
+        });
   }
 
   @Override

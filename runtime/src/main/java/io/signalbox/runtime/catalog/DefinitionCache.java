@@ -131,7 +131,7 @@ public final class DefinitionCache {
         WorkflowDefinition limited =
             definition
                 .withDelegated(found.author().flatMap(WorkflowAuthor::delegated))
-                .withAuthor(found.author().map(WorkflowAuthor::caller));
+                .deployedBy(found.author());
         cache(new Key(tenant, digest), limited);
         yield limited;
       }

@@ -55,6 +55,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.Done;
@@ -75,6 +76,7 @@ public final class NodeCatalog {
   final DefinitionReader reader;
   final BuiltInWorkflows builtIn;
   final Set<String> builtinTools;
+  final Predicate<String> isConfiguredSecret;
   final TenantCatalogCache catalogs;
   final WorkflowLookup lookup;
   final CatalogPager pages;
@@ -103,11 +105,13 @@ public final class NodeCatalog {
       DefinitionReader reader,
       DryRunner dryRunner,
       ContentKeyStore keys,
+      Predicate<String> isConfiguredSecret,
       Duration refreshInterval,
       BiConsumer<Integer, String> requireFormat) {
     this.requireFormat = requireFormat;
     this.database = database;
     this.reader = reader;
+    this.isConfiguredSecret = isConfiguredSecret;
     this.refreshInterval = refreshInterval;
     builtIn = BuiltInWorkflows.load(reader);
     // The first runs should use the upgraded crews, but a slow upgrade must not delay the start.

@@ -43,7 +43,7 @@ final class SafeguardCheck {
     if (!by.rights().allowsInAllNamespaces(ToolSafeguards.PERMISSION)) {
       Optional<CatalogResource> stored = lockAndFindLast(connection, by.tenant(), "tool", name);
       JsonNode credential = tool.config().path("credential");
-      // A team decides where its own secrets go. The route has checked that the author may use it.
+      // A team decides where its own secrets go.
       boolean isOfTeam = StoredSecret.teamOf(credential.path("secret").asText()).isPresent();
       if (((credential.isObject() && !isOfTeam) || ConnectionTarget.of(tool).isPresent())
           && stored.filter(last -> sendsAlike(last.body(), body)).isEmpty()) {
@@ -60,6 +60,32 @@ final class SafeguardCheck {
       }
     }
     return ResourceRepository.put(connection, by.tenant(), "tool", name, body);
+  }
+
+  /**
+   * Refuses a second name that makes the same call as a tool with approvers, and protects it less.
+   */
+  static Optional<Refusal.NotAllowed> checkCopy(
+      Principal by, ToolDefinition tool, Map<String, ToolDefinition> stored) {
+    JsonNode body = Json.tree(tool);
+    List<ToolDefinition> alike =
+        stored.values().stream()
+            .filter(it -> it.config().equals(tool.config()) && sendsAlike(Json.tree(it), body))
+            .toList();
+    if (by.rights().allowsInAllNamespaces(ToolSafeguards.PERMISSION)
+        || alike.stream().anyMatch(it -> it.name().equals(tool.name()))) {
+      return Optional.empty();
+    }
+    return alike.stream()
+        .filter(it -> !it.approvers().isEmpty())
+        .flatMap(it -> ToolSafeguards.findWeakened(it, tool).stream())
+        .findFirst()
+        .map(
+            it ->
+                new Refusal.NotAllowed(
+                    "The tool '%s' makes the same call with the same credential as a tool that needs approval, and weakens its %s. Call that tool, or ask the credential's owner to save this one."
+                        .formatted(tool.name(), it),
+                    "permission:" + ToolSafeguards.PERMISSION));
   }
 
   /** An agent's owner cannot approve calls of a tool with {@code excludeOwner}. */

@@ -7,6 +7,8 @@ import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.DefinitionOwners;
+import io.signalbox.protocol.connection.CredentialReservation;
+import io.signalbox.protocol.connection.CredentialRules;
 import io.signalbox.protocol.connection.PriceList;
 import io.signalbox.protocol.connection.ProviderDefinition;
 import io.signalbox.protocol.connection.StoredSecret;
@@ -284,6 +286,7 @@ final class TenantCatalogCache {
     Map<String, CatalogResource> secretVersions = new HashMap<>();
     Map<String, ProviderDefinition> providers = new HashMap<>();
     List<PriceList> priceLists = new ArrayList<>();
+    List<CredentialReservation> reservations = new ArrayList<>();
     List<ResourceRows.Row> rows =
         ResourceRows.query(
             connection,
@@ -315,6 +318,8 @@ final class TenantCatalogCache {
               case StoredSecret.KIND -> secretVersions.put(it.name(), it);
               case ProviderDefinition.KIND ->
                   put(providers, parse(it, ProviderDefinition.class), ProviderDefinition::name);
+              case CredentialReservation.KIND ->
+                  reservations.add(parse(it, CredentialReservation.class));
               case PriceList.KIND -> priceLists.add(parse(it, PriceList.class));
               case "workflow" -> parseDefinition(it).ifPresent(scheduled::add);
               default -> {} // Other kinds, such as channels, are read when they are needed.
@@ -352,7 +357,10 @@ final class TenantCatalogCache {
             guardrails,
             routes,
             new TenantConnections(
-                SecretTable.load(connection, keys, tenant, secretVersions), providers, priceLists),
+                SecretTable.load(connection, keys, tenant, secretVersions),
+                providers,
+                priceLists,
+                new CredentialRules(reservations)),
             Optional.of(JdbcConnectionLoanStore.readAccounts(connection, tenant))),
         WorkflowAuthorTable.withAuthors(connection, tenant, scheduled),
         server,

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.catalog;
 
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.connection.CredentialReservation;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.model.ModelRoute;
 import java.util.Set;
@@ -13,7 +14,14 @@ import java.util.Set;
 final class UnreadableRules {
 
   private static final Set<String> RESTRICTIONS =
-      Set.of("policy", "guardrail", "taint-rule", "budget", "freeze", ModelRoute.KIND);
+      Set.of(
+          "policy",
+          "guardrail",
+          "taint-rule",
+          "budget",
+          "freeze",
+          ModelRoute.KIND,
+          CredentialReservation.KIND);
 
   /** A model route counts too, because it can forbid storing the content of calls. */
   static boolean isRestriction(CatalogResource resource) {

@@ -56,14 +56,14 @@ final class WorkflowAuthorTable {
     if (definitions.isEmpty()) {
       return definitions;
     }
-    Map<String, Caller> authors = new HashMap<>();
+    Map<String, WorkflowAuthor> authors = new HashMap<>();
     for (Entry entry :
         findDeployed(
             connection, tenant, definitions.stream().map(WorkflowDefinition::digest).toList())) {
-      entry.author().ifPresent(it -> authors.put(entry.digest(), it.caller()));
+      entry.author().ifPresent(it -> authors.put(entry.digest(), it));
     }
     return definitions.stream()
-        .map(it -> it.withAuthor(Optional.ofNullable(authors.get(it.digest()))))
+        .map(it -> it.deployedBy(Optional.ofNullable(authors.get(it.digest()))))
         .toList();
   }
 
@@ -84,7 +84,7 @@ final class WorkflowAuthorTable {
   }
 
   /** An unreadable author has no permissions, because a workflow without an author has no limit. */
-  private static Optional<WorkflowAuthor> parse(String digest, @Nullable String text) {
+  static Optional<WorkflowAuthor> parse(String digest, @Nullable String text) {
     if (text == null) {
       return Optional.empty();
     }
@@ -93,6 +93,7 @@ final class WorkflowAuthorTable {
         .filter(it -> it.caller() != null)
         .or(
             () ->
-                Optional.of(new WorkflowAuthor(Caller.named("unreadable").limitedTo(none), none)));
+                Optional.of(
+                    new WorkflowAuthor(Caller.named("unreadable").limitedTo(none), none, true)));
   }
 }

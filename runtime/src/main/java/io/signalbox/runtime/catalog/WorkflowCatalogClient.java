@@ -143,7 +143,8 @@ record WorkflowCatalogClient(CatalogClient client, NodeCatalog node) implements 
         .run(
             _ -> {
               TenantCatalogCache.Snapshot known = Blocking.join(node.catalogs.load(tenant));
-              return WorkflowDeployer.validate(node.reader.read(text), rights, visibility, known);
+              return WorkflowDeployer.validate(
+                  node.reader.read(text), rights, visibility, known, node.isConfiguredSecret);
             });
   }
 

@@ -16,6 +16,7 @@ import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.catalog.Catalog.Saved;
 import io.signalbox.protocol.catalog.WorkflowCatalog;
+import io.signalbox.protocol.connection.CredentialReservation;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.reference.ResourceId;
@@ -65,7 +66,8 @@ final class WorkflowDeployer {
       DefinitionReadResult read,
       Permissions rights,
       Visibility visibility,
-      TenantCatalogCache.Snapshot known) {
+      TenantCatalogCache.Snapshot known,
+      Predicate<String> isConfiguredSecret) {
     DefinitionReach reach = known.rules().reach();
     Predicate<String> isVisible =
         tool ->
@@ -83,8 +85,14 @@ final class WorkflowDeployer {
             if (!masks.isEmpty()) {
               yield masks;
             }
+            Optional<CredentialReservation> reserved = findReservation(definition, known.rules());
+            if (reserved.isPresent()) {
+              yield List.of(new ValidationError("/use/secrets", reserved.get().describe()));
+            }
             yield rights.allowsIn(namespace, WRITE_PERMISSION)
-                ? findAllMissing(definition, rights, teamRoles(visibility), known).stream()
+                ? findAllMissing(
+                        definition, rights, teamRoles(visibility), known, isConfiguredSecret)
+                    .stream()
                     .map(WorkflowDeployer::toError)
                     .toList()
                 : List.of(new ValidationError(NAMESPACE_POINTER, missingPermission(namespace)));
@@ -170,13 +178,17 @@ final class WorkflowDeployer {
    * trigger.
    */
   private static List<Finding> check(
-      TenantCatalogCache catalogs, Principal by, WorkflowDefinition definition) {
+      NodeCatalog node, Principal by, WorkflowDefinition definition) {
     if (WorkflowAuthor.limitOf(by.rights()).isEmpty() && definition.secrets().isEmpty()) {
       return List.of();
     }
     Set<String> roles = by.caller().roles().orElse(Set.of());
     return findAllMissing(
-        definition, by.rights(), roles, Blocking.join(catalogs.read(by.tenant())));
+        definition,
+        by.rights(),
+        roles,
+        Blocking.join(node.catalogs.read(by.tenant())),
+        node.isConfiguredSecret);
   }
 
   private static Set<String> teamRoles(Visibility visibility) {
@@ -187,15 +199,25 @@ final class WorkflowDeployer {
       WorkflowDefinition definition,
       Permissions rights,
       Set<String> roles,
-      TenantCatalogCache.Snapshot catalog) {
+      TenantCatalogCache.Snapshot catalog,
+      Predicate<String> isConfiguredSecret) {
+    Predicate<String> exists =
+        isConfiguredSecret.or(catalog.rules().connections().secrets()::containsKey);
     Set<String> secrets =
         Sets.filter(
-            catalog.rules().connections().secrets().keySet(),
-            it -> !Teams.isInTeamOfSecret(it, roles));
+            definition.declaredSecrets(),
+            it -> exists.test(it) && !Teams.isInTeamOfSecret(it, roles));
     return Stream.concat(
             findMissing(definition, WorkflowAuthor.limitOf(rights), catalog).stream(),
             DefinitionDelegationCheck.findMissingSecrets(definition, rights, secrets).stream())
         .toList();
+  }
+
+  private static Optional<CredentialReservation> findReservation(
+      WorkflowDefinition definition, TenantRules rules) {
+    return definition.declaredSecrets().stream()
+        .flatMap(it -> rules.connections().credentials().findReservation(it).stream())
+        .findFirst();
   }
 
   /** Returns a finding as an error of validation. */
@@ -210,9 +232,22 @@ final class WorkflowDeployer {
    */
   static Saved deploy(CatalogOperation operation, Principal by, String text) {
     WorkflowDefinition definition = readStorable(operation.node(), by, text);
-    List<Finding> findings = check(operation.node().catalogs, by, definition);
+    List<Finding> findings = check(operation.node(), by, definition);
     ResourceId id = ResourceId.workflow(definition.ref().namespace(), definition.ref().name());
-    return operation.change(by.tenant(), id, it -> store(it, by, text, definition, findings));
+    Optional<CredentialReservation> reserved =
+        findReservation(definition, operation.node().catalogs.current(by.tenant()).rules());
+    return operation.change(
+        by.tenant(),
+        id,
+        connection -> {
+          Saved saved = store(connection, by, text, definition, findings);
+          if (saved.created() && reserved.isPresent()) {
+            throw new RefusalException(
+                new Refusal.NotAllowed(reserved.get().describe(), reserved.get().rule())
+                    .withCode(ErrorCode.PERMISSION_DENIED));
+          }
+          return saved;
+        });
   }
 
   private static Saved store(
@@ -250,7 +285,7 @@ final class WorkflowDeployer {
    */
   static Saved stage(CatalogOperation operation, Principal by, String text, boolean isRunnable) {
     WorkflowDefinition definition = readStorable(operation.node(), by, text);
-    requireAllowed(definition, check(operation.node().catalogs, by, definition));
+    requireAllowed(definition, check(operation.node(), by, definition));
     Database database = isRunnable ? operation.database() : operation.database().withoutCommits();
     return Blocking.join(database.call(it -> storeDeleted(it, by, definition)));
   }

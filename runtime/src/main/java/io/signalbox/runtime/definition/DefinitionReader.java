@@ -130,7 +130,8 @@ public final class DefinitionReader {
             compilation.steps,
             extensions,
             Optional.empty(),
-            Optional.empty()));
+            Optional.empty(),
+            false));
   }
 
   /** Inlines the functions loaded from catalogs, so that no run depends on a catalog. */

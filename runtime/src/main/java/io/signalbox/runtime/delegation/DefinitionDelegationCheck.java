@@ -59,14 +59,14 @@ public final class DefinitionDelegationCheck {
   }
 
   /**
-   * Returns the stored secrets that the definition declares and its author may not use. This also
+   * Returns the existing secrets that the definition declares and its author may not use. This also
    * applies to members. Each call checks it again, because a secret may be stored later.
    */
   public static List<Finding> findMissingSecrets(
-      WorkflowDefinition definition, Permissions rights, Set<String> stored) {
+      WorkflowDefinition definition, Permissions rights, Set<String> existing) {
     String namespace = definition.ref().namespace();
     return definition.secrets().keySet().stream()
-        .filter(stored::contains)
+        .filter(existing::contains)
         .sorted()
         .map(StoredSecret::permission)
         .filter(it -> !rights.allowsIn(namespace, it))

@@ -36,6 +36,7 @@ public final class PolicyEngine {
           new ToolVisibilityCheck(),
           new QuarantineCheck(),
           new CallerPermissionCheck(),
+          new ReservationCheck(),
           new TaintCheck(),
           new ChangedEffectCheck(),
           new ActionIdentityCheck(),

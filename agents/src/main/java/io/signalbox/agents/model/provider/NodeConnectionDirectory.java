@@ -6,7 +6,9 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.connection.ConnectionDirectory;
+import io.signalbox.protocol.connection.CredentialRules;
 import io.signalbox.protocol.connection.ProviderDefinition;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +50,11 @@ public record NodeConnectionDirectory(
   @Override
   public boolean isConfiguredSecret(String name) {
     return SecretStore.isAmong(name, configuredSecrets());
+  }
+
+  @Override
+  public CredentialRules credentialRules(String tenant) {
+    return Blocking.await(secrets.source().load(tenant)).credentials();
   }
 
   @Override

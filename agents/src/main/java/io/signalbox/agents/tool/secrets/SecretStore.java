@@ -23,7 +23,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -123,7 +122,7 @@ public final class SecretStore {
 
   /** Returns whether a name resolves to one of these names of the node's secrets. */
   public static boolean isAmong(String name, Set<String> configured) {
-    return configured.contains(name) || configured.contains(NodeSecrets.environmentName(name));
+    return configured.contains(name) || configured.contains(StoredSecret.environmentName(name));
   }
 
   /** Returns the value of a reference of the form {@code NAME} or {@code NAME.FIELD}. */
@@ -164,7 +163,7 @@ public final class SecretStore {
     var configured =
         all.containsKey(name) || all.isEmpty()
             ? all.get(name)
-            : all.get(NodeSecrets.environmentName(name));
+            : all.get(StoredSecret.environmentName(name));
     var found = configured == null ? storedFields(name) : configured;
     for (var value : found.entrySet()) {
       if (value.getValue().length() < MIN_LENGTH) {
@@ -213,7 +212,7 @@ public final class SecretStore {
               "authorization",
               403,
               "The call cannot be made because the secret '%s' is not configured: store it with PUT /v1/secrets/%s, set the environment variable %s%s, put it under"
-                      .formatted(name, name, settings.prefix(), NodeSecrets.environmentName(name))
+                      .formatted(name, name, settings.prefix(), StoredSecret.environmentName(name))
                   + " signalbox.agents.tools.secrets.values"
                   + settings
                       .folder()
@@ -297,7 +296,7 @@ public final class SecretStore {
       }
       return readAt.equals(Instant.MIN)
           || secrets.containsKey(name)
-          || secrets.containsKey(environmentName(name));
+          || secrets.containsKey(StoredSecret.environmentName(name));
     }
 
     private boolean isStale() {
@@ -392,10 +391,6 @@ public final class SecretStore {
         }
       }
       return Map.of(SINGLE_VALUE, value);
-    }
-
-    static String environmentName(String name) {
-      return name.replaceAll("[^A-Za-z0-9]", "_").toUpperCase(Locale.ROOT);
     }
 
     static CallException configurationError(String reason) {

@@ -95,12 +95,16 @@ public final class GuardrailServiceClient {
   }
 
   /** Returns the secret that a check names. A judge's credential in the settings comes first. */
-  Optional<String> secretOf(GuardrailService service, JsonNode options) {
+  private Optional<String> secretOf(GuardrailService service, JsonNode options) {
+    return credentialOf(options).filter(it -> !(isJudge(service) && credentials.containsKey(it)));
+  }
+
+  static Optional<String> credentialOf(JsonNode options) {
     return options
         .optional("credential")
         .filter(it -> !it.isNull())
         .map(JsonNode::asText)
-        .filter(it -> !it.isEmpty() && !(isJudge(service) && credentials.containsKey(it)));
+        .filter(it -> !it.isEmpty());
   }
 
   private static boolean isJudge(GuardrailService service) {

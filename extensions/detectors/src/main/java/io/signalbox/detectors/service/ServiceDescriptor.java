@@ -82,7 +82,7 @@ public record ServiceDescriptor(
 
   @Override
   public List<String> secrets(JsonNode options) {
-    return client.secretOf(service, options).stream().toList();
+    return GuardrailServiceClient.credentialOf(options).stream().toList();
   }
 
   @Override

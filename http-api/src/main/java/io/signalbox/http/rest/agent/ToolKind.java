@@ -33,7 +33,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Tools. A response also tells whether a tool needs approval and which credentials it lacks. */
 public record ToolKind(
@@ -112,8 +111,6 @@ public record ToolKind(
   @Override
   public Catalog.Saved store(ResourceContext context, String name, ToolDefinition tool) {
     context.requireActionSupport(tool.action().stream());
-    String secret = tool.config().at("/credential/secret").textValue();
-    secrets.require(context.call(), Stream.ofNullable(secret).toList());
     ConnectionTarget.of(tool)
         .ifPresent(it -> UserAuthenticationCheck.require(context, secrets, it));
     return context.save(catalog -> catalog.putTool(context.call().caller(), tool));

@@ -16,7 +16,7 @@ import io.signalbox.runtime.definition.DataSchemaValidator;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
-import io.signalbox.runtime.run.interpreter.decision.SecretBindings;
+import io.signalbox.runtime.run.interpreter.decision.WorkflowSecretAccess;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.List;
@@ -147,7 +147,9 @@ public final class RunInputValidator {
     }
     Optional<Permissions> rights =
         fork.command().caller().flatMap(it -> it.rights(context.rules().accessRules().roles()));
-    return SecretBindings.permittedStored(definition, context.rules()).stream()
+    WorkflowSecretAccess secrets = new WorkflowSecretAccess(definition, context.rules());
+    return definition.declaredSecrets().stream()
+        .filter(it -> context.hasSecret(it) && secrets.check(it).isEmpty())
         .map(StoredSecret::permission)
         .filter(
             permission ->

@@ -22,6 +22,7 @@ import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.decision.AccountSelector;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunCallers;
+import io.signalbox.runtime.run.interpreter.decision.WorkflowSecretAccess;
 import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.PlanningCalls;
@@ -95,12 +96,18 @@ public record CallJudge(
   }
 
   private Optional<Judgement> decideTask(TaskExecution execution, OutgoingCall call) {
-    if (context.rules().accessRules().policies().all().isEmpty()) {
+    Optional<PolicyDecision.Refused> refusal =
+        new WorkflowSecretAccess(context.definition(), context.rules())
+            .findRefusal(call.arguments());
+    if (refusal.isEmpty() && context.rules().accessRules().policies().all().isEmpty()) {
       return Optional.empty();
     }
     String name = new TaskCall(call.kind(), call.target(), call.onUnknownOutcome()).name();
     Set<String> granted = granted(execution, Optional.empty(), call.arguments());
-    PolicyDecision decision = policies.decideTaskCall(name, call.arguments(), granted);
+    PolicyDecision decision =
+        refusal.isPresent()
+            ? refusal.get()
+            : policies.decideTaskCall(name, call.arguments(), granted);
     if (execution.work() instanceof TaskState.Fresh && call.continuation().isEmpty()) {
       policies.recordDecision(execution, "", name, call.arguments(), decision);
     }

@@ -13,6 +13,7 @@ import io.signalbox.protocol.tool.A2aMethods;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.SecretBindings;
+import io.signalbox.runtime.run.interpreter.decision.WorkflowSecretAccess;
 import io.signalbox.runtime.run.state.CallSideEffects;
 import io.signalbox.runtime.run.state.TaskExecution;
 import java.util.List;
@@ -41,7 +42,8 @@ public record HttpCallHandler(DecisionContext context, CallSender calls) {
     arguments.remove("secrets");
     SecretBindings.usedIn(arguments, context.state())
         .ifPresent(used -> arguments.set("secrets", used));
-    List<String> stored = SecretBindings.permittedStored(context.definition(), context.rules());
+    List<String> stored =
+        new WorkflowSecretAccess(context.definition(), context.rules()).permittedStored();
     if (!stored.isEmpty()) {
       arguments.withObjectProperty("secrets").set("stored", Json.tree(stored));
     }

@@ -6,18 +6,12 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.jq.ExpressionException;
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.access.Caller;
-import io.signalbox.protocol.access.Permissions;
-import io.signalbox.protocol.access.Teams;
-import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.SecretMarker;
-import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -100,33 +94,6 @@ public final class SecretBindings {
     ArrayNode list = used.putArray("names");
     names.forEach(list::add);
     return Optional.of(used);
-  }
-
-  /**
-   * Returns the stored secrets that a call may send: those that the definition declares and that
-   * its author may use now. The executor resolves no others, whatever an expression computes.
-   */
-  public static List<String> permittedStored(WorkflowDefinition definition, TenantRules rules) {
-    if (definition.secrets().isEmpty()) {
-      return List.of();
-    }
-    Optional<Permissions> rights =
-        definition.author().flatMap(it -> it.rights(rules.accessRules().roles()));
-    String namespace = definition.ref().namespace();
-    // A team's secret stays with the team's workflow, whether or not the author is still a member.
-    Optional<String> team = rules.accessRules().owners().currentOwnerOf(definition).team();
-    Set<String> authorRoles = definition.author().flatMap(Caller::roles).orElse(Set.of());
-    return definition.secrets().keySet().stream()
-        .filter(rules.connections().secrets()::containsKey)
-        .filter(
-            name ->
-                rights
-                        .filter(it -> it.allowsIn(namespace, StoredSecret.permission(name)))
-                        .isPresent()
-                    || (Teams.isInTeamOfSecret(name, authorRoles)
-                        && StoredSecret.teamOf(name).equals(team)))
-        .sorted()
-        .toList();
   }
 
   static Optional<String> tag(RunState state) {

@@ -1,0 +1,72 @@
+package io.signalbox.boot;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigList;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigValue;
+import io.signalbox.http.rest.ops.UnsafeState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Finds the unsafe states of a node's settings and runtime. It never reports a secret's value. */
+final class NodeSafetyCheck {
+  /** The first release without CVE-2026-114938. */
+  private static final Runtime.Version FIXED_JAVA = Runtime.Version.parse("25.0.5.1");
+
+  private static final String JAVA_MITIGATION = "-XX:-UseBASE64Intrinsics";
+
+  /** The secrets that the examples and the manual publish. */
+  private static final Set<String> SAMPLE_SECRETS =
+      Set.of("it-is-no-secret-in-the-sandbox", "a-secret-for-this-example", "your-client-secret");
+
+  static List<UnsafeState> find(
+      Config config, boolean isEncrypted, Runtime.Version java, List<String> javaOptions) {
+    List<UnsafeState> states = new ArrayList<>();
+    if (!isEncrypted) {
+      states.add(
+          UnsafeState.of(
+              "database_unencrypted",
+              "The database is not encrypted, so prompts and results are stored in plain text.",
+              "Create a master key with `openssl rand -hex 32 > content.key`, set signalbox.runtime.erasure.key-file to that file on every node, and restart. Earlier content stays unencrypted.",
+              List.of()));
+    }
+    List<String> samples = findSamples("signalbox", config.getValue("signalbox")).sorted().toList();
+    if (!samples.isEmpty()) {
+      states.add(
+          UnsafeState.of(
+              "sample_secret",
+              "These settings hold a sample secret that is published with Signalbox, so anybody can use it.",
+              "Set a value of your own, such as the output of `openssl rand -hex 32`, here and in the service that shares it, and restart.",
+              samples));
+    }
+    if (java.compareToIgnoreOptional(FIXED_JAVA) < 0) {
+      states.add(
+          UnsafeState.of(
+              "java_vulnerable",
+              "Java %s is vulnerable to CVE-2026-114938, a heap overflow in Base64 decoding. This node runs %s the workaround %s."
+                  .formatted(
+                      java,
+                      javaOptions.contains(JAVA_MITIGATION) ? "with" : "without",
+                      JAVA_MITIGATION),
+              "Install Java %s or newer on every node, point JAVA_HOME to it, and restart."
+                  .formatted(FIXED_JAVA),
+              List.of()));
+    }
+    return states;
+  }
+
+  private static Stream<String> findSamples(String path, ConfigValue value) {
+    return switch (value) {
+      case ConfigObject group ->
+          group.entrySet().stream()
+              .flatMap(it -> findSamples(path + "." + it.getKey(), it.getValue()));
+      case ConfigList list -> list.stream().flatMap(it -> findSamples(path, it)).distinct();
+      default ->
+          SAMPLE_SECRETS.contains(String.valueOf(value.unwrapped()))
+              ? Stream.of(path)
+              : Stream.empty();
+    };
+  }
+}

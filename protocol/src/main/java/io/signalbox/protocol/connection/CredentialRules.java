@@ -1,0 +1,97 @@
+package io.signalbox.protocol.connection;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.Teams;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Decides who may put a credential into a definition, and which definitions may send it. A
+ * credential is a secret from any source, a credential in the settings or a data source. Its name
+ * alone decides, so the rules also hold for a name that is defined later or only on a connector.
+ * All methods are pure.
+ */
+public record CredentialRules(List<CredentialReservation> reservations) {
+  /** The rules of a tenant without reservations. */
+  public static final CredentialRules UNRESERVED = new CredentialRules(List.of());
+
+  public CredentialRules {
+    reservations = List.copyOf(reservations);
+  }
+
+  /** Returns the names of the credentials that the calls of a tool use. */
+  public static List<String> namesIn(JsonNode toolConfig) {
+    Stream<String> secrets =
+        Stream.of(
+                Stream.of(toolConfig.at("/credential/secret")),
+                toolConfig.at("/reach/secrets").valueStream(),
+                toolConfig.at("/reach/authentication").findValues("use").stream(),
+                toolConfig.path("authentication").findValues("use").stream())
+            .flatMap(CredentialRules::texts)
+            .map(it -> it.split("\\.", 2)[0]);
+    return Stream.concat(configuredNamesIn(toolConfig).stream(), secrets).distinct().toList();
+  }
+
+  /** Returns the credential and the data source of the settings that a tool names. */
+  public static List<String> configuredNamesIn(JsonNode toolConfig) {
+    return texts(Stream.of(toolConfig.path("credential"), toolConfig.path("datasource"))).toList();
+  }
+
+  private static Stream<String> texts(Stream<JsonNode> values) {
+    return values.filter(JsonNode::isTextual).map(JsonNode::textValue).filter(it -> !it.isEmpty());
+  }
+
+  /** Returns whether the principal may reserve the credential. */
+  public static boolean isOwner(Principal principal, String name) {
+    return principal.rights().allowsInAllNamespaces(CredentialReservation.PERMISSION)
+        || Teams.leadsTeamOfSecret(name, principal);
+  }
+
+  /** Returns whether an author may use the credential in a definition that has no namespace. */
+  public static boolean mayUse(Permissions rights, Set<String> roles, String name) {
+    return rights.allowsInAllNamespaces(StoredSecret.permission(name))
+        || Teams.isInTeamOfSecret(name, roles);
+  }
+
+  public Optional<CredentialReservation> findReservation(String name) {
+    return reservations.stream().filter(it -> it.covers(name)).findFirst();
+  }
+
+  /** Returns a reservation that keeps the tool from using one of its credentials. */
+  public Optional<CredentialReservation> findExcluding(String tool, JsonNode config) {
+    return reservations.stream()
+        .filter(it -> !it.allows(tool) && namesIn(config).stream().anyMatch(it::covers))
+        .findFirst();
+  }
+
+  /**
+   * Returns why the author may not save a definition with the credential. Only the owner may use a
+   * reserved one, because another author could point a named tool at any operation.
+   */
+  public Optional<Denial> checkAuthor(Principal author, String name) {
+    if (!mayUse(author.rights(), author.roles(), name)) {
+      String permission = StoredSecret.permission(name);
+      return Optional.of(
+          new Denial(
+              permission,
+              "A definition can use the secret, credential or data source '%s' only if its author has the permission %s. Ask an administrator for it, or have a lead store a secret named team-TEAM--NAME."
+                  .formatted(name, permission)));
+    }
+    return reservations.stream()
+        .filter(it -> it.covers(name) && !isOwner(author, it.name()))
+        .findFirst()
+        .map(
+            it ->
+                new Denial(
+                    CredentialReservation.PERMISSION,
+                    "Only its owner may save a definition with a reserved credential. "
+                        + it.describe()));
+  }
+
+  /** The permission that an author lacks, and the message that explains it. */
+  public record Denial(String permission, String detail) {}
+}
