@@ -16,6 +16,7 @@ interface Lists {
   '/v1/people': Schemas['Person']
   '/v1/policies': Schemas['Policy']
   '/v1/providers': Schemas['Provider']
+  '/v1/reservations': Schemas['Reservation']
   '/v1/roles': Schemas['Role']
   '/v1/secrets': Schemas['Secret']
   '/v1/suites': Schemas['Suite']

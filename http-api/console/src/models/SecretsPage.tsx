@@ -16,6 +16,7 @@ import { CheckInput, TextInput } from '../ui/TextInput'
 import { moment } from '../ui/time'
 import { useLongList } from '../ui/useLongList'
 import { joinWords } from '../workflow/names'
+import { ReservationList } from './ReservationList'
 
 type Secret = Schemas['Secret']
 
@@ -23,9 +24,11 @@ type Secret = Schemas['Secret']
 const ROWS_PER_PAGE = 20
 
 export default function SecretsPage() {
+  const may = usePermissions()
   return (
     <Page title="Secrets" lead="Providers, tools and MCP servers refer to credentials by name. A value is encrypted and is never shown again.">
-      <SecretList mayWrite={usePermissions()('admin:secret:write')} />
+      <SecretList mayWrite={may('admin:secret:write')} />
+      {may('admin:reservation:read') && <ReservationList mayWrite={may('admin:reservation:write')} />}
     </Page>
   )
 }

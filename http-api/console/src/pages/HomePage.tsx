@@ -24,6 +24,7 @@ import { AffectedRuns, useAffectedRuns } from './AffectedRuns'
 import { summarizeArguments, reasons, describeRequest } from './decision'
 import css from './HomePage.module.css'
 import { RecentCalls, recentCalls, Spending, useToday } from './Spending'
+import { UnsafeStates, useUnsafeStates } from './UnsafeStates'
 
 const SOON = 3_600_000
 const NUMBERS = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'Eight', 'Nine', 'Ten']
@@ -52,6 +53,7 @@ export default function HomePage() {
   const isDeveloper = viewer.isPerson && !viewer.administrator && !(may('admin:usage:read') && viewer.teams.length === 0) && (viewer.teams.length > 0 || viewer.separation === 'teams' || !may('run:read'))
   const needsAttention = useAffectedRuns() || doubts || (counts?.faulted ?? 0) > 0
   const awaitsConnection = useAwaitsConnection()
+  const isOpen = !!useUnsafeStates().data?.items.length
   const today = useToday()
   const latest = useQuery(recentCalls).data?.items
   // An approver needs no models, and is not told to ask for them.
@@ -61,7 +63,7 @@ export default function HomePage() {
     : needsAttention ? 'Some runs need attention'
     : awaitsConnection ? 'A connection is needed'
     : isNew ? 'Welcome to Signalbox'
-    : today?.calls ? `${countOf(today.calls, 'model call')} today` : 'Nothing needs you'
+    : today?.calls ? `${countOf(today.calls, 'model call')} today` : isOpen ? 'No run needs you' : 'Nothing needs you'
   const lead = needsAttention ? counts && <Lead counts={counts} />
     : isNew && viewer.teams.length > 0 && 'To make your first call, try a model in the playground, or create a key for your coding agent or SDK.'
   return (
@@ -94,6 +96,7 @@ export default function HomePage() {
             : <ButtonLink href={`/runs/${line.id}`}>Resolve</ButtonLink>}
         </section>
       ))}
+      <UnsafeStates />
       {offersModels && <GetStarted />}
       {isDeveloper && !isNew && <SpendingSummary title="Your spending" filters={{ key: viewer.principal }} budgets={{ mine: true }} />}
       {viewer.led.map((team) => <SpendingSummary key={team} title={`Spending of ${team}`} filters={{ team }} budgets={{ team }} />)}

@@ -75,7 +75,7 @@ export default function SetupPage() {
         <SetupStep {...state('team')} title="Create a team"
           actions={<>
             {progress.team && !isSeparated && <DialogButton button="Turn separation on …" look="main"><SeparationForm /></DialogButton>}
-            <TeamForm look={look('team')} done={setNewTeam} afterSave={separatesAtOnce ? separateTeams : undefined} />
+            <TeamForm look={look('team')} offersSeparation={!progress.team && !isSeparated && !separatesAtOnce} done={setNewTeam} afterSave={separatesAtOnce ? separateTeams : undefined} />
           </>}
           text={progress.team
             ? <>The gateway has <Link to="/teams">{countOf(inventory.teams.length, 'team')}</Link>. {isSeparated ? 'Each sees only its own content.' : 'Teams can still read each other’s content.'}</>

@@ -11,19 +11,28 @@ import { Notice } from '../ui/Notice'
 import { abridge } from '../ui/quantities'
 import { SelectField, TextInput as PlainInput } from '../ui/TextInput'
 import { PERIODS, splitAmount, toPrincipal } from './amounts'
+import { separateTeams } from './separation'
+import { SeparationOffer } from './SeparationOffer'
 import { loadTeam, saveTeam, type Team } from './team'
 
-interface TeamFormProps { team?: Team; look?: 'plain' | 'main'; done: (saved: Team) => void; /** Runs after the team is stored, as a part of the save. */ afterSave?: () => Promise<unknown> }
+interface TeamFormProps { team?: Team; look?: 'plain' | 'main'; offersSeparation?: boolean; done: (saved: Team) => void; /** Runs after the team is stored, as a part of the save. */ afterSave?: () => Promise<unknown> }
 
 /** Creates or edits a team. Only an administrator may change all of these fields. */
-export function TeamForm({ team, look, done, afterSave }: TeamFormProps) {
+export function TeamForm({ team, look, offersSeparation, done, afterSave }: TeamFormProps) {
+  const [separates, setSeparates] = useState(false)
   async function save(name: string, draft: Draft) {
     const { members = [], leads = [] } = draft as Partial<Team>
     const saved = await saveTeam(name, { ...draft, members: members.map(toPrincipal), leads: leads.map(toPrincipal) })
+    if (offersSeparation && separates) await separateTeams()
     await afterSave?.()
     return saved
   }
-  return <ResourceDialog noun="team" name={team?.name} look={look} initial={team ? definitionOf(team) : {}} load={loadTeam} save={save} done={done}><TeamFields /></ResourceDialog>
+  return (
+    <ResourceDialog noun="team" name={team?.name} look={look} initial={team ? definitionOf(team) : {}} load={loadTeam} save={save} done={done}>
+      {offersSeparation && <SeparationOffer onChange={setSeparates} />}
+      <TeamFields />
+    </ResourceDialog>
+  )
 }
 
 const DEARER_OPTIONS = [

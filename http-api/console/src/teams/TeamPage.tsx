@@ -7,6 +7,7 @@ import { useViewer } from '../api/viewer'
 import { IssuedKeyCard } from '../keys/IssuedKeyCard'
 import { KeyTable } from '../keys/KeyTable'
 import type { IssuedKey } from '../keys/NewKey'
+import { ReservationList } from '../models/ReservationList'
 import { SecretList } from '../models/SecretsPage'
 import { name as shortName } from '../pages/decision'
 import { ButtonLink } from '../ui/Button'
@@ -77,6 +78,7 @@ export default function TeamPage() {
         </Card>
       )}
       {(leads || may('admin:secret:read')) && <SecretList team={name} mayWrite={leads || may('admin:secret:write')} />}
+      {(leads || may('admin:reservation:read')) && <ReservationList team={name} mayWrite={leads || may('admin:reservation:write')} />}
     </Page>
   )
 }

@@ -32,7 +32,7 @@ export default function TeamsPage() {
   const empty = all.length > 0 ? 'No team matches this search.' : seesAll ? 'There are no teams yet. Select “New team” to give people models and a budget.' : 'You do not lead a team.'
   return (
     <Page title="Teams" lead="A team gives its members models, tools and a budget."
-      actions={may('admin:team:write') && <TeamForm done={(team) => void go({ to: '/teams/$name', params: { name: team.name } })} />}>
+      actions={may('admin:team:write') && <TeamForm offersSeparation={all.length === 0 && separation !== 'teams' && may('admin:role:write')} done={(team) => void go({ to: '/teams/$name', params: { name: team.name } })} />}>
       {separation !== 'teams' && all.length > 0 && may('admin:role:write') && (
         <Notice>Teams are not separated, so a member can read the conversations of others. Turn separation on under <Link to="/settings">Settings</Link>.</Notice>
       )}

@@ -1,6 +1,7 @@
 package io.signalbox.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import com.typesafe.config.ConfigFactory;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -59,7 +60,8 @@ class AnonymousAdmissionTest {
             dependencies.externalResources(),
             dependencies.prometheus(),
             dependencies.health(),
-            () -> Duration.ofSeconds(10), List.of());
+            () -> Duration.ofSeconds(10),
+            List.of());
     return TestHttpServer.listen(BUSY, slow).binding();
   }
 

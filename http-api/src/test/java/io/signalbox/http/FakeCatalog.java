@@ -172,9 +172,12 @@ final class FakeCatalog implements Catalog {
     return answer(() -> ReferenceGraph.EMPTY);
   }
 
-  @Override public CompletionStage<List<CredentialUse>> credentialUses(String tenant) { return answer(List::of); }
+  @Override
+  public CompletionStage<List<CredentialUse>> credentialUses(String tenant) {
+    return answer(List::of);
+  }
 
-@Override
+  @Override
   public CompletionStage<TenantRoles> roles(String tenant) {
     return answer(() -> TenantRoles.BUILT_IN);
   }

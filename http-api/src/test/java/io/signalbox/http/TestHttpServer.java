@@ -128,7 +128,8 @@ final class TestHttpServer {
         ExternalResources.NONE,
         () -> "# metrics\n",
         () -> List.of(new HealthCheck("database", true, "")),
-        () -> Duration.ZERO, List.of());
+        () -> Duration.ZERO,
+        List.of());
   }
 
   /** A stand-in for a cluster that has nothing to finalize. */

@@ -1,0 +1,43 @@
+import { useQuery } from '@tanstack/react-query'
+import { read } from '../api/gateway'
+import { usePermissions } from '../api/permissions'
+import { SeparationForm } from '../teams/SeparationForm'
+import { DialogButton } from '../ui/DialogForm'
+import { Notice } from '../ui/Notice'
+import { StatusBadge } from '../ui/StatusBadge'
+import css from './HomePage.module.css'
+
+const SHOWN = 5
+const STALE_MS = 60_000
+
+/** Loads the ways in which the gateway is open, if the user may see them. */
+export const useUnsafeStates = () => useQuery({ ...read('/v1/unsafe-states'), enabled: usePermissions()('admin:role:read'), staleTime: STALE_MS })
+
+/** Lists each unsafe state with its remedy. */
+export function UnsafeStates() {
+  const may = usePermissions()
+  const { data, error } = useUnsafeStates()
+  if (error) return <Notice>The gateway could not list its unsafe states. {error.message}</Notice>
+  if (!data?.items.length) return null
+  return (
+    <section className={css.unsafe} aria-labelledby="unsafe-states">
+      <h2 id="unsafe-states">Where this gateway is open</h2>
+      {data.items.map(({ code, detail, remedy, subjects, omitted }) => (
+        <div key={code} className={css.attention}>
+          <StatusBadge state="caution" word={false} />
+          <div>
+            {detail}
+            {subjects.length > 0 && (
+              <ul>
+                {subjects.slice(0, SHOWN).map((subject) => <li key={subject}>{subject}</li>)}
+                {subjects.length > SHOWN && <li>and {subjects.length - SHOWN + omitted} more; see <code>signalbox status</code></li>}
+              </ul>
+            )}
+            <p>{remedy.split('`').map((part, index) => (index % 2 ? <code key={index}>{part}</code> : part))}</p>
+          </div>
+          {code === 'teams_not_separated' && may('admin:role:write') && <DialogButton button="Turn separation on …" look="plain"><SeparationForm /></DialogButton>}
+        </div>
+      ))}
+    </section>
+  )
+}
