@@ -73,7 +73,7 @@ final class Poms {
   private String resolved(String text) {
     Matcher property = PROPERTY.matcher(text);
     return property.replaceAll(
-        found -> Matcher.quoteReplacement(properties.getOrDefault(found.group(1), "?")));
+        found -> Matcher.quoteReplacement(resolved(properties.getOrDefault(found.group(1), "?"))));
   }
 
   private static String text(Element parent, String name) {

@@ -16,8 +16,6 @@ import org.apache.commons.compress.compressors.xz.XZCompressorInputStream;
 
 /** Unpacks the PostgreSQL binaries once into a folder that all data folders share. */
 final class PostgresBinaries {
-  /** The version is part of the folder's name, so that different versions can coexist. */
-  static final String VERSION = "18.6";
 
   private static final Set<PosixFilePermission> EXECUTABLE =
       PosixFilePermissions.fromString("rwxr-xr-x");
@@ -31,7 +29,9 @@ final class PostgresBinaries {
   static Path install(Path cache, Platform platform) throws IOException {
     // Machines with different processors may share a home folder.
     String suffix = platform.equals(Platform.LINUX_X86_64) ? "" : "-" + platform.id();
-    Path installation = cache.resolve("postgres-" + VERSION + suffix);
+    // The versions are those of the root POM. Each has its own folder, so that they can coexist.
+    String version = platform.isMacOs() ? "18.6" : "18.7";
+    Path installation = cache.resolve("postgres-" + version + suffix);
     if (Files.isExecutable(installation.resolve("bin/postgres"))) {
       return installation;
     }
