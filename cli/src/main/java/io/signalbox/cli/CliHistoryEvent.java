@@ -1,9 +1,11 @@
 package io.signalbox.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Optional;
 
 /** An event in a run's history, as the API returns it. */
-public record CliHistoryEvent(long seq, String time, String type, String task, JsonNode data) {
+public record CliHistoryEvent(
+    long seq, String time, String type, String task, JsonNode data, Optional<String> callState) {
   /** Parses the event from the API's JSON. */
   public static CliHistoryEvent fromJson(JsonNode node) {
     return new CliHistoryEvent(
@@ -11,7 +13,8 @@ public record CliHistoryEvent(long seq, String time, String type, String task, J
         node.path("time").asText(),
         node.path("type").asText(),
         node.path("task").asText(),
-        node.path("data"));
+        node.path("data"),
+        Optional.ofNullable(node.path("callState").textValue()));
   }
 
   /** Returns whether this event ends the run. A faulted run can be retried, but only on request. */
@@ -26,6 +29,7 @@ public record CliHistoryEvent(long seq, String time, String type, String task, J
     var node =
         CliJson.object().put("seq", seq).put("time", time).put("type", type).put("task", task);
     node.set("data", data);
+    callState.ifPresent(it -> node.put("callState", it));
     return node;
   }
 }

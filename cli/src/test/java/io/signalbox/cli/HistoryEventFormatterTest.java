@@ -2,6 +2,7 @@ package io.signalbox.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class HistoryEventFormatterTest {
@@ -42,6 +43,11 @@ class HistoryEventFormatterTest {
   private static String said(String type, String data) {
     return HistoryEventFormatter.details(
         new CliHistoryEvent(
-            1, "2026-01-15T09:30:12Z", type, "/do/0/a", CliJson.parseLenient(data)));
+            1,
+            "2026-01-15T09:30:12Z",
+            type,
+            "/do/0/a",
+            CliJson.parseLenient(data),
+            Optional.empty()));
   }
 }

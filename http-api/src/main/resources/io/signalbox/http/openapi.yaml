@@ -637,7 +637,7 @@ paths:
     get:
       operationId: trace
       summary: Get the trace of a run
-      description: Returns the spans of a run as one tree.
+      description: Returns the spans of a run as one tree. A task or tool span that makes a call has its present state in `attributes.callState`.
       tags: [runs]
       responses:
         "200": {description: The root span., content: {application/json: {schema: {type: object}}}}
@@ -5412,6 +5412,7 @@ components:
               action: {type: string}
               target: {type: string}
               result: {enum: [done, refused, failed]}
+              callState: {$ref: "#/components/schemas/ActionState", description: "For an entry about a call, the present state of that call. `result` describes only the entry's own step."}
               run: {type: string}
               rule: {type: string}
               detail: {type: object}
@@ -5783,6 +5784,7 @@ components:
         type: {type: string, examples: [workflow.started, task.completed, approval.requested]}
         task: {type: string, format: json-pointer}
         data: {}
+        callState: {$ref: "#/components/schemas/ActionState", description: "For an event of a call, the state of that call after the event. `data.id` identifies the call."}
     HistoryPage:
       type: object
       required: [items]

@@ -53,7 +53,8 @@ final class FakeBackendState {
 
   void happened(RunId run, String type) {
     List<HistoryEvent> events = histories.computeIfAbsent(run, _ -> new CopyOnWriteArrayList<>());
-    events.add(new HistoryEvent(events.size() + 1, T, type, "/do/0/a", Json.object()));
+    events.add(
+        new HistoryEvent(events.size() + 1, T, type, "/do/0/a", Json.object(), Optional.empty()));
   }
 
   StartRun order(String id) {

@@ -94,7 +94,8 @@ public final class AuditCommand extends ServerCommand {
         "actor",
         "action",
         "target",
-        "result");
+        "result",
+        "callState");
   }
 
   private void follow(GatewayClient client, QueryString query) throws CliException, IOException {

@@ -7,6 +7,7 @@ import io.signalbox.cli.CliHistoryEvent;
 import io.signalbox.cli.CliJson;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class DemoChecksTest {
@@ -57,7 +58,12 @@ class DemoChecksTest {
     String task = "/do/8/ticket/try/0/createIssue";
     var settled =
         new CliHistoryEvent(
-            4, "", "tool.returned", task, CliJson.parseLenient("{\"settledBy\": \"probe\"}"));
+            4,
+            "",
+            "tool.returned",
+            task,
+            CliJson.parseLenient("{\"settledBy\": \"probe\"}"),
+            Optional.empty());
     var history =
         List.of(
             event("tool.called", task),
@@ -79,6 +85,6 @@ class DemoChecksTest {
   }
 
   private static CliHistoryEvent event(String type, String task) {
-    return new CliHistoryEvent(1, "", type, task, CliJson.object());
+    return new CliHistoryEvent(1, "", type, task, CliJson.object(), Optional.empty());
   }
 }

@@ -9,8 +9,9 @@ import java.util.Optional;
 
 /**
  * The state of one call of a run. A call begins as {@link #REQUESTED}, and {@link #after} applies
- * each event of its task execution. The table below lists every transition, and any other event
- * leaves the state unchanged. {@link CallTimeline} applies it to a whole run.
+ * each event of its task execution. The table below lists every transition. An unlisted one leaves
+ * the state unchanged, so that a journal always stays readable, and fails the simulators. {@link
+ * CallStateTracker} applies the table to a whole run.
  */
 public enum CallState {
   /** The call was asked for or allowed, and has not been sent. */
@@ -90,6 +91,27 @@ public enum CallState {
     add(Trigger.DENY, FAILED, SENT, RESENT, RESULT_HELD);
     // A client that has not answered in time may still have executed its tool.
     add(Trigger.TIME_OUT, FAILED, REQUESTED, HELD, SENT, RESENT, UNKNOWN);
+    keep(WITH_CLIENT, Trigger.TIME_OUT, Trigger.ABANDON);
+    // A fork asks again, also if its source had not yet acted on the decision.
+    add(Trigger.ASK, AWAITING_DECISION, AWAITING_DECISION, REJECTED, EXPIRED);
+    // An attempt whose lease ended before it was sent is made again.
+    keep(SENT, Trigger.SEND);
+    keep(RESENT, Trigger.SEND);
+    keep(HELD, Trigger.HOLD);
+    // Neither a wait nor a decision shows what an earlier attempt did.
+    keep(UNKNOWN, Trigger.DOUBT, Trigger.HOLD, Trigger.ABANDON, Trigger.DENY);
+    keep(UNKNOWN, Trigger.ASK, Trigger.ALLOW, Trigger.REJECT, Trigger.EXPIRE);
+    keep(RESULT_HELD, Trigger.HOLD_RESULT, Trigger.ALLOW, Trigger.REJECT, Trigger.EXPIRE);
+    // The caller is told of an end that the call has already had.
+    keep(REJECTED, Trigger.DENY, Trigger.FAIL);
+    keep(EXPIRED, Trigger.DENY);
+    keep(SUCCEEDED, Trigger.SUCCEED);
+  }
+
+  private static void keep(CallState state, Trigger... triggers) {
+    for (Trigger trigger : triggers) {
+      add(trigger, state, state);
+    }
   }
 
   private static void add(Trigger trigger, CallState to, CallState... from) {
@@ -100,7 +122,21 @@ public enum CallState {
 
   /** Returns the state after an event of this call. It is pure and total. */
   public CallState after(RunEvent event) {
-    return trigger(event).map(TRANSITIONS.getOrDefault(this, Map.of())::get).orElse(this);
+    return findNext(event).orElse(this);
+  }
+
+  /** Returns the state after an event of this call, or nothing if the table does not list it. */
+  Optional<CallState> findNext(RunEvent event) {
+    Optional<Trigger> trigger = trigger(event).filter(_ -> !(isFinal() && endsTask(event)));
+    return trigger.isEmpty()
+        ? Optional.of(this)
+        : trigger.map(TRANSITIONS.getOrDefault(this, Map.of())::get);
+  }
+
+  static boolean endsTask(RunEvent event) {
+    return event instanceof RunEvent.TaskCompleted
+        || event instanceof RunEvent.TaskFaulted
+        || event instanceof RunEvent.TaskCancelled;
   }
 
   /** Returns the name in the API and in tables, such as {@code awaitingDecision}. */
@@ -112,9 +148,13 @@ public enum CallState {
     return valueOf(CaseFormat.LOWER_CAMEL.to(CaseFormat.UPPER_UNDERSCORE, text));
   }
 
-  /** Returns whether no event can change the state any more. */
+  /** Returns whether the call has ended. */
   public boolean isFinal() {
-    return !TRANSITIONS.containsKey(this);
+    return switch (this) {
+      case SUCCEEDED, FAILED, DENIED, REJECTED, EXPIRED, WITHDRAWN -> true;
+      case REQUESTED, AWAITING_DECISION, HELD, SENT, RESENT, WITH_CLIENT, UNKNOWN, RESULT_HELD ->
+          false;
+    };
   }
 
   /** Returns whether the call took effect or may have. */
@@ -144,11 +184,11 @@ public enum CallState {
           case RunEvent.CallAnswered it when it.answer().equals("confirmed") -> Trigger.ALLOW;
           case RunEvent.CallAnswered it when it.answer().equals("declined") -> Trigger.REJECT;
           case RunEvent.CallHeld it ->
-              switch (it.rule()) {
-                case RunEvent.CallHeld.CONFIRMATION_RULE -> Trigger.ASK;
-                case RunEvent.CallHeld.CLIENT_RULE -> Trigger.HAND_OVER;
-                case RunEvent.CallHeld.UNKNOWN_OUTCOME_RULE -> Trigger.DOUBT;
-                default -> Trigger.HOLD;
+              switch (HoldReason.of(it)) {
+                case CONFIRMATION -> Trigger.ASK;
+                case CLIENT -> Trigger.HAND_OVER;
+                case UNKNOWN_OUTCOME -> Trigger.DOUBT;
+                case FREEZE, LIMIT, CONSENT, JOB_EVIDENCE, REPLAY -> Trigger.HOLD;
               };
           case RunEvent.CallDispatched _ -> Trigger.SEND;
           case RunEvent.CallUnknown _ -> Trigger.DOUBT;
@@ -163,7 +203,7 @@ public enum CallState {
   }
 
   private static Trigger trigger(RunEvent.ApprovalRequested event) {
-    if (event.tool().isEmpty() || event.terms().isPresent()) {
+    if (HoldReason.of(event) != HoldReason.Review.GUARDRAIL) {
       return Trigger.ASK;
     }
     // Details that are an unresolved blob do not show whether the call was executed.

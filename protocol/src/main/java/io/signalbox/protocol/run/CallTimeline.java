@@ -9,7 +9,6 @@ import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.local.LocalCallFacts;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +21,7 @@ import java.util.stream.Stream;
  */
 public final class CallTimeline {
   private final Map<Long, Call> calls = new TreeMap<>();
-  private final Map<String, List<Call>> byKey = new HashMap<>();
+  private final CallStateTracker states = CallStateTracker.from(1);
 
   /** An event with its history number and time. */
   public record Recorded<T>(T event, long seq, Instant at) {}
@@ -58,21 +57,8 @@ public final class CallTimeline {
 
   /** Adds the run's next event. */
   public void add(Recorded<RunEvent> recorded) {
-    RunEvent event = recorded.event();
-    Optional<Long> id = callId(event);
-    if (id.isEmpty() || (endsTask(event) && !calls.containsKey(id.get()))) {
-      return;
-    }
-    Call call = calls.computeIfAbsent(id.get(), Call::new);
-    call.add(recorded);
-    if (event instanceof RunEvent.CallDispatched it) {
-      byKey.computeIfAbsent(it.key(), _ -> new ArrayList<>()).add(call);
-    } else if (event instanceof RunEvent.CallSettled it) {
-      // A task that runs again continues a call under its key, and so settles the earlier one too.
-      byKey.getOrDefault(it.key(), List.of()).stream()
-          .filter(earlier -> earlier.id != call.id && earlier.state == CallState.UNKNOWN)
-          .distinct()
-          .forEach(earlier -> earlier.add(recorded));
+    for (long id : states.add(recorded.event())) {
+      calls.computeIfAbsent(id, Call::new).add(recorded, states.find(id).orElseThrow());
     }
   }
 
@@ -116,12 +102,6 @@ public final class CallTimeline {
         });
   }
 
-  private static boolean endsTask(RunEvent event) {
-    return event instanceof RunEvent.TaskCompleted
-        || event instanceof RunEvent.TaskFaulted
-        || event instanceof RunEvent.TaskCancelled;
-  }
-
   /** Returns the request that the event names, if it names one. */
   public static Optional<Request> request(RunEvent event) {
     return Optional.ofNullable(
@@ -163,9 +143,9 @@ public final class CallTimeline {
       this.id = id;
     }
 
-    private void add(Recorded<RunEvent> it) {
+    private void add(Recorded<RunEvent> it, CallState next) {
       events.add(it);
-      state = state.after(it.event());
+      state = next;
       approval = approvalAfter(it.event());
       if (request.isEmpty()) {
         request = CallTimeline.request(it.event()).map(r -> new Recorded<>(r, it.seq(), it.at()));
@@ -175,7 +155,8 @@ public final class CallTimeline {
     private Optional<RecordedApproval> approvalAfter(RunEvent event) {
       return switch (event) {
         case RunEvent.ApprovalRequested it
-            when it.details().has(HeldResults.FIELD) && it.terms().isEmpty() ->
+            when it.details().has(HeldResults.FIELD)
+                && HoldReason.of(it) == HoldReason.Review.GUARDRAIL ->
             approval("open", List.of(RecordedApproval.GUARDRAIL), Optional.empty());
         case RunEvent.ApprovalRequested it ->
             approval(

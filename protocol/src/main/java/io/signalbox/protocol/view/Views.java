@@ -294,6 +294,16 @@ public interface Views {
       Optional<Instant> lastAt,
       Optional<String> lastRun) {}
 
-  /** One event of a run's history. */
-  record HistoryEvent(long seq, Instant time, String type, String task, JsonNode data) {}
+  /**
+   * One event of a run's history.
+   *
+   * @param callState the state of the event's call after it
+   */
+  record HistoryEvent(
+      long seq,
+      Instant time,
+      String type,
+      String task,
+      JsonNode data,
+      Optional<String> callState) {}
 }

@@ -10,11 +10,14 @@ import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.calllog.LoggedCall;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.protocol.run.CallState;
+import io.signalbox.protocol.run.CallStateTracker;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.audit.entry.AuditEntry;
 import io.signalbox.runtime.audit.entry.AuditEntryExtractor;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
+import io.signalbox.runtime.history.CallStateReader;
 import io.signalbox.runtime.history.RunRowReader;
 import io.signalbox.runtime.run.interpreter.LoggedCallHistory;
 import io.signalbox.runtime.storage.PageCursor;
@@ -24,11 +27,13 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Searches the audit entries. */
 final class AuditSearch {
@@ -39,11 +44,14 @@ final class AuditSearch {
   /** The fetch size is small because a row can be several MiB. */
   private static final int FETCH_SIZE = 20;
 
+  private static final int MAX_TRACKED_RUNS = 200;
+
   private static final Pattern ENTRY_ID = Pattern.compile("(?s)(.*)#([^#]++)#([^#]++)");
 
   private final Connection connection;
   private final DecryptingRowReader rows;
   private final RunRowReader runs;
+  private final Map<String, CallStateReader> callStates = new HashMap<>();
   private Map.Entry<String, List<RunEventBatch>> lastCall = Map.entry("", List.of());
 
   AuditSearch(Connection connection, ContentKeyStore keys) {
@@ -123,7 +131,12 @@ final class AuditSearch {
     Sql.forceCustomPlans(connection);
     try (ResultSet row = Sql.open(connection, FETCH_SIZE, sql, parameters.toArray())) {
       while (row.next()) {
-        consumer.accept(withDetails(row));
+        ObjectNode entry = withDetails(row);
+        if (entry.at("/detail/id").isNumber()) {
+          findCallState(readEntry(row), row.getBytes("event_payload"))
+              .ifPresent(it -> entry.put("callState", it.text()));
+        }
+        consumer.accept(entry);
       }
     }
   }
@@ -156,6 +169,32 @@ final class AuditSearch {
             event -> event.ifPresent(it -> json.set("detail", AuditEntryExtractor.detail(it))),
             () -> json.put("unreadable", true));
     return json;
+  }
+
+  /** An entry never changes, so the present state of its call is read from the run's journal. */
+  private Optional<CallState> findCallState(AuditEntry entry, byte @Nullable [] payload)
+      throws SQLException {
+    if (!entry.source().startsWith("run|")) {
+      return Optional.empty();
+    }
+    if (payload == null) {
+      CallStateTracker calls = CallStateTracker.from(1);
+      lastCall.getValue().forEach(it -> it.facts().forEach(calls::add));
+      return calls.find(lastCall.getValue().get((int) entry.seq() - 1).facts().get(entry.place()));
+    }
+    if (callStates.size() > MAX_TRACKED_RUNS) {
+      callStates.clear();
+    }
+    CallStateReader states =
+        callStates.computeIfAbsent(entry.source(), it -> new CallStateReader(runs, rows, it));
+    return UnreadableRows.read(
+            "event_journal",
+            entry.source(),
+            () -> {
+              RunEventBatch batch = rows.readMetadata(entry.source(), payload, RunEventBatch.class);
+              return states.findCurrent(batch.facts().get(entry.place()), entry.seq());
+            })
+        .flatMap(it -> it);
   }
 
   /** The entries of one call are usually adjacent, so the last call is kept. */

@@ -32,6 +32,7 @@ final class CefFormatter {
     appendCustomString(line, 1, "tenant", tenant);
     appendCustomString(line, 2, "run", entry.path("run").asText());
     appendCustomString(line, 3, "rule", entry.path("rule").asText());
+    appendCustomString(line, 4, "callState", entry.path("callState").asText());
     return line.toString().stripTrailing();
   }
 

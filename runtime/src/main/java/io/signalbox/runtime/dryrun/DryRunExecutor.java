@@ -10,6 +10,7 @@ import io.signalbox.protocol.catalog.WorkflowCatalog.DryRunResult;
 import io.signalbox.protocol.catalog.WorkflowCatalog.DryRunResult.ExternalRequest;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.run.CallStateTracker;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -62,6 +63,7 @@ public final class DryRunExecutor {
   private final StubResponder stubs;
   private final ActionLedger actions;
   private final Deque<RunInput> pending = new ArrayDeque<>();
+  private final CallStateTracker calls = CallStateTracker.from(1);
   private final List<HistoryEvent> history = new ArrayList<>();
   private RunState state = RunState.UNSTARTED;
   private Instant now;
@@ -138,7 +140,8 @@ public final class DryRunExecutor {
         history.addAll(
             HistoryEventMapper.of(
                 new RunEventBatch(
-                    seq, now, "", List.of(event), RunStatus.RUNNING, Optional.empty())));
+                    seq, now, "", List.of(event), RunStatus.RUNNING, Optional.empty()),
+                calls));
         pending.addAll(stubs.respond(event));
       }
     }

@@ -8,6 +8,10 @@ import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.local.LocalCallFacts;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.CallState;
+import io.signalbox.protocol.run.CallStateTracker;
+import io.signalbox.protocol.run.CallTimeline;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.InheritedCalls;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
@@ -16,6 +20,8 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.view.Views.HistoryEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Converts a run's journal events to history events. The conversion is pure and uses the run's own
@@ -24,25 +30,44 @@ import java.util.List;
 public final class HistoryEventMapper {
   private HistoryEventMapper() {}
 
-  /** Returns the history events of one batch, in order. */
+  /** Returns the history events of one batch, in order and without the states of their calls. */
   public static List<HistoryEvent> of(RunEventBatch batch) {
+    return of(batch, CallStateTracker.from(Long.MAX_VALUE));
+  }
+
+  /** Adds a run's next batch to the tracker, and returns its history events in order. */
+  public static List<HistoryEvent> of(RunEventBatch batch, CallStateTracker calls) {
     List<HistoryEvent> events = new ArrayList<>();
     long seq = batch.firstSeq();
     for (RunEvent event : batch.facts()) {
+      calls.add(event);
+      Optional<String> state = calls.find(event).map(CallState::text);
       ObjectNode data = data(event);
       String task = data.path("task").asText("");
       data.remove(List.of("fact", "task", "secretTag"));
       if (event instanceof RunEvent.TaskStarted) {
         ObjectNode created = data.deepCopy().without(List.of("input", "items"));
-        events.add(new HistoryEvent(seq, batch.at(), "task.created", task, created));
+        events.add(new HistoryEvent(seq, batch.at(), "task.created", task, created, state));
         data.remove(List.of("parent", "shape", "deadline"));
-        events.add(new HistoryEvent(seq + 1, batch.at(), type(event), task, data));
+        events.add(new HistoryEvent(seq + 1, batch.at(), type(event), task, data, state));
       } else {
-        events.add(new HistoryEvent(seq, batch.at(), type(event), task, data));
+        events.add(new HistoryEvent(seq, batch.at(), type(event), task, data, state));
       }
       seq += event.sequenceCount();
     }
     return events;
+  }
+
+  /** Returns the number of the batch's history events after this history number. */
+  static long countAfter(RunEventBatch batch, long after) {
+    return CallTimeline.eventsOf(batch).stream()
+        .flatMap(
+            it ->
+                it.event() instanceof RunEvent.TaskStarted
+                    ? Stream.of(it.seq(), it.seq() + 1)
+                    : Stream.of(it.seq()))
+        .filter(seq -> seq > after)
+        .count();
   }
 
   /**
@@ -80,10 +105,8 @@ public final class HistoryEventMapper {
     if (event instanceof RunEvent.ReplayStarted) {
       data.withObjectProperty("replay").remove(List.of("tools", "agents"));
     }
-    // Only the approvals that guardrails request name a call and have no terms.
     if (event instanceof RunEvent.ApprovalRequested it
-        && it.tool().isPresent()
-        && it.terms().isEmpty()) {
+        && HoldReason.of(it) == HoldReason.Review.GUARDRAIL) {
       data.set("details", HeldResults.conceal(it.details()));
     }
     return data;

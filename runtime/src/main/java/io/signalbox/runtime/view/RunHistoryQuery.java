@@ -3,11 +3,13 @@ package io.signalbox.runtime.view;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionEventBatch;
+import io.signalbox.protocol.run.CallStateTracker;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.view.Views;
 import io.signalbox.protocol.view.Views.HistoryEvent;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
+import io.signalbox.runtime.history.CallStateReader;
 import io.signalbox.runtime.history.RunRowReader;
 import io.signalbox.runtime.storage.Sql;
 import java.nio.charset.StandardCharsets;
@@ -120,19 +122,31 @@ public final class RunHistoryQuery {
   }
 
   Views.Events readPage(long lastRow, long after, int limit) throws SQLException {
-    List<HistoryEvent> events = new ArrayList<>();
-    long row = findRow(lastRow, after + 1);
-    boolean ended = false;
+    List<RunEventBatch> batches = new ArrayList<>();
+    long firstRow = findRow(lastRow, after + 1);
+    long row = firstRow;
+    long count = 0;
     bytes = 0;
-    while (row <= lastRow && events.size() < limit && bytes < MAX_BYTES) {
+    while (row <= lastRow && count < limit && bytes < MAX_BYTES) {
       List<byte[]> payloads = stored.readFrom(persistenceId, row, Math.min(limit, PAGE_SIZE));
       // Decoding a row is most of the work, so no row beyond the page is decoded.
-      for (int i = 0; i < payloads.size() && events.size() < limit; i++, row++) {
-        RunEventBatch batch = decode(payloads.get(i));
-        HistoryEventMapper.of(batch).stream().filter(it -> it.seq() > after).forEach(events::add);
-        ended = batch.status().ended();
+      for (int i = 0; i < payloads.size() && count < limit; i++, row++) {
+        batches.add(decode(payloads.get(i)));
+        count += HistoryEventMapper.countAfter(batches.getLast(), after);
       }
       row += payloads.isEmpty() ? PAGE_SIZE : 0;
+    }
+    boolean ended = !batches.isEmpty() && batches.getLast().status().ended();
+    List<HistoryEvent> events = new ArrayList<>();
+    // A client that follows a quiet run causes no further reads.
+    if (count > 0) {
+      CallStateTracker calls =
+          new CallStateReader(stored, reader, persistenceId).trackUpTo(firstRow, batches);
+      for (RunEventBatch batch : batches) {
+        HistoryEventMapper.of(batch, calls).stream()
+            .filter(it -> it.seq() > after)
+            .forEach(events::add);
+      }
     }
     boolean truncated = events.size() > limit;
     boolean more = truncated || row <= lastRow;

@@ -11,6 +11,7 @@ import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEventBatch;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.local.LocalCallFacts;
+import io.signalbox.protocol.run.CallStateTracker;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -41,6 +42,7 @@ final class RunTraceBuilder {
   private final Map<String, RunSpan> calls = new HashMap<>();
   private final Map<String, RunSpan> approvals = new HashMap<>();
   private final Map<String, SessionId> messages = new HashMap<>();
+  private final CallStateTracker callStates = CallStateTracker.from(1);
   private final RunId run;
   private final RunSpan root;
   private int eventCount;
@@ -53,7 +55,14 @@ final class RunTraceBuilder {
 
   /** Applies the next event batch. */
   void apply(RunEventBatch batch) {
-    batch.facts().forEach(event -> apply(event, batch.at()));
+    for (RunEvent event : batch.facts()) {
+      apply(event, batch.at());
+      for (long id : callStates.add(event)) {
+        if (executions.containsKey(id) && callStates.find(event).isPresent()) {
+          executionSpan(id).attributes().put("callState", callStates.find(id).orElseThrow().text());
+        }
+      }
+    }
     eventCount += batch.facts().size();
   }
 

@@ -32,6 +32,7 @@ import io.signalbox.protocol.approval.UserRequest;
 import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.run.ApprovalText;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RepeatGrants;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunCommand.Handling;
@@ -275,7 +276,7 @@ public record ApprovalRoutes(
       terms.remove("why");
     }
     // Only the approvals that guardrails request name a call and have no terms.
-    boolean isGuardrailHold = approval.tool().isPresent() && approval.terms().isEmpty();
+    boolean isGuardrailHold = HoldReason.of(approval) == HoldReason.Review.GUARDRAIL;
     JsonNode details =
         !isGuardrailHold || approval.status().equals("approved") || isApprover(approval, reader)
             ? approval.details()

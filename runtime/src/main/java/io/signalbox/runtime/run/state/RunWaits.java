@@ -9,6 +9,7 @@ import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.agent.SessionWait.Kind;
 import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
@@ -147,22 +148,24 @@ public final class RunWaits {
 
   /** A call that only pauses between two attempts is still executing. */
   private static Optional<Kind> kind(TaskState.Held held) {
-    if (held.rule().startsWith(RunEvent.CallHeld.REPLAY_RULE_PREFIX)) {
-      String name = held.rule().substring(RunEvent.CallHeld.REPLAY_RULE_PREFIX.length());
-      return Optional.of(
-          Enums.getIfPresent(Kind.class, name.toUpperCase(Locale.ROOT)).or(Kind.OTHER));
-    }
-    return switch (RunEvent.CallHeld.kind(held.rule(), held.until())) {
-      case "timer" -> Optional.empty();
-      case "confirmation" -> Optional.of(Kind.CONFIRMATION);
-      case "client" -> Optional.of(Kind.CLIENT);
-      default -> Optional.of(Kind.OTHER);
+    return switch (held.reason()) {
+      case UNKNOWN_OUTCOME, JOB_EVIDENCE -> Optional.empty();
+      case CONFIRMATION -> Optional.of(Kind.CONFIRMATION);
+      case CLIENT -> Optional.of(Kind.CLIENT);
+      case FREEZE, LIMIT, CONSENT -> Optional.of(Kind.OTHER);
+      case REPLAY -> {
+        String name = held.rule().substring(RunEvent.CallHeld.REPLAY_RULE_PREFIX.length());
+        yield Optional.of(
+            Enums.getIfPresent(Kind.class, name.toUpperCase(Locale.ROOT)).or(Kind.OTHER));
+      }
     };
   }
 
-  /** Only a guardrail's approval has no terms. If its details are in a blob, assume the worst. */
+  /**
+   * Only a guardrail holds a call that was sent. If its details are in a blob, assume the worst.
+   */
   private static boolean wasSent(ApprovalView approval) {
-    return approval.terms().isEmpty()
+    return HoldReason.of(approval) == HoldReason.Review.GUARDRAIL
         && (!BlobExternalizer.findReferences(approval.details()).isEmpty()
             || GuardrailHold.find(approval)
                 .filter(it -> it.result().isPresent() || it.doubted().isPresent())

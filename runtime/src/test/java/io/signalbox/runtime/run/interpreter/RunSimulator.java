@@ -18,6 +18,7 @@ import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.quota.TenantLimits;
+import io.signalbox.protocol.run.CallStateTracker;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand.Handling;
@@ -52,6 +53,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
 
 /** Simulates a run in memory. It applies inputs, records events and lets the test advance time. */
 public final class RunSimulator {
@@ -76,6 +78,8 @@ public final class RunSimulator {
   public RunState state = RunState.UNSTARTED;
   private RunState erased = RunState.UNSTARTED;
   private int erasedBatches;
+  private final CallStateTracker calls = CallStateTracker.checking(Assertions::fail);
+  private long trackedSeq = 1;
   private long rulesVersion = 1;
   Optional<Refusal> refusal = Optional.empty();
 
@@ -306,6 +310,7 @@ public final class RunSimulator {
           throw new AssertionError("index differs after " + decision.events());
         }
         checkErasedReplay(after);
+        checkCallStates();
         state = after;
         effects.addAll(RunEffectDeriver.of(RUN, rules, decision.events(), before, state));
       }
@@ -424,6 +429,20 @@ public final class RunSimulator {
         && after.live().size() < 100) {
       erased = ErasedReplay.after(erased, turns.getLast(), after);
       erasedBatches++;
+    }
+  }
+
+  /**
+   * Fails on a transition that the table of call states lacks, unless the test has rewound the run.
+   */
+  private void checkCallStates() {
+    if (turns.getLast().firstSeq() != trackedSeq) {
+      trackedSeq = 0;
+      return;
+    }
+    for (RunEvent event : turns.getLast().facts()) {
+      calls.add(event);
+      trackedSeq += event.sequenceCount();
     }
   }
 }

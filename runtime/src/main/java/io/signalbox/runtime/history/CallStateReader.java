@@ -1,0 +1,101 @@
+package io.signalbox.runtime.history;
+
+import io.signalbox.protocol.run.CallState;
+import io.signalbox.protocol.run.CallStateTracker;
+import io.signalbox.protocol.run.CallTimeline;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.runtime.encryption.DecryptingRowReader;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Reads the states of one run's calls from the part of its journal that they span. A call that
+ * spans more than the limits has no state here, which is never replaced by a guess. It serves one
+ * unit of database work.
+ */
+public final class CallStateReader {
+
+  private static final int PAGE_SIZE = 200;
+  private static final int MAX_ROWS = 20_000;
+  private static final long MAX_BYTES = 64 << 20;
+
+  private final RunRowReader stored;
+  private final DecryptingRowReader reader;
+  private final String persistenceId;
+  private CallStateTracker calls = CallStateTracker.from(Long.MAX_VALUE);
+  private long nextRow;
+  private boolean isAtEnd;
+
+  public CallStateReader(RunRowReader stored, DecryptingRowReader reader, String persistenceId) {
+    this.stored = stored;
+    this.reader = reader;
+    this.persistenceId = persistenceId;
+  }
+
+  /**
+   * Returns a tracker that has the earlier events of the calls in these batches from this row on.
+   */
+  public CallStateTracker trackUpTo(long row, List<RunEventBatch> batches) throws SQLException {
+    long firstSeq = batches.isEmpty() ? 1 : batches.getFirst().firstSeq();
+    long oldest =
+        batches.stream()
+            .flatMap(it -> it.facts().stream())
+            .flatMap(it -> CallTimeline.callId(it).stream())
+            .reduce(firstSeq, Math::min);
+    if (oldest < firstSeq) {
+      rewind(oldest, row, 1);
+      read(row, () -> false);
+    }
+    return nextRow == row ? calls : CallStateTracker.from(firstSeq);
+  }
+
+  /** Returns the present state of the call that an event in this row concerns. */
+  public Optional<CallState> findCurrent(RunEvent event, long row) throws SQLException {
+    Optional<Long> id = CallTimeline.callId(event);
+    if (id.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!calls.covers(id.get()) || row > nextRow + PAGE_SIZE) {
+      // A search asks about the neighbouring calls next.
+      rewind(id.get(), row, PAGE_SIZE);
+    }
+    BooleanSupplier isKnown =
+        () -> isAtEnd || (nextRow > row && calls.find(event).filter(it -> !it.isFinal()).isEmpty());
+    read(Long.MAX_VALUE, isKnown);
+    return calls.find(event).filter(_ -> isKnown.getAsBoolean());
+  }
+
+  /** Starts again before a call's first event, whose history number is the call's id. */
+  private void rewind(long id, long row, int distance) throws SQLException {
+    nextRow = Math.max(1, row - distance);
+    List<byte[]> found = nextRow == 1 ? List.of() : stored.readFrom(persistenceId, nextRow, 1);
+    long firstSeq = found.isEmpty() ? 1 : decode(found.getFirst()).firstSeq();
+    calls = CallStateTracker.from(firstSeq);
+    isAtEnd = false;
+    if (firstSeq > id && distance < MAX_ROWS) {
+      rewind(id, row, Math.min(MAX_ROWS, distance * 2));
+    }
+  }
+
+  private void read(long untilRow, BooleanSupplier isDone) throws SQLException {
+    long end = Math.min(untilRow, nextRow + 2L * MAX_ROWS);
+    long bytes = 0;
+    while (nextRow < end && bytes < MAX_BYTES && !isAtEnd && !isDone.getAsBoolean()) {
+      List<byte[]> page =
+          stored.readFrom(persistenceId, nextRow, (int) Math.min(PAGE_SIZE, end - nextRow));
+      for (byte[] payload : page) {
+        decode(payload).facts().forEach(calls::add);
+        bytes += payload.length;
+        nextRow++;
+      }
+      isAtEnd = page.isEmpty();
+    }
+  }
+
+  private RunEventBatch decode(byte[] payload) throws SQLException {
+    return reader.readBatch(persistenceId, payload, RunEventBatch.class);
+  }
+}
