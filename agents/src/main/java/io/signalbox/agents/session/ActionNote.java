@@ -57,7 +57,8 @@ record ActionNote(String id, String turn, Stage stage, String text, boolean own,
   }
 
   /**
-   * Brings the notes up to date after an event. A chat has none until it delegates or is edited.
+   * Brings the notes up to date after an event. A chat has none until it delegates, is edited or
+   * misses an outcome.
    */
   static SessionState update(SessionState before, SessionState state, SessionEvent event) {
     boolean begins =

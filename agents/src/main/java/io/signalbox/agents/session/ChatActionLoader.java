@@ -39,6 +39,9 @@ record ChatActionLoader(SessionState state) {
 
   /** Returns whether the command must wait for a load. */
   boolean precedes(SessionCommand command) {
+    if (leavesDoubt(command)) {
+      return true;
+    }
     boolean isWatched = state.history().actions().isPresent();
     return switch (command) {
       case SessionCommand.Converse it ->
@@ -69,6 +72,17 @@ record ChatActionLoader(SessionState state) {
     };
   }
 
+  /** Returns whether the turn goes on, or ends, without the outcome of one of its calls. */
+  private boolean leavesDoubt(SessionCommand command) {
+    return switch (command) {
+      case SessionCommand.ToolSettled it ->
+          it.outcome() instanceof Outcome.Unknown && isOpen(it.key(), AgentExchange::isDirect);
+      case SessionCommand.Abandon it ->
+          isOpen(it.key(), turn -> turn.isDirect() && turn.settled().size() < turn.calls().size());
+      default -> false;
+    };
+  }
+
   static boolean isEdit(SessionCommand command) {
     return command instanceof SessionCommand.Converse it
         && !MessageContext.replacedTurns(it.brief()).isEmpty();
@@ -90,7 +104,7 @@ record ChatActionLoader(SessionState state) {
     List<Action> all = log.ofConversation(tenant, ActionScope.ofSession(state.id()), MAX_ACTIONS);
     List<Action> changed =
         all.stream()
-            .filter(_ -> state.history().actions().isPresent() || isEdit(next))
+            .filter(_ -> state.history().actions().isPresent() || isEdit(next) || leavesDoubt(next))
             .filter(it -> it.state().isFinal() || it.state().mayHaveTakenEffect())
             .filter(it -> findTurn(it).isPresent())
             .filter(

@@ -18,13 +18,9 @@ import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunReply;
-import io.signalbox.runtime.run.entity.SimulatedRun;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunViews;
-import io.signalbox.runtime.run.state.TaskExecution;
-import io.signalbox.runtime.run.state.TaskState;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -269,21 +265,12 @@ final class PermissionTheme implements Theme {
     }
 
     private void vote(OutsiderVote vote, Consumer<Reply> replyTo) {
-      record Open(SimulatedRun run, ApprovalView approval) {}
-      List<Open> all = new ArrayList<>();
-      for (SimulatedRun run : cluster.runs()) {
-        for (TaskExecution execution : run.state().live().values()) {
-          if (execution.work() instanceof TaskState.Approving work) {
-            all.add(new Open(run, work.approval()));
-          }
-        }
-      }
+      List<SimulatedCluster.OpenApproval> all = cluster.openApprovals();
       if (all.isEmpty()) {
         replyTo.accept(Reply.SKIPPED);
         return;
       }
-      all.sort(Comparator.comparing(it -> it.approval().id()));
-      Open open = all.get(vote.pick() % all.size());
+      var open = all.get(vote.pick() % all.size());
       Principal voter =
           switch (vote.by()) {
             case REQUESTER ->
@@ -296,16 +283,7 @@ final class PermissionTheme implements Theme {
                     ? Reviewer.FINANCE.principal(cluster)
                     : Reviewer.PRIVACY.principal(cluster);
           };
-      var input =
-          new RunInput.Decided(
-              open.approval().id(),
-              vote.approves() ? "approve" : "reject",
-              voter,
-              Optional.empty(),
-              Optional.empty(),
-              Optional.empty(),
-              Optional.empty(),
-              Optional.of(open.approval().requestedAt()));
+      RunInput input = open.vote(voter, vote.approves());
       cluster.queue.<RunReply>ask(
           input,
           to -> open.run().ask(input, to),

@@ -17,10 +17,12 @@ import io.signalbox.bench.promise.OutsideWorld;
 import io.signalbox.bench.promise.Violation;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.conversation.ConversationStore;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -30,8 +32,11 @@ import io.signalbox.runtime.conversation.SimulatedConversations;
 import io.signalbox.runtime.quota.SimulatedQuota;
 import io.signalbox.runtime.run.entity.SimulatedRun;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -148,6 +153,35 @@ public final class SimulatedCluster {
   /** Returns the runs that have started, oldest first. */
   List<SimulatedRun> runs() {
     return runs.values().stream().filter(it -> !it.rows().isEmpty()).toList();
+  }
+
+  /** An approval, and the run that waits for it. */
+  record OpenApproval(SimulatedRun run, ApprovalView approval) {
+
+    RunInput vote(Principal voter, boolean approves) {
+      return new RunInput.Decided(
+          approval.id(),
+          approves ? "approve" : "reject",
+          voter,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.of(approval.requestedAt()));
+    }
+  }
+
+  List<OpenApproval> openApprovals() {
+    List<OpenApproval> all = new ArrayList<>();
+    for (SimulatedRun run : runs()) {
+      for (TaskExecution execution : run.state().live().values()) {
+        if (execution.work() instanceof TaskState.Approving work) {
+          all.add(new OpenApproval(run, work.approval()));
+        }
+      }
+    }
+    all.sort(Comparator.comparing(it -> it.approval().id()));
+    return all;
   }
 
   List<SimulatedSession> sessions() {

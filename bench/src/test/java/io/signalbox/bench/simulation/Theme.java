@@ -19,7 +19,11 @@ interface Theme {
   /** The registry. A theme that is listed twice gets twice as many seeds. */
   List<Theme> ALL =
       List.of(
-          new AftermathTheme(), new AftermathTheme(), new PermissionTheme(), new PermissionTheme());
+          new RejectionTheme(),
+          new AftermathTheme(),
+          new AftermathTheme(),
+          new PermissionTheme(),
+          new PermissionTheme());
 
   /** Returns the history to play, which may keep, change or replace the plain one of its seed. */
   History vary(History base, SplittableRandom random);

@@ -213,8 +213,20 @@ final class ChatStep {
     card.outcome = Optional.of(action.outcome()).filter(it -> !(it instanceof Outcome.Unknown));
   }
 
-  void settle(String callId, Outcome outcome) {
-    findCall(callId).ifPresent(it -> it.outcome = Optional.of(outcome));
+  /** Sets an outcome that is missing or unknown, and returns whether the step has such a call. */
+  boolean settle(String callId, Outcome outcome) {
+    Optional<Call> call =
+        findCall(callId)
+            .or(
+                () ->
+                    calls.stream()
+                        .filter(
+                            it ->
+                                it.request.id().equals(callId)
+                                    && it.outcome.orElse(null) instanceof Outcome.Unknown)
+                        .findFirst());
+    call.ifPresent(it -> it.outcome = Optional.of(outcome));
+    return call.isPresent();
   }
 
   void endTurn(Outcome outcome) {

@@ -114,8 +114,11 @@ final class ChatTranscript {
       case FeedEvent.WaitEnded it ->
           Optional.ofNullable(waits.get(it.waitId())).ifPresent(ChatStep.Wait::end);
       case FeedEvent.ToolResult it -> {
-        if (!turn.steps.isEmpty()) {
-          turn.steps.getLast().settle(it.callId(), it.outcome());
+        // A late result can follow further steps, or the end of the turn.
+        for (ChatStep step : turn.steps.reversed()) {
+          if (step.settle(it.callId(), it.outcome())) {
+            break;
+          }
         }
       }
       case FeedEvent.Action it -> {

@@ -112,6 +112,12 @@ final class AgentSessionEventCursor {
       } else if (event instanceof SessionEvent.Abandoned) {
         endTurn(event.key(), "");
       }
+      if (event instanceof SessionEvent.WaitSettled
+          || event instanceof SessionEvent.Replied
+          || event instanceof SessionEvent.Abandoned) {
+        events.addAll(
+            earlier.turn(event.key()).lateResults(event, cursor(), AgentSessionEventCursor::mask));
+      }
       eventIndex++;
       earlier.add(event);
       toFeedEvent(event).ifPresent(events::add);

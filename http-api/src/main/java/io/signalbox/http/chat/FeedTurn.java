@@ -13,6 +13,7 @@ import io.signalbox.text.conversation.ReasoningMarkup;
 import io.signalbox.text.credential.CredentialMasker;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -79,6 +80,65 @@ record FeedTurn(List<SessionEvent> events) {
         Stream.concat(
             AgentReplyText.earlier(reply.result()).stream().skip(said),
             Stream.of(reply.result().path("message").asText())));
+  }
+
+  /**
+   * Returns the successes that only the record of actions has reported, because the turn was
+   * cancelled or was told that the outcome is unknown. Each is shown once the turn has ended.
+   *
+   * @param next the end of the turn, or the outcome of an action
+   */
+  List<FeedEvent.ToolResult> lateResults(
+      SessionEvent next, String cursor, UnaryOperator<Outcome> mask) {
+    Stream<SessionEvent.WaitSettled> actions =
+        next instanceof SessionEvent.WaitSettled it
+            ? Stream.of(it).filter(_ -> openMessage().isEmpty())
+            : ofType(SessionEvent.WaitSettled.class);
+    return actions
+        .filter(it -> it.outcome() instanceof Outcome.Succeeded)
+        .flatMap(
+            it ->
+                it
+                    .action()
+                    .filter(SessionEvent.ActionCall::own)
+                    .flatMap(this::findDoubtedCall)
+                    .stream()
+                    .map(
+                        call ->
+                            new FeedEvent.ToolResult(
+                                cursor,
+                                it.key(),
+                                call.id(),
+                                call.tool(),
+                                false,
+                                false,
+                                mask.apply(it.outcome()))))
+        .toList();
+  }
+
+  /** An action does not name the model's call, so one of several equal calls stays in doubt. */
+  private Optional<ModelAnswer.Call> findDoubtedCall(SessionEvent.ActionCall action) {
+    List<ModelAnswer.Call> equal =
+        answers()
+            .flatMap(
+                it ->
+                    it instanceof ModelAnswer.ToolCalls requested
+                        ? requested.calls().stream()
+                        : Stream.empty())
+            .filter(
+                it ->
+                    it.tool().equals(action.tool())
+                        && SessionWait.bounded(it.arguments()).equals(action.arguments())
+                        && !hasOutcome(it, Outcome.Failed.class))
+            .toList();
+    return equal.stream()
+        .filter(it -> equal.size() == 1 && !hasOutcome(it, Outcome.Succeeded.class))
+        .findFirst();
+  }
+
+  private boolean hasOutcome(ModelAnswer.Call call, Class<? extends Outcome> kind) {
+    return ofType(SessionEvent.ToolSettled.class)
+        .anyMatch(it -> it.callId().equals(call.id()) && kind.isInstance(it.outcome()));
   }
 
   /** Returns the turn's message, unless the turn has ended. */
