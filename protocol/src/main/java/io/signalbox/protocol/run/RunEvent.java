@@ -670,7 +670,13 @@ public sealed interface RunEvent {
    */
   record CompensationStarted(long id, long parent, String task, long of) implements RunEvent {}
 
-  record CompensationCompleted(long id, String task) implements RunEvent {}
+  /**
+   * A compensation completed.
+   *
+   * @param reverses whether the workflow's author may reverse actions; absent if not
+   */
+  record CompensationCompleted(long id, String task, Optional<Boolean> reverses)
+      implements RunEvent {}
 
   /** A compensation failed permanently. The remaining compensations still run. */
   record CompensationFaulted(long id, String task, WorkflowError error) implements RunEvent {}

@@ -22,9 +22,14 @@ import java.util.stream.Stream;
  *
  * @param identity JSON pointers into the arguments
  * @param amount a JSON pointer into the arguments
+ * @param unit the amount's unit, or a JSON pointer to it
+ * @param name a name under which several tools share their identities
  */
 public record ActionDeclaration(
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> identity, Optional<String> amount) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> identity,
+    Optional<String> amount,
+    Optional<String> unit,
+    Optional<String> name) {
   /** Matches a pseudonym, which differs between runs and so cannot be part of an identity. */
   public static final Pattern PSEUDONYM = Pattern.compile("\\[[A-Z-]{2,24}_[0-9a-z]{10}\\]");
 
@@ -33,6 +38,9 @@ public record ActionDeclaration(
   private static final int MAX_POINTERS = 8;
   private static final Pattern POINTER = Pattern.compile("(?!.*~(?![01]))/.{1,200}");
   private static final String POINTER_RULE = "must be a JSON pointer, such as /orderId";
+  private static final Pattern UNIT = Pattern.compile("[\\p{L}\\p{Sc}0-9_-]{1,16}");
+  private static final Pattern UNIT_OR_POINTER = Pattern.compile(UNIT + "|" + POINTER);
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,127}");
   private static final String INDIRECT = "\\$ref|(all|any|one)Of|patternProperties";
 
   /** The limits keep a number's text and its sums small. */
@@ -60,7 +68,20 @@ public record ActionDeclaration(
     if (identity.isEmpty() && fields.any("amount").isEmpty()) {
       tool.addError(FIELD, "must have an identity, an amount or both");
     }
-    return Optional.of(new ActionDeclaration(identity, amount));
+    Optional<String> unit =
+        fields.matching(
+            "unit",
+            UNIT_OR_POINTER,
+            "must be a unit such as USD, or a JSON pointer such as /currency");
+    Optional<String> name =
+        fields.matching("name", NAME, "must be a name of letters, digits, '.', '_' and '-'");
+    if (unit.isPresent() && amount.isEmpty()) {
+      fields.addError("unit", "needs an amount");
+    }
+    if (name.isPresent() && identity.isEmpty()) {
+      fields.addError("name", "needs an identity");
+    }
+    return Optional.of(new ActionDeclaration(identity, amount, unit, name));
   }
 
   /**
@@ -80,20 +101,34 @@ public record ActionDeclaration(
     return Optional.<JsonNode>of(parts).filter(it -> !it.isEmpty());
   }
 
-  /** Returns a call's amount, if it is a number or a numeric text, and is not negative. */
+  /**
+   * Returns a call's amount, if it is a number or a numeric text, is not negative, and has its
+   * unit.
+   */
   public Optional<BigDecimal> amountOf(JsonNode arguments) {
     return amount
         .map(arguments::at)
         .flatMap(ActionDeclaration::number)
-        .filter(it -> it.signum() >= 0);
+        .filter(it -> it.signum() >= 0 && unit.isPresent() == !unitOf(arguments).isEmpty());
+  }
+
+  /** Returns the unit of a call's amount in upper case, or an empty text if it has none. */
+  public String unitOf(JsonNode arguments) {
+    return unit.map(it -> it.startsWith("/") ? arguments.at(it).asText("").strip() : it)
+        .filter(UNIT.asMatchPredicate())
+        .orElse("")
+        .toUpperCase(Locale.ROOT);
   }
 
   /** Warns in a response about each pointer of the action at {@code at} that the schema lacks. */
   public static ObjectNode addWarnings(ObjectNode response, JsonPointer at, JsonNode schema) {
     JsonPointer field = at.appendProperty(FIELD);
     JsonNode action = response.at(field);
-    Stream.concat(action.path("identity").valueStream(), action.optional("amount").stream())
-        .filter(it -> it.isTextual() && lacks(schema, JsonPointer.compile(it.asText())))
+    Stream.concat(
+            action.path("identity").valueStream(),
+            Stream.of(action.path("amount"), action.path("unit")))
+        .filter(
+            it -> it.asText().startsWith("/") && lacks(schema, JsonPointer.compile(it.asText())))
         .map(it -> "names " + it.asText() + ", which the tool's schema does not have")
         .map(message -> new ValidationError(field.toString(), message))
         .forEach(it -> response.withArrayProperty("warnings").add(Json.tree(it)));

@@ -5,6 +5,7 @@ import io.signalbox.analysis.shell.LocalCallViews;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.policy.condition.CallAmount;
 import io.signalbox.runtime.policy.condition.CelValues;
 import java.time.Instant;
 import java.util.AbstractMap;
@@ -35,6 +36,9 @@ final class PolicyVariables {
             request.requester() instanceof PolicyRequest.Requester.Task
                 ? TaskCallView.arguments(request.tool(), request.arguments())
                 : request.arguments()));
+    variables.put(
+        CallAmount.NAME,
+        CallAmount.of(request.definition().flatMap(ToolDefinition::action), request.arguments()));
     variables.put("usage", usage(request));
     variables.put(
         "job",

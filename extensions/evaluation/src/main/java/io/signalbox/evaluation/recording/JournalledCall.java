@@ -102,7 +102,10 @@ record JournalledCall(
 
   private static Outcome decided(Call call, Instant at) {
     var votes = call.all(RunEvent.ApprovalDecided.class).map(it -> it.event().vote()).toList();
-    return new Outcome.Succeeded(ApprovalHandler.taskOutput(votes, at), Usage.NONE);
+    return new Outcome.Succeeded(
+        ApprovalHandler.taskOutput(
+            votes, call.last(RunEvent.ApprovalExpired.class).isPresent(), at),
+        Usage.NONE);
   }
 
   /** A message between agents is a tool call of its sender and also a message to its receiver. */

@@ -27,6 +27,10 @@ public record PolicyKind() implements ResourceKind<Policy> {
   private static final Pattern HISTORY =
       Pattern.compile("(?s)\\bhistory\\b.*\\.\\s*(count|sum)\\s*\\(");
 
+  /** Release 0.5 lacks this variable. */
+  private static final Pattern ACTION =
+      Pattern.compile("(?<![\\w.])action\\s*(\\.\\s*(amount|unit)\\b|\\[)|\\bin\\s+action\\b");
+
   private static final List<String> MODES = List.of("enforce", "shadow");
   private static final List<String> EFFECTS = List.of("deny", "allow", "ask");
   private static final Pattern APPROVER = Pattern.compile("(role|user):.{1,200}");
@@ -44,6 +48,9 @@ public record PolicyKind() implements ResourceKind<Policy> {
     }
     if (policy.rules().stream().flatMap(it -> it.tools().stream()).anyMatch(TaskCall::isName)) {
       context.formatLevel().require(9, "A rule for HTTP calls or processes");
+    }
+    if (policy.rules().stream().flatMap(it -> it.when().stream()).anyMatch(ACTION.asPredicate())) {
+      context.formatLevel().require(9, "A condition with action");
     }
     return context.save(catalog -> catalog.putPolicy(context.tenant(), policy));
   }

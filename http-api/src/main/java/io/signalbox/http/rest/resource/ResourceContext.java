@@ -23,7 +23,10 @@ public record ResourceContext(ApiCall call, ModuleClients modules) {
 
   /** Refuses identities and amounts while a node that ignores them may still run. */
   public void requireActionSupport(Stream<ActionDeclaration> declared) {
-    if (declared.findAny().isPresent()) {
+    for (ActionDeclaration it : declared.toList()) {
+      if (it.unit().isPresent() || it.name().isPresent()) {
+        formatLevel().require(9, "The unit or the name of an action");
+      }
       formatLevel().require(8, "The field " + ActionDeclaration.FIELD);
     }
   }

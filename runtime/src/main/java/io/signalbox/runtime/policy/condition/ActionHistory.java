@@ -1,9 +1,11 @@
 package io.signalbox.runtime.policy.condition;
 
+import com.google.common.collect.Maps;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * What a policy decision knows about earlier actions. An action whose outcome is open may count or
@@ -28,6 +30,16 @@ public record ActionHistory(
   public ActionHistory {
     certain = Map.copyOf(certain);
     possible = Map.copyOf(possible);
+  }
+
+  /** Returns a copy in which only the counts are known. */
+  ActionHistory withoutSums() {
+    UnaryOperator<Totals> count = it -> new Totals(it.count(), Optional.empty());
+    return new ActionHistory(
+        Maps.transformValues(certain, count::apply),
+        Maps.transformValues(possible, count::apply),
+        identity,
+        recorded);
   }
 
   /** The actions of one tool within a time before the call. */

@@ -45,6 +45,11 @@ public final class CallViewLinter implements PolicyLinter {
           .filter(it -> it.contains("shell") || it.contains("edit"))
           .flatMap(CelCondition::parse)
           .ifPresent(it -> new Scope(VARIABLES, found).visit(it));
+      if (!policy.path("rules").path(i).path("localTools").isEmpty()
+          && CelCondition.reads(policy.at(pointer).asText(), Set.of(CelHistory.NAME))) {
+        found.add(
+            "reads history, which a local tool does not have, so the rule restricts every local call that reaches this part; remove it or localTools");
+      }
       found.stream()
           .limit(MAX_WARNINGS_PER_RULE)
           .forEach(it -> warnings.add(new ValidationError(pointer, it)));

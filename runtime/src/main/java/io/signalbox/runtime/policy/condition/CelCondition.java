@@ -48,6 +48,7 @@ final class CelCondition {
           .addVar("run", FIELDS)
           .addVar("tool", FIELDS)
           .addVar("arguments", FIELDS)
+          .addVar(CallAmount.NAME, FIELDS)
           .addVar("usage", FIELDS)
           .addVar("taint", FIELDS)
           .addVar("job", FIELDS)

@@ -118,7 +118,11 @@ public final class CompiledPolicy {
       return new RuleEvaluation(ruleName, rule, policy.enforced(), true, Optional.empty());
     }
     try {
-      boolean holds = holds(compiled.when().get(), rule, variables.get());
+      CallAmount.Condition condition = it -> holds(compiled.when().orElseThrow(), rule, it);
+      boolean holds =
+          variables.get().get(CallAmount.NAME) instanceof CallAmount amount
+              ? amount.evaluate(condition, variables.get(), rule.effect() == Policy.Effect.ALLOW)
+              : condition.holds(variables.get());
       return new RuleEvaluation(ruleName, rule, policy.enforced(), holds, Optional.empty());
     } catch (CelCondition.ConditionException e) {
       // Fail closed: a restricting rule applies, and an allowing rule does not.

@@ -188,4 +188,11 @@ class RejectionTest {
     assertThat(chosen.ifRejected()).startsWith("The run does not stop");
     assertThat(chosen.data()).isEmpty();
   }
+
+  @Test
+  void anApprovalThatExpiresBelowItsQuorumIsNotApproved() {
+    RunSimulator play =
+        decide(start("[a: {ASK}]", ", quorum: 2"), "approve").pass(Duration.ofHours(2));
+    assertThat(play.output().path("decision").asText()).isEqualTo("expire");
+  }
 }

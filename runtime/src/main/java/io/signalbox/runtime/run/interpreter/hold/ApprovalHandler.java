@@ -41,12 +41,17 @@ public record ApprovalHandler(
       continueHeldCall(execution, approval);
       return;
     }
-    completer.complete(execution, taskOutput(approval.decisions(), context.now()));
+    completer.complete(
+        execution,
+        taskOutput(approval.decisions(), approval.status().equals("expired"), context.now()));
   }
 
   /** Returns the output of a {@code call: approval} task that ended with these votes. */
-  public static JsonNode taskOutput(List<Vote> votes, Instant now) {
-    Optional<Vote> last = votes.isEmpty() ? Optional.empty() : Optional.of(votes.getLast());
+  public static JsonNode taskOutput(List<Vote> votes, boolean isExpired, Instant now) {
+    // A request can expire with fewer approvals than its quorum.
+
+    Optional<Vote> last =
+        isExpired || votes.isEmpty() ? Optional.empty() : Optional.of(votes.getLast());
     var output =
         Json.object()
             .put("decision", last.map(Vote::decision).orElse("expire"))

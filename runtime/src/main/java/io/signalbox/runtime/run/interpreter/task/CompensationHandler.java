@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.interpreter.task;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.action.ActionCorrection;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
@@ -107,7 +108,20 @@ public record CompensationHandler(DecisionContext context, TaskCanceller cancell
 
   /** Completes a compensation after its last task. */
   void complete(TaskExecution execution) {
-    context.record(new RunEvent.CompensationCompleted(execution.id(), execution.task()));
+    // Otherwise any author could free an identity or a limit with a compensation that undoes
+    // nothing.
+    Optional<Boolean> reverses =
+        context
+            .definition()
+            .author()
+            .map(
+                author ->
+                    author
+                        .rights(context.rules().accessRules().roles())
+                        .map(it -> it.allowsInAllNamespaces(ActionCorrection.PERMISSION))
+                        .orElse(true))
+            .filter(it -> it);
+    context.record(new RunEvent.CompensationCompleted(execution.id(), execution.task(), reverses));
     context.schedule(execution.parent());
   }
 
