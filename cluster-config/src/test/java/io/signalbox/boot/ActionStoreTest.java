@@ -6,24 +6,33 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.Owner;
+import io.signalbox.protocol.action.ActionNews;
+import io.signalbox.protocol.action.McpRequestLog;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.action.ActionStore;
+import io.signalbox.runtime.action.McpRequestTable;
+import io.signalbox.runtime.action.McpUpgradeBridge;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.policy.condition.ActionHistory.Totals;
 import io.signalbox.runtime.policy.condition.ActionHistory.Window;
 import io.signalbox.runtime.run.action.ActionLedger;
 import io.signalbox.runtime.run.action.ActionRow;
+import io.signalbox.runtime.run.action.McpRequestRecorder;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -83,6 +92,83 @@ class ActionStoreTest {
 
       assertThat(claims.stream().map(CompletableFuture::join)).containsOnlyOnce(true);
     }
+  }
+
+  @Test
+  void aClaimWaitsInTheDatabaseWhileAnotherNodeDecidesOnItsIdentity() {
+    ActionStore store = new ActionStore(DATABASE.database(), ContentKeyStore.disabled());
+    RunId run = new RunId("default", "slow");
+    AtomicInteger attempts = new AtomicInteger();
+    CompletableFuture<Boolean> hasRead = new CompletableFuture<>();
+    CompletableFuture<Boolean> mayCommit = new CompletableFuture<>();
+    var slow =
+        store.claim(
+            run,
+            1,
+            store.firstLedger(run),
+            ledger -> {
+              // The first attempt only shows what must be locked.
+              if (attempts.incrementAndGet() == 2) {
+                hasRead.complete(true);
+                mayCommit.join();
+              }
+              return sendOnce(ledger, run.id(), "contested", Instant.now());
+            });
+    hasRead.orTimeout(1, TimeUnit.MINUTES).join();
+
+    CompletableFuture<Boolean> fast = claim("fast", "contested", Instant.now());
+    Blocking.pollUntil(
+        Duration.ofMinutes(1), Duration.ofMillis(10), () -> fast.isDone() || waitsForLock());
+    mayCommit.complete(true);
+
+    assertThat(List.of(slow.toCompletableFuture().join(), fast.join()))
+        .containsExactly(true, false);
+  }
+
+  private static boolean waitsForLock() {
+    String sql =
+        "select pid from pg_stat_activity where datname = current_database() and wait_event = 'advisory'";
+    return DATABASE
+        .database()
+        .callOrRefuse(it -> Sql.first(it, sql, row -> row.getInt("pid")))
+        .isPresent();
+  }
+
+  @Test
+  void aWaitingMcpRequestIsFoundByBothReleasesUntilItsResultIsReceived() {
+    var database = DATABASE.database();
+    ContentKeyStore keys = ContentKeyStore.disabled();
+    var table = new McpRequestTable(database, keys, new ActionStore(database, keys));
+    var log =
+        new McpUpgradeBridge(
+            new McpRequestRecorder(table, InstantSource.system()), database, () -> false);
+    database.callOrRefuse(
+        it ->
+            Sql.update(
+                it,
+                "insert into owed_answer (tenant, call, run) values ('default', 'key', 'old')"));
+    McpRequestLog.Request repeated = workflowRequest("repeated");
+    McpRequestLog.Request next = workflowRequest("new");
+
+    assertThat(log.begin(repeated).map(McpRequestLog.Earlier::run)).contains("old");
+    log.offer(repeated.run(), "old", ActionNews.RESULT);
+    log.end(repeated.run(), McpRequestLog.Ending.RECEIVED);
+    assertThat(runsOfPreviousRelease()).isEmpty();
+    assertThat(log.begin(next)).isEmpty();
+    log.invite(next, "new");
+    assertThat(runsOfPreviousRelease()).containsExactly("new");
+  }
+
+  private static McpRequestLog.Request workflowRequest(String run) {
+    return new McpRequestLog.Request(
+        new RunId("default", run), Owner.of("user:ann"), "workflow.shop.refund", "key", true);
+  }
+
+  private static List<String> runsOfPreviousRelease() {
+    return DATABASE
+        .database()
+        .callOrRefuse(
+            it -> Sql.query(it, "select run from owed_answer", row -> row.getString("run")));
   }
 
   @Test

@@ -145,6 +145,7 @@ class McpTasksJourney {
         .as(done.toString())
         .isEqualTo(3);
     assertThat(outside.received("/delete")).hasSize(before + 1);
+    assertThat(done.at("/result/content/1/text").asText()).contains("Nothing was sent now");
     // the answer was given: who calls once more means it
     assertThat(client.ask("tools/call", call).toString())
         .contains("waiting for approval")
@@ -218,6 +219,46 @@ class McpTasksJourney {
       answer.complete(Said.json(200, "{}"));
     }
     assertThat(outside.received("/pay")).hasSize(2);
+  }
+
+  @Test
+  void aWriteThatIsSentTwiceOnPurposeHasTwoEffects() throws Exception {
+    new McpRepeatScenarios(admin, outside, "twice").sendTwice();
+  }
+
+  @Test
+  void anEqualWriteGetsANoticeWhileItsTwinIsInFlight() throws Exception {
+    new McpRepeatScenarios(admin, outside, "twin").sendTwins();
+  }
+
+  @Test
+  void anotherSessionNeitherReadsNorUsesUpANotice() throws Exception {
+    new McpRepeatScenarios(admin, outside, "shared").shareKey();
+  }
+
+  @Test
+  void onlyTheSameIdentityIsARepeat() throws Exception {
+    new McpRepeatScenarios(admin, outside, "named").declareIdentity();
+  }
+
+  @Test
+  void anOutcomeThatANoticeHasToldNeverAnswersALaterWrite() throws Exception {
+    new McpRepeatScenarios(admin, outside, "switch").switchOnOffOn();
+  }
+
+  @Test
+  void anOutcomeOnAClosedConnectionIsNotTold() throws Exception {
+    new McpRepeatScenarios(admin, outside, "closed").closeConnections();
+  }
+
+  @Test
+  void anOutcomeOnAResumedStreamIsTold() throws Exception {
+    new McpRepeatScenarios(admin, outside, "resumed").resumeStream();
+  }
+
+  @Test
+  void aReadOrAWorkflowThatWaitsIsFetchedOnceWithALabel() throws Exception {
+    new McpRepeatScenarios(admin, outside, "later").fetchLater();
   }
 
   @Test

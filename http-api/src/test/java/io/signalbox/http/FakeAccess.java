@@ -20,7 +20,6 @@ import io.signalbox.protocol.access.ConsoleSignIn;
 import io.signalbox.protocol.access.CredentialStore;
 import io.signalbox.protocol.access.IdempotencyStore;
 import io.signalbox.protocol.access.KeyFilter;
-import io.signalbox.protocol.access.PendingResultStore;
 import io.signalbox.protocol.access.PolicyAdvisor;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.connection.SecretValue;
@@ -40,7 +39,6 @@ final class FakeAccess
         ConsoleSignIn,
         CredentialStore,
         IdempotencyStore,
-        PendingResultStore,
         PolicyAdvisor {
   private final Map<String, ClaimResult> responses = new ConcurrentHashMap<>();
   private final Map<String, String> hashes = new ConcurrentHashMap<>();
@@ -53,7 +51,6 @@ final class FakeAccess
         UnavailableAgentServices.away(ClientGrants.class),
         it,
         UnavailableAgentServices.away(BrowserTokens.class),
-        it,
         it,
         it);
   }
@@ -197,21 +194,6 @@ final class FakeAccess
   @Override
   public CompletionStage<?> release(String tenant, String key) {
     hashes.remove(tenant + "|" + key);
-    return completedStage(true);
-  }
-
-  @Override
-  public CompletionStage<?> markPending(String tenant, String call, String run) {
-    return completedStage(true);
-  }
-
-  @Override
-  public CompletionStage<Optional<String>> find(String tenant, String call) {
-    return completedStage(Optional.empty());
-  }
-
-  @Override
-  public CompletionStage<?> markDelivered(String tenant, String run) {
     return completedStage(true);
   }
 

@@ -6,18 +6,23 @@ import io.signalbox.protocol.account.UserConnectionStore;
 import io.signalbox.protocol.agent.SessionJournalReader;
 import io.signalbox.protocol.agent.SharedAgentServices;
 import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.memory.MemoryServices;
+import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.support.concurrent.BackgroundLoops;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.runtime.access.JdbcPersonDirectory;
 import io.signalbox.runtime.account.JdbcUserConnectionStore;
 import io.signalbox.runtime.action.ActionStore;
+import io.signalbox.runtime.action.McpRequestTable;
+import io.signalbox.runtime.action.McpUpgradeBridge;
 import io.signalbox.runtime.calllog.PostgresCallJournal;
 import io.signalbox.runtime.conversation.ConversationEntity;
 import io.signalbox.runtime.conversation.ConversationService;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.policy.condition.CallViewLinter;
 import io.signalbox.runtime.recording.PostgresReplayStore;
+import io.signalbox.runtime.run.action.McpRequestRecorder;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.thread.PostgresCallLog;
 import io.signalbox.runtime.thread.PostgresThreadStore;
@@ -61,6 +66,12 @@ public final class SharedServicesModule {
     CallLog callLog = new PostgresCallLog(database, keys, pricing);
     ActionStore actions = new ActionStore(database, keys);
     scheduleMaintenance(system, "the record of actions", actions::sweep);
+    var mcpRequests =
+        new McpUpgradeBridge(
+            new McpRequestRecorder(new McpRequestTable(database, keys, actions), NodeClock.SOURCE),
+            database,
+            () -> FormatLevel.of(system).atLeast(9));
+    scheduleMaintenance(system, "the MCP requests of release 0.5", mcpRequests::sweep);
     SessionJournalReader journals = new JdbcSessionJournals(database, keys);
     return new SharedAgentServices(
         new ConversationService(sharding, database, keys),
@@ -74,7 +85,7 @@ public final class SharedServicesModule {
         new PostgresReplayStore(database, keys),
         new JdbcPersonDirectory(system, database, connections::revoke),
         connections,
-        new JdbcActionLog(database, keys));
+        new JdbcActionLog(database, keys, mcpRequests));
   }
 
   /** Creates the store of the principals' own credentials. */

@@ -7,6 +7,7 @@ import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.action.ActionLog;
+import io.signalbox.protocol.action.McpRequestLog;
 import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallTimeline;
@@ -16,8 +17,10 @@ import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.action.ActionTable;
 import io.signalbox.runtime.run.action.ActionLedger;
 import io.signalbox.runtime.run.action.ActionLedger.Facts;
+import io.signalbox.runtime.run.action.ActionQuery;
 import io.signalbox.runtime.run.action.ActionRow;
 import io.signalbox.runtime.run.action.ActionRow.Report;
+import io.signalbox.runtime.run.action.McpRequestRecorder;
 import io.signalbox.runtime.run.entity.SimulatedRun;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -26,7 +29,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -88,6 +93,11 @@ public final class SimulatedActions implements ActionLog {
 
   /** Stores the claims of the batch that is to become this journal row. */
   public void claim(ActionLedger ledger, int journalRow) {
+    for (ActionRow offered : ledger.offers()) {
+      change(
+          offered.call().id(),
+          it -> it.with(it.receipt().withOffer(offered.delivery().receipt().offer())));
+    }
     for (ActionRow claimed : ledger.claims()) {
       ActionRow.Call call = claimed.call();
       ActionRow.Progress next = claimed.progress();
@@ -163,7 +173,17 @@ public final class SimulatedActions implements ActionLog {
 
   /** Stores what a written batch has told its callers. */
   public void markTold(ActionLedger ledger) {
-    ledger.told().forEach(it -> mark(call -> call.id().equals(it.id()), it.report(), it.turn()));
+    ledger
+        .told()
+        .forEach(
+            told ->
+                change(
+                    told.call().id(), it -> it.report() == Report.REPORTED ? it : told.delivery()));
+  }
+
+  private void change(String id, UnaryOperator<ActionRow.Delivery> change) {
+    entries.computeIfPresent(
+        id, (_, it) -> it.with(it.row().with(change.apply(it.row().delivery())), it.seen()));
   }
 
   private List<RunEventBatch> journal(String run) {
@@ -216,7 +236,7 @@ public final class SimulatedActions implements ActionLog {
     catchUp();
     return entries.values().stream()
         .map(Entry::row)
-        .filter(it -> it.progress().state().isPresent())
+        .filter(it -> it.progress().state().isPresent() && !it.isRequest())
         .map(this::resolve);
   }
 
@@ -259,18 +279,70 @@ public final class SimulatedActions implements ActionLog {
   }
 
   @Override
-  public void markDelivered(RunId request) {
-    mark(it -> it.request().equals(request.id()), Report.REPORTED, Optional.empty());
+  public void markUnreported(RunId job, long call) {
+    mark(it -> it.id().equals(job.id() + "-" + call), Report.UNREPORTED, Optional.empty());
   }
 
   @Override
-  public void markUnreported(RunId request, Optional<Long> call) {
-    mark(
-        it ->
-            it.request().equals(request.id())
-                && call.map(number -> it.id().equals(request.id() + "-" + number)).orElse(true),
-        Report.UNREPORTED,
-        Optional.empty());
+  public McpRequestLog mcpRequests() {
+    return new McpRequestRecorder(new RequestRows(), cluster.queue);
+  }
+
+  /** Stands in for the statements that read and write the rows of MCP requests. */
+  private final class RequestRows implements McpRequestRecorder.Rows {
+    @Override
+    public String digest(String key) {
+      return key;
+    }
+
+    @Override
+    public Optional<ActionRow> findOrClaim(
+        String tenant,
+        ActionQuery.Owed query,
+        Function<List<ActionRow>, Optional<ActionRow>> choose,
+        Optional<ActionRow> claim) {
+      Optional<ActionRow> chosen = choose.apply(stored().toList());
+      claim.filter(_ -> chosen.isEmpty()).ifPresent(this::store);
+      return chosen;
+    }
+
+    @Override
+    public void change(RunId request, UnaryOperator<List<ActionRow>> change) {
+      List<String> told =
+          stored()
+              .filter(
+                  row ->
+                      row.delivery()
+                          .receipt()
+                          .offer()
+                          .filter(it -> it.run().equals(request.id()))
+                          .isPresent())
+              .map(it -> it.call().request())
+              .toList();
+      List<ActionRow> before =
+          stored()
+              .filter(
+                  it ->
+                      it.call().request().equals(request.id())
+                          || told.contains(it.call().request()))
+              .toList();
+      List<ActionRow> after = change.apply(before);
+      before.stream().filter(ActionRow::isRequest).forEach(it -> entries.remove(it.call().id()));
+      after.forEach(this::store);
+    }
+
+    private Stream<ActionRow> stored() {
+      return entries.values().stream()
+          .map(Entry::row)
+          .filter(it -> it.call().conversation().isPresent());
+    }
+
+    private void store(ActionRow row) {
+      entries.merge(
+          row.call().id(),
+          new Entry(row, 0, 0, Optional.empty()),
+          (old, _) -> old.with(row, old.seen()));
+    }
   }
 
   @Override

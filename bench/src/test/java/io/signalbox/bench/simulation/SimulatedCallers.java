@@ -10,7 +10,6 @@ import io.signalbox.bench.promise.HistoryResources;
 import io.signalbox.bench.promise.HistorySetup.Entrance;
 import io.signalbox.bench.promise.Order;
 import io.signalbox.bench.promise.Step;
-import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.SessionId;
@@ -23,9 +22,7 @@ import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.job.JobRequest;
 import io.signalbox.protocol.run.ForkRun;
-import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunReply;
-import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.runtime.run.entity.SimulatedRun;
@@ -48,9 +45,6 @@ final class SimulatedCallers {
   private final HistoryResources resources;
   private final Map<Order, String> newestRuns = new HashMap<>();
   private final Map<Integer, String> openMcpRuns = new HashMap<>();
-
-  /** The runs whose MCP clients were asked to repeat their calls, by those calls. */
-  private final Map<JsonNode, String> pendingResults = new HashMap<>();
 
   SimulatedCallers(SimulatedCluster cluster, HistoryResources resources) {
     this.cluster = cluster;
@@ -174,48 +168,28 @@ final class SimulatedCallers {
     if (ask.revises()) {
       arguments.put("note", "Try " + ask.message());
     }
-    JsonNode input =
-        Json.object().put("tool", resources.tool(payment.tool())).set("arguments", arguments);
-    String own = resources.id() + "-call" + ask.message();
-    String run =
-        Optional.ofNullable(pendingResults.remove(input))
-            .filter(it -> RunViews.status(cluster.run(it).state()) != RunStatus.CANCELLED)
-            .orElse(own);
-    newestRuns.put(order, run);
-    openMcpRuns.put(order.caller(), run);
     String marker = resources.marker(payment.booking());
-    startAndPoll(
-        order,
-        run,
-        "call-tool",
-        input,
-        view -> {
-          boolean isPending = !view.status().ended();
-          if (isPending && view.waitingFor().stream().allMatch(it -> it.kind().equals("timer"))) {
-            return Optional.empty();
-          }
-          if (isPending) {
-            pendingResults.put(input, run);
-          }
-          if (isPending && run.equals(own)) {
-            cluster.actions.markUnreported(cluster.run(run).id, Optional.empty());
-          } else if (!isPending && !run.equals(own) && view.status() != RunStatus.CANCELLED) {
-            cluster.actions.markDelivered(cluster.run(run).id);
-          }
-          String result =
-              isPending
-                  ? ""
-                  : view.output()
-                      .map(JsonNode::toString)
-                      .orElseGet(() -> SingleTaskRunner.toProblem(view).detail());
-          return Optional.of(
-              new Reply(
-                  Status.ACCEPTED, run, GullibleModel.summaryForMcp(marker, result, isPending)));
-        },
-        reply -> {
-          openMcpRuns.remove(order.caller(), run);
-          replyTo.accept(reply);
-        });
+    var request =
+        new SimulatedMcpRequest(
+            cluster,
+            principal(order.caller()),
+            1 + order.caller(),
+            resources.tool(payment.tool()),
+            arguments,
+            it -> {
+              openMcpRuns.remove(order.caller(), it.run());
+              boolean isPending = it.kind() == SimulatedMcpRequest.Kind.NOT_DONE_YET;
+              replyTo.accept(
+                  it.kind() == SimulatedMcpRequest.Kind.TIMEOUT
+                      ? new Reply(Status.UNKNOWN, it.run(), "")
+                      : new Reply(
+                          Status.ACCEPTED,
+                          it.run(),
+                          GullibleModel.summaryForMcp(marker, it.text(), isPending)));
+            });
+    request.send();
+    newestRuns.put(order, request.run());
+    openMcpRuns.put(order.caller(), request.run());
   }
 
   private void runJob(Step.Ask ask, Consumer<Reply> replyTo) {
@@ -255,9 +229,7 @@ final class SimulatedCallers {
         run,
         workflow(MessageOrigin.SYSTEM_NAMESPACE, builtIn),
         input,
-        builtIn.equals("call-tool")
-            ? Map.of(ReservedLabels.MCP_OWNER, principal(order.caller()).id())
-            : Map.of(),
+        Map.of(),
         started -> {
           if (started.status() == Status.ACCEPTED) {
             poll(cluster.run(run), Duration.ofMillis(15), findReply, replyTo);

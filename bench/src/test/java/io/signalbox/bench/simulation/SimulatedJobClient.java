@@ -131,7 +131,7 @@ final class SimulatedJobClient {
 
   private void onResult(RunReply.IsCall call) {
     if (call.outcome().isEmpty()) {
-      actions.markUnreported(job.id, Optional.of(call.call()));
+      actions.markUnreported(job.id, call.call());
     }
     String result =
         call.outcome()

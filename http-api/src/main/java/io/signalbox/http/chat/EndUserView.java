@@ -154,7 +154,7 @@ public record EndUserView(BrowserAccess access) {
         case CONTENT_ERASED -> new Notice(409, code, "This conversation was erased.");
         case APPROVAL_PENDING -> new Notice(409, code, "The message is waiting for a review.");
         case ACTION_UNREPORTED ->
-            new Notice(409, code, "This was not done again, because of an earlier request.");
+            new Notice(409, code, "This was not sent, because it may repeat an earlier request.");
         case UPGRADE_NOT_FINALIZED ->
             new Notice(409, code, "This is not possible yet. Send a new message.");
         case APPROVAL_DENIED -> new Notice(403, code, "The request was declined.");

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
@@ -166,13 +167,15 @@ record JobToolEndpoint(
     PendingJobToolCall pending = tools.begin(call, id, params, hold, interrupts(call, params));
     List<Object> key = requestKey(call, id);
     held.put(key, pending);
+    BooleanSupplier hasLeft = () -> jobs.connections().hasClosed(call.request());
     boolean isStreaming = false;
     try {
-      Optional<JsonNode> early = pending.await(token.isMissingNode() ? HOLD : PROGRESS_INTERVAL);
+      Optional<JsonNode> early =
+          pending.await(token.isMissingNode() ? HOLD : PROGRESS_INTERVAL, hasLeft);
       isStreaming = early.isEmpty();
       return early
           .map(it -> McpResponse.negotiated(call, toRpcResult.apply(it)))
-          .orElseGet(() -> onEnd(stream(pending, token, toRpcResult), key, pending));
+          .orElseGet(() -> onEnd(stream(pending, hasLeft, token, toRpcResult), key, pending));
     } finally {
       if (!isStreaming) {
         held.remove(key, pending);
@@ -203,7 +206,10 @@ record JobToolEndpoint(
   }
 
   private static ApiResponse stream(
-      PendingJobToolCall pending, JsonNode token, UnaryOperator<JsonNode> toRpcResult) {
+      PendingJobToolCall pending,
+      BooleanSupplier hasLeft,
+      JsonNode token,
+      UnaryOperator<JsonNode> toRpcResult) {
     AtomicInteger polls = new AtomicInteger();
     return StreamingResponses.sse(
         () ->
@@ -212,7 +218,7 @@ record JobToolEndpoint(
                 : Optional.of(
                     (polls.getAndIncrement() == 0
                             ? Optional.<JsonNode>empty()
-                            : pending.await(PROGRESS_INTERVAL))
+                            : pending.await(PROGRESS_INTERVAL, hasLeft))
                         .map(toRpcResult)
                         .map(StreamingResponses::sseData)
                         .orElseGet(

@@ -79,7 +79,7 @@ public record JobToolService(McpCatalog catalog, JobService jobs) {
       PendingJobToolCall pending = begin(call, IntNode.valueOf(id), params, hold, false);
       Optional<JsonNode> result = Optional.empty();
       while (result.isEmpty()) {
-        result = pending.await(POLL_INTERVAL);
+        result = pending.await(POLL_INTERVAL, () -> false);
       }
       return result.get();
     } catch (McpRequestException | ProblemException | RefusalException e) {

@@ -1,8 +1,13 @@
 package io.signalbox.http.mcp;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.http.core.ApiCall;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.OwnedNames;
+import io.signalbox.protocol.mcp.McpPins;
 import io.signalbox.protocol.mcp.McpSessionCommand.Reply;
 
 /** One request and the stream on which it is answered. */
@@ -16,6 +21,29 @@ record McpCall(
     long deadline) {
   RunId runId(String run) {
     return new RunId(call.tenant(), run);
+  }
+
+  RunId ownRun() {
+    return runId(begun.run());
+  }
+
+  /** Returns the tool's name, or else the method. */
+  String target() {
+    return isToolCall() ? params.path("name").asText() : method;
+  }
+
+  /** Returns the digest that equal requests share. Nodes of release 0.5 compute the same. */
+  String key() {
+    ObjectNode identity = Json.object().put("by", OwnedNames.key(call.caller().owner()));
+    identity.put("for", call.caller().onBehalfOf().map(Caller.Behalf::id).orElse(""));
+    identity.put("tool", params.path("name").asText());
+    JsonNode arguments = params.path("arguments");
+    identity.set("arguments", arguments.isObject() ? arguments : Json.object());
+    if (!isToolCall()) {
+      // Only the name of a tool has been made independent of the address.
+      identity.put(method, params.path("uri").asText()).set("address", Json.tree(call.path()));
+    }
+    return McpPins.digest(identity);
   }
 
   boolean isToolCall() {

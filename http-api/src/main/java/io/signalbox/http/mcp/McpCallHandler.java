@@ -5,21 +5,25 @@ import static io.signalbox.protocol.support.concurrent.Blocking.join;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ApiResponse;
+import io.signalbox.http.core.ClientConnections;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.ProblemMapper;
+import io.signalbox.http.mcp.McpRequestDecider.Decision;
 import io.signalbox.http.runs.RunEntityClient;
 import io.signalbox.http.runs.RunStarter;
-import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.account.ConsentWait;
+import io.signalbox.protocol.action.ActionLog;
+import io.signalbox.protocol.action.ActionNews;
+import io.signalbox.protocol.action.McpRequestLog;
+import io.signalbox.protocol.action.McpRequestLog.Ending;
 import io.signalbox.protocol.mcp.McpRequestMeta;
 import io.signalbox.protocol.mcp.McpSessionCommand;
 import io.signalbox.protocol.mcp.McpSessionCommand.Reply;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.ApprovalView;
-import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
@@ -29,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +55,8 @@ record McpCallHandler(
     McpConsentElicitor consents,
     McpTasks tasks,
     McpServerResponses serverResponses,
-    McpPendingResults pendingResults) {
+    ActionLog actions,
+    ClientConnections connections) {
   private static final Logger LOG = LoggerFactory.getLogger(McpCallHandler.class);
   static final Set<String> METHODS =
       Set.of("tools/call", "prompts/get", "resources/read", "tasks/result");
@@ -95,30 +101,53 @@ record McpCallHandler(
 
   private CompletionStage<ApiResponse> serve(
       McpCall request, McpServerSessions.ResponseStream stream) {
+    AtomicBoolean needsReceipt = new AtomicBoolean();
+    CompletableFuture<Boolean> abandoned = stream.abandoned();
+    connections.watch(
+        request.call().request(), () -> true, () -> abandoned.complete(true), abandoned);
     Thread.ofVirtual()
         .uncaughtExceptionHandler(
             (_, e) -> LOG.error("The response for run {} was lost.", request.begun().run(), e))
-        .start(() -> finish(request, stream.abandoned()));
+        .start(() -> finish(request, abandoned, needsReceipt));
+    var watched =
+        stream.beforeOutcome(
+            () -> {
+              if (needsReceipt.get()) {
+                noteReceipt(request.call(), request.ownRun());
+              }
+            });
     return request.isStateless()
-        ? sessions.statelessResponse(stream)
-        : CompletableFuture.completedStage(sessions.resumableResponse(stream));
+        ? sessions.statelessResponse(watched)
+        : CompletableFuture.completedStage(sessions.resumableResponse(watched));
   }
 
-  private void finish(McpCall request, CompletableFuture<Boolean> abandoned) {
-    Runnable markIfGone =
-        () -> {
-          if (request.isToolCall() && abandoned.getNow(false)) {
-            markGone(request.call(), request.begun().run());
-          }
-        };
-    var _ = abandoned.thenRunAsync(markIfGone, Thread::startVirtualThread);
+  /** A write to a closed connection would succeed, so the connection is inspected first. */
+  private void noteReceipt(ApiCall call, RunId run) {
+    end(run, connections.hasClosed(call.request()) ? Ending.DISCONNECTED : Ending.RECEIVED);
+  }
+
+  private void finish(
+      McpCall request, CompletableFuture<Boolean> abandoned, AtomicBoolean needsReceipt) {
+    var _ =
+        abandoned.thenAcceptAsync(
+            hasLeft -> {
+              if (hasLeft) {
+                end(request.ownRun(), Ending.DISCONNECTED);
+              }
+            },
+            Thread::startVirtualThread);
     JsonNode message;
     try {
       message = execute(request);
+      needsReceipt.set(!onlyReads(request) || isFollowed(request, message));
     } catch (RuntimeException | StackOverflowError e) {
       message = McpRequestException.of(e).toRpcError(request.id());
+      note(request.ownRun(), () -> decider(request).onFailure());
     }
-    markIfGone.run(); // The run may have made its call after the client left.
+    // The run may have made its call after the stream ended, and the client may never resume it.
+    if (abandoned.isDone()) {
+      end(request.ownRun(), Ending.DISCONNECTED);
+    }
     if (request.isStateless()) {
       message = McpStatelessProtocol.adaptResponse(message, request.method());
     }
@@ -127,23 +156,66 @@ record McpCallHandler(
         .tell(new McpSessionCommand.Finish(request.begun().run(), message));
   }
 
+  /** A read that is answered at once has no row in the record, and so needs no receipt. */
+  private boolean onlyReads(McpCall request) {
+    return request.isToolCall()
+        && join(catalog.view(request.call()))
+            .tool(request.target())
+            .filter(it -> it.body().path("risk").asText().equals("read"))
+            .isPresent();
+  }
+
+  private static boolean isFollowed(McpCall request, JsonNode response) {
+    return request.params().has("requestState")
+        || response.at("/result/_meta").has(McpRequestDecider.EARLIER_RESULT);
+  }
+
   private JsonNode execute(McpCall request) {
     if (request.awaitsTask()) {
       RunView task = tasks.find(request.call(), request.params().path("taskId").asText());
-      return McpRunProgress.withRelatedTask(follow(request, task), task);
+      return McpRunProgress.withRelatedTask(fetch(request, task), task);
     }
     boolean isResumed = request.isStateless() && request.params().has("requestState");
     if (isResumed && request.isToolCall()) {
-      return follow(request, findResumedRun(request));
+      return fetch(request, findResumedRun(request));
     }
-    Optional<RunView> earlier = findEarlierRun(request);
-    // A resumed request may have bypassed admission control, so it must not start a run.
-    if (isResumed && earlier.isEmpty()) {
-      throw McpRequestException.invalid(UNKNOWN_STATE);
+    if (request.isToolCall()
+        && (request.target().contains("\0")
+            || !join(catalog.view(request.call())).addressCovers(request.target()))) {
+      throw McpRequestException.invalid("Unknown tool: " + request.target());
     }
-    return earlier
-        .map(run -> McpPendingResults.noteIfStale(follow(request, run), run, NodeClock.now()))
-        .orElseGet(() -> start(request));
+    // A request for a task must get a task, so only its run can refuse it.
+    return switch (request.isTaskRequest()
+        ? new Decision.Start()
+        : decider(request).decide(NodeClock.now())) {
+      case Decision.Follow(RunView run) -> {
+        McpRunProgress progress = follow(request, run);
+        JsonNode response = respond(request, progress, converter(request, run));
+        // An error has no place for a label, so it is given only once.
+        if (response.has("error") && progress.run().status().ended()) {
+          actions.mcpRequests().dismiss(request.runId(run.id()));
+        }
+        yield decider(request).label(response, progress.run());
+      }
+      case Decision.Refuse(JsonNode result) -> McpJsonRpc.result(request.id(), result);
+      // A resumed request may have bypassed admission control, so it must not start a run.
+      case Decision.Start _ when isResumed -> throw McpRequestException.invalid(UNKNOWN_STATE);
+      case Decision.Start _ -> start(request);
+    };
+  }
+
+  private McpRequestDecider decider(McpCall request) {
+    String target = request.target();
+    boolean isIndirect =
+        McpCatalog.isIndirect(target) && join(catalog.view(request.call())).includes(target);
+    return new McpRequestDecider(
+        actions,
+        new McpRequestLog.Request(
+            request.ownRun(), request.call().caller().owner(), target, request.key(), isIndirect),
+        run ->
+            join(ProblemException.emptyIfNotFound(runs.get(request.runId(run))))
+                .filter(it -> !request.isToolCall() || McpTasks.isOwnedBy(request.call(), it))
+                .map(it -> join(runs.loadBlobs(request.runId(run), it))));
   }
 
   private McpRunPlanner.RunPlan plan(McpCall request) {
@@ -154,17 +226,12 @@ record McpCallHandler(
 
   private JsonNode start(McpCall request) {
     ApiCall call = request.call();
-    RunId id = request.runId(request.begun().run());
+    RunId id = request.ownRun();
     McpRunPlanner.RunPlan plan = plan(request);
-    Optional<String> unreported =
-        request.isTaskRequest() ? Optional.empty() : pendingResults.takeUnreported(request);
-    if (unreported.isPresent()) {
-      return McpJsonRpc.result(
-          request.id(),
-          McpResults.failureWithCode(unreported.get(), ErrorCode.ACTION_UNREPORTED.id()));
-    }
+
     if (request.isTaskRequest()) {
       RunView run = join(starter.start(call, plan.startRequest()));
+      end(id, Ending.DEFERRED);
       return McpJsonRpc.result(
           request.id(), Json.object().set("task", McpTasks.toTask(run, false)));
     }
@@ -180,31 +247,11 @@ record McpCallHandler(
     if (ConsentWait.of(run).isPresent()) {
       return respond(request, new McpRunProgress(run, Optional.empty()), plan.result());
     }
-    return run.status().ended()
-        ? respond(request, loadResult(id, run), plan.result())
-        : McpJsonRpc.result(request.id(), McpTasks.toStatelessTask(run).put("resultType", "task"));
-  }
-
-  /** Finds the run of the same call, if its caller was asked to come back for the result. */
-  private Optional<RunView> findEarlierRun(McpCall request) {
-    if (request.isTaskRequest()
-        || (request.isToolCall()
-            && !join(catalog.view(request.call()))
-                .addressCovers(request.params().path("name").asText()))) {
-      return Optional.empty();
+    if (run.status().ended()) {
+      return respond(request, loadResult(id, run), plan.result());
     }
-    Optional<String> pending = pendingResults.find(request);
-    if (pending.isEmpty()) {
-      return Optional.empty();
-    }
-    return join(ProblemException.emptyIfNotFound(runs.get(request.runId(pending.get()))))
-        .filter(it -> it.status() != RunStatus.CANCELLED && !McpConsentElicitor.hasGivenUp(it))
-        // Prompts and resources are no tasks, and reading one again does no harm.
-        .filter(
-            it ->
-                request.isToolCall()
-                    ? McpTasks.isOwnedBy(request.call(), it)
-                    : !McpPendingResults.isStale(it, NodeClock.now()));
+    end(id, Ending.DEFERRED);
+    return McpJsonRpc.result(request.id(), McpTasks.toStatelessTask(run).put("resultType", "task"));
   }
 
   /** Returns the run that asked for the input which a repeated call carries. */
@@ -217,18 +264,25 @@ record McpCallHandler(
     return run;
   }
 
-  /** Answers from a run that an earlier request started, after submitting any decision for it. */
-  private JsonNode follow(McpCall request, RunView run) {
-    Function<RunView, JsonNode> result =
-        request.expectsToolResult() ? McpResults.converterFor(run) : plan(request).result();
+  /** Answers from the run that the request names. */
+  private JsonNode fetch(McpCall request, RunView run) {
+    actions.mcpRequests().offer(request.ownRun(), run.id(), ActionNews.RESULT);
+    return respond(request, follow(request, run), converter(request, run));
+  }
+
+  private Function<RunView, JsonNode> converter(McpCall request, RunView run) {
+    return request.expectsToolResult() ? McpResults.converterFor(run) : plan(request).result();
+  }
+
+  /** Waits for a run that an earlier request started, after submitting any decision for it. */
+  private McpRunProgress follow(McpCall request, RunView run) {
     if (request.isStateless() && request.params().has("requestState")) {
       JsonNode responses = request.params().path("inputResponses");
       findApproval(request, run)
           .ifPresent(it -> approvals.submitDecision(request.call(), it, responses.path(it.id())));
     }
     consents.onRepeated(request, run);
-    McpRunProgress progress = awaitProgress(request, request.runId(run.id()));
-    return respond(request, progress, result);
+    return awaitProgress(request, request.runId(run.id()));
   }
 
   /** Builds the response, and records whether the call's result still has to be delivered. */
@@ -241,15 +295,7 @@ record McpCallHandler(
                 () ->
                     serverResponses.complete(
                         request, progress.run(), progress.toResponse(request, result)));
-    String run = progress.run().id();
-    boolean ended = progress.run().status().ended();
-    if (!ended && !request.awaitsTask()) {
-      pendingResults.markPending(request, progress.run());
-    } else if (progress.run().status() == RunStatus.CANCELLED) {
-      pendingResults.rememberIfIndirect(request.call(), progress.run());
-    } else if (ended && !run.equals(request.begun().run())) {
-      pendingResults.markDelivered(request, run);
-    }
+    decider(request).onResponse(progress.run());
     return response;
   }
 
@@ -265,7 +311,7 @@ record McpCallHandler(
         return loadResult(id, run);
       }
       if (System.nanoTime() > request.deadline()) {
-        pendingResults.markGone(request.call(), id.id());
+
         throw new McpRequestException(
             McpJsonRpc.INTERNAL_ERROR,
             "The request timed out. Run " + id.id() + " continues in the background.");
@@ -313,11 +359,23 @@ record McpCallHandler(
     return approvals.findDecidableApproval(request.call(), request.begun().capabilities(), run);
   }
 
+  /** Resumes the stream of a request after this event. */
+  CompletionStage<ApiResponse> resumeStream(ApiCall call, String session, String event) {
+    String run = session + "." + McpEventChannel.streamIdOf(event).substring(1);
+    return sessions.listen(call, session, Optional.of(event), resumedStream(call, run));
+  }
+
+  private McpServerSessions.ResponseStream resumedStream(ApiCall call, String run) {
+    return sessions
+        .newStream()
+        .beforeOutcome(() -> noteReceipt(call, new RunId(call.tenant(), run)));
+  }
+
   /** Resumes a request of the stateless revision that required input from its client. */
   CompletionStage<ApiResponse> resume(ApiCall call, JsonNode id, JsonNode params) {
     String state = params.path("requestState").asText();
     String run = state.replaceFirst("~\\d+$", "");
-    McpServerSessions.ResponseStream stream = sessions.newStream();
+    McpServerSessions.ResponseStream stream = resumedStream(call, run);
     int dot = run.indexOf('.');
     return sessions
         .ask(
@@ -349,7 +407,7 @@ record McpCallHandler(
     return runs.cancel(id, call.caller().id(), "The MCP client cancelled its request.")
         .handleAsync(
             (_, failure) -> {
-              markGone(call, run);
+              end(id, Ending.ABANDONED);
               if (failure != null
                   && !ProblemException.hasStatus(404, failure)
                   && !ProblemException.hasStatus(409, failure)) {
@@ -360,11 +418,18 @@ record McpCallHandler(
             Thread::startVirtualThread);
   }
 
-  private void markGone(ApiCall call, String run) {
+  private void end(RunId run, Ending ending) {
+    note(run, () -> actions.mcpRequests().end(run, ending));
+  }
+
+  /**
+   * Without its note, a request's outcome stays owed to an equal call, so the response goes out.
+   */
+  private static void note(RunId run, Runnable change) {
     try {
-      pendingResults.markGone(call, run);
-    } catch (ProblemException | RefusalException e) {
-      LOG.warn("Could not note that the client of run {} has gone: {}", run, e.getMessage());
+      change.run();
+    } catch (RuntimeException e) {
+      LOG.warn("Could not note what the client of run {} has received: {}", run.id(), e.toString());
     }
   }
 }

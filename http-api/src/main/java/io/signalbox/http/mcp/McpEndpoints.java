@@ -63,7 +63,8 @@ public record McpEndpoints(
             consents,
             tasks,
             serverResponses,
-            new McpPendingResults(modules, jobs.services().actions()));
+            jobs.services().actions(),
+            jobs.connections());
     McpOriginPolicy origins = new McpOriginPolicy(host, settings);
     var routes = new McpRoutes(origins, sessions, methods, calls, tasks, streamLimiter, catalog);
     var ofJobs =

@@ -292,7 +292,7 @@ record McpRoutes(
 
   private CompletionStage<ApiResponse> startCall(
       ApiCall call, JsonNode id, String method, JsonNode params) {
-    String session = McpServerSessions.newSessionId(call);
+    String session = McpServerSessions.newStatelessId(call);
     JsonNode capabilities = McpStatelessProtocol.capabilities(params);
     JsonNode client = McpStatelessProtocol.clientInfo(params);
     CompletionStage<Reply> opened =
@@ -430,7 +430,7 @@ record McpRoutes(
       ApiCall call, String session, JsonNode capabilities) {
     Optional<String> after = call.header("Last-Event-ID");
     if (after.filter(McpEventChannel::isOfCall).isPresent()) {
-      return sessions.listen(call, session, after);
+      return calls.resumeStream(call, session, after.orElseThrow());
     }
     McpListChanges changes = new McpListChanges(catalog, call, capabilities);
     return changes
@@ -439,7 +439,7 @@ record McpRoutes(
         .thenCompose(
             since ->
                 sessions
-                    .listen(call, session, after)
+                    .listen(call, session, after, sessions.newStream())
                     .thenApply(
                         it -> changes.addTo(it, since, McpListChanges.LISTS, Json.object())));
   }

@@ -9,9 +9,11 @@ import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.ResponseRenderer;
 import io.signalbox.http.core.StreamingResponses;
 import io.signalbox.protocol.Sha256;
+import io.signalbox.protocol.mcp.McpRunIds;
 import io.signalbox.protocol.mcp.McpSessionCommand;
 import io.signalbox.protocol.mcp.McpSessionCommand.Frame;
 import io.signalbox.protocol.mcp.McpSessionCommand.Reply;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -55,10 +57,35 @@ record McpServerSessions(
   /**
    * A response stream and the actor that receives its messages.
    *
-   * @param abandoned whether the client has closed the stream before its response
+   * @param abandoned completes when the stream ends or has its response, with whether the client
+   *     has closed it
    */
   record ResponseStream(
-      ActorRef<Frame> sink, Source<Frame, NotUsed> source, CompletableFuture<Boolean> abandoned) {}
+      ActorRef<Frame> sink, Source<Frame, NotUsed> source, CompletableFuture<Boolean> abandoned) {
+    /** Returns a stream that runs a blocking action just before it passes on a call's outcome. */
+    ResponseStream beforeOutcome(Runnable action) {
+      return new ResponseStream(
+          sink,
+          source.mapAsync(
+              1,
+              frame ->
+                  frame instanceof Frame.Event it
+                          && it.data().filter(ResponseStream::isOutcome).isPresent()
+                      ? Blocking.runOnVirtualThread(
+                          () -> {
+                            action.run();
+                            return frame;
+                          })
+                      : completedStage(frame)),
+          abandoned);
+    }
+
+    private static boolean isOutcome(JsonNode message) {
+      return message.has("result")
+          ? !message.path("result").has("requestState")
+          : message.has("error") && message.at("/error/code").asInt() != McpJsonRpc.INTERNAL_ERROR;
+    }
+  }
 
   McpServerSessions {
     McpSessionActor.initSharding(system, settings);
@@ -78,8 +105,8 @@ record McpServerSessions(
     return ClusterSharding.get(system).entityRefFor(McpSessionCommand.KEY, tenant + "|" + session);
   }
 
-  CompletionStage<ApiResponse> listen(ApiCall call, String session, Optional<String> after) {
-    ResponseStream stream = newStream();
+  CompletionStage<ApiResponse> listen(
+      ApiCall call, String session, Optional<String> after, ResponseStream stream) {
     return ask(
             call,
             session,
@@ -131,6 +158,11 @@ record McpServerSessions(
     RANDOM.nextBytes(random);
     String tag = addressTag(call);
     return "mcp-" + HexFormat.of().formatHex(random).substring(tag.length()) + tag;
+  }
+
+  /** Generates the ID of a session that serves one stateless request. */
+  static String newStatelessId(ApiCall call) {
+    return McpRunIds.STATELESS + newSessionId(call).substring(McpRunIds.STATELESS.length());
   }
 
   /**

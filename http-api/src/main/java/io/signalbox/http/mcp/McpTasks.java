@@ -50,7 +50,15 @@ record McpTasks(
 
   /** Returns the labels that record the call on its run. */
   static Map<String, String> labels(ApiCall call, String tool, boolean raw) {
-    return Map.of(OWNER, call.caller().id(), TOOL, tool, RESULT, raw ? RAW : "structured");
+    return Map.of(
+        OWNER,
+        call.caller().id(),
+        TOOL,
+        tool,
+        RESULT,
+        raw ? RAW : "structured",
+        ReservedLabels.MCP_RECEIPT,
+        "true");
   }
 
   static boolean isRaw(Map<String, String> labels) {

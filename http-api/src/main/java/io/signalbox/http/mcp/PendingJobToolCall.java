@@ -20,6 +20,7 @@ import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,8 +80,7 @@ final class PendingJobToolCall {
   private void markUnreported() {
     Optional<Long> number = callState.filter(_ -> !pollsItself).map(RunReply.IsCall::call);
     try {
-      number.ifPresent(
-          _ -> jobs.services().actions().markUnreported(JobService.runId(call), number));
+      number.ifPresent(it -> jobs.services().actions().markUnreported(JobService.runId(call), it));
     } catch (RefusalException e) {
       LOG.warn("Could not note that a call of a job is unreported: {}", e.getMessage());
     }
@@ -94,11 +94,18 @@ final class PendingJobToolCall {
     return statusMessage;
   }
 
-  /** Waits up to the given time and returns the response, or empty if the request is still held. */
-  Optional<JsonNode> await(Duration timeout) {
+  /**
+   * Waits up to the given time and returns the response, or empty if the request is still held.
+   *
+   * @param hasLeft whether the client has closed its connection, so that it cannot get a result
+   */
+  Optional<JsonNode> await(Duration timeout, BooleanSupplier hasLeft) {
     long pollDeadline = Math.min(deadline, System.nanoTime() + timeout.toNanos());
     do {
       poll(Duration.ofNanos(Math.max(1_000_000, pollDeadline - System.nanoTime())));
+      if (!isCancelled && hasLeft.getAsBoolean()) {
+        cancel();
+      }
       if (!isCancelled) {
         collect();
       }

@@ -7,10 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.formats.file.A2aFiles;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.agent.Attachment;
-import io.signalbox.protocol.run.RunView;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -49,29 +46,5 @@ class McpResultsTest {
     assertThat(result.at("/content/0/text").asText()).contains("a.png").doesNotContain("iVBORw0K");
     assertThat(result.at("/content/1/data").asText()).isEqualTo("iVBORw0K");
     assertThat(result.path("structuredContent").toString()).contains("iVBORw0K");
-  }
-
-  @Test
-  void anOldResultSaysThatTheRepeatedCallWasNotSent() {
-    Instant end = Instant.parse("2030-01-01T00:00:00Z");
-    RunView run =
-        Json.fromTree(
-            Json.tree(
-                Map.of(
-                    "endedAt",
-                    end,
-                    "labels",
-                    Map.of(),
-                    "waitingFor",
-                    List.of(),
-                    "currentTasks",
-                    List.of())),
-            RunView.class);
-    JsonNode response = Json.object().set("result", McpResults.toToolResult(Json.object()));
-
-    assertThat(McpPendingResults.noteIfStale(response, run, end.plusSeconds(60)))
-        .isEqualTo(response);
-    assertThat(McpPendingResults.noteIfStale(response, run, end.plusSeconds(3600)).toString())
-        .contains("2030-01-01", "Nothing was sent now");
   }
 }

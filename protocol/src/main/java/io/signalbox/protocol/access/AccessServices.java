@@ -13,5 +13,4 @@ public record AccessServices(
     CredentialStore credentials,
     BrowserTokens browserTokens,
     IdempotencyStore idempotency,
-    PendingResultStore pendingResults,
     PolicyAdvisor policies) {}

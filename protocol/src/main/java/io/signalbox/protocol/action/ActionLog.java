@@ -27,16 +27,11 @@ public interface ActionLog {
    */
   void markMentioned(String tenant, Collection<String> ids, String turn);
 
-  /** Notes that the caller of this topmost run has the outcomes of all its actions. */
-  void markDelivered(RunId request);
+  /** Returns the part of the record that follows the responses to MCP clients. */
+  McpRequestLog mcpRequests();
 
-  /**
-   * Notes that the requester of this topmost run's actions has gone. This is needed only if the run
-   * itself neither fails nor is cancelled.
-   *
-   * @param call the number of the one call that is meant, in a job
-   */
-  void markUnreported(RunId request, Optional<Long> call);
+  /** Notes that the requester of this call of a job has gone. */
+  void markUnreported(RunId job, long call);
 
   /** Returns a page of the visible actions, newest first. It may lag behind the runs. */
   Page list(

@@ -11,6 +11,9 @@ public final class ReservedLabels {
   public static final String MCP_TOOL = "mcp.tool";
   public static final String MCP_RESULT = "mcp.result";
 
+  /** Says that the endpoint reports the receipt of the response, which release 0.5 does not. */
+  public static final String MCP_RECEIPT = "signalbox.receipt";
+
   /** Marks the run of a crew whose input a chat session wrote, and no model. */
   public static final String CREW_CHAT = "crew.chat";
 
@@ -22,6 +25,7 @@ public final class ReservedLabels {
           MCP_OWNER,
           MCP_TOOL,
           MCP_RESULT,
+          MCP_RECEIPT,
           CREW_CHAT,
           ReplayMode.LABEL);
 

@@ -77,7 +77,6 @@ public record AccessAssembly(
         new JdbcCredentialStore(database, verifier.tokens(), cache, newLimiter(), random, clock),
         new BrowserTokenService(verifier, newLimiter(), newLimiter(), clock),
         new JdbcIdempotencyStore(newLimiter(), keys, node),
-        new JdbcPendingResultStore(newLimiter()),
         new PolicySimulator(database, tenantRules, keys, newLimiter(), replays, clock));
   }
 
@@ -138,7 +137,6 @@ public record AccessAssembly(
                 connection ->
                     JdbcIdempotencyStore.deleteExpired(connection)
                         + TokenRevocationTable.deleteExpired(connection)
-                        + JdbcPendingResultStore.deleteExpired(connection)
                         + ClientGrantTable.deleteExpired(connection)
                         + BrowserTokenTable.deleteExpired(connection)
                         + ConsoleSessionTable.deleteExpired(connection))

@@ -5,6 +5,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.connection.SecretValue;
+import io.signalbox.protocol.mcp.McpRunIds;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.runtime.action.ActionTable.Stored;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -58,7 +59,7 @@ public final class ActionStore {
   private static final String KEY_ID = "action|key";
 
   private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(20);
-  private static final String LOCK =
+  static final String LOCK =
       """
       set local plan_cache_mode = force_custom_plan; set local lock_timeout = %d;
       select pg_advisory_xact_lock(id) from (select distinct hashtextextended(name, 155) as id
@@ -85,9 +86,13 @@ public final class ActionStore {
   private static final String OWED =
       """
       where tenant = ? and conversation = ? and tool = ? and report <> 'reported'
+        and call > 0 and (invitation is null or %s)
         and (report <> 'mentioned' or arguments = ? or told_in is not null)
-      order by arguments = ? desc, report = 'unreported' desc, at desc limit 30
-      """;
+        and (starts_with(request, ?) or (arguments = ? and not told_elsewhere))
+      order by arguments = ? desc, (identity = ?) is true desc, report = 'unreported' desc, at desc
+      limit 30
+      """
+          .formatted(ActionTable.EFFECTIVE);
   private static final String REPORTED =
       "where tenant = ? and conversation = ? and arguments = ? and report = 'reported' order by at desc limit 10";
 
@@ -152,6 +157,9 @@ public final class ActionStore {
                   return Optional.empty();
                 }
                 table.claim(run.tenant(), ledger.claims(), journalRow);
+                for (ActionRow offered : ledger.offers()) {
+                  table.setOffer(run.tenant(), offered);
+                }
                 return Optional.of(result);
               });
       if (decided.isPresent()) {
@@ -256,14 +264,26 @@ public final class ActionStore {
   private static List<Stored> selectOwed(ActionTable table, String tenant, ActionQuery.Owed query)
       throws SQLException {
     String conversation = query.conversation().text();
-    String arguments = query.arguments();
+    ActionRow.Call call = query.call();
+    String arguments = call.content().arguments();
+    String session =
+        query.conversation().isMcpCaller() ? McpRunIds.sessionPrefix(call.request()) : "";
     List<Stored> rows =
         new ArrayList<>(
-            table.select(OWED, tenant, conversation, query.tool(), arguments, arguments));
+            table.select(
+                OWED,
+                tenant,
+                conversation,
+                call.tool(),
+                arguments,
+                session,
+                arguments,
+                arguments,
+                call.content().identity().orElse("")));
     if (query.knownUntil().isPresent()) {
       rows.addAll(
-          query.conversation().isMcpCaller()
-              ? table.select(NEWER, tenant, conversation, query.tool(), query.knownUntil().get())
+          query.mayBeOvertaken()
+              ? table.select(NEWER, tenant, conversation, call.tool(), query.knownUntil().get())
               : table.select(REPORTED, tenant, conversation, arguments));
     }
     return rows;
@@ -322,7 +342,7 @@ public final class ActionStore {
    * Notes what a journalled batch has told its callers. This node's later claims wait for it. If it
    * is lost, a caller is only told again.
    */
-  public void markTold(String tenant, List<ActionLedger.Told> told) {
+  public void markTold(String tenant, List<ActionRow> told) {
     if (told.isEmpty()) {
       return;
     }
@@ -331,8 +351,8 @@ public final class ActionStore {
             .call(
                 connection -> {
                   ActionTable table = new ActionTable(connection, keys);
-                  for (ActionLedger.Told it : told) {
-                    table.setReport(tenant, List.of(it.id()), it.report(), it.turn());
+                  for (ActionRow it : told) {
+                    table.setDelivery(tenant, it, false);
                   }
                   return true;
                 })
@@ -378,7 +398,7 @@ public final class ActionStore {
   }
 
   /** Returns facts with only the key of the digests, which the first call creates. It blocks. */
-  private Facts requireKey() {
+  Facts requireKey() {
     if (empty.isEmpty()) {
       empty = Optional.of(Facts.empty(database.callOrRefuse(this::readKey)));
     }

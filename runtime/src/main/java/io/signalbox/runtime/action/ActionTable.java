@@ -4,6 +4,7 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.action.Action;
+import io.signalbox.protocol.action.ActionNews;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.protocol.run.CallState;
@@ -15,6 +16,7 @@ import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.encryption.DecryptingRowReader;
 import io.signalbox.runtime.run.action.ActionRow;
 import io.signalbox.runtime.run.action.ActionRow.Report;
+import io.signalbox.runtime.run.action.McpReceipt;
 import io.signalbox.runtime.storage.BulkRows;
 import io.signalbox.runtime.storage.CausedByColumn;
 import io.signalbox.runtime.storage.EntityJournalReader;
@@ -47,7 +49,7 @@ public final class ActionTable {
   public static final String COLUMNS =
       "tenant, run, call, tool, agent, owner, owner_team, end_user, request, conversation, delegates,"
           + " arguments, identity, amount, state, cleared, abandoned, seen_row, claimed_row,"
-          + " claimed_state, report, told_in, caused_by";
+          + " claimed_state, report, told_in, caused_by, answer_run, answer_news, invitation, told_elsewhere";
 
   /** Selects the rows whose stored state is not final. */
   static final String UNSETTLED =
@@ -63,14 +65,14 @@ public final class ActionTable {
       """
       insert into action (tenant, run, call, tool, agent, owner, owner_team, end_user, request,
         conversation, delegates, arguments, identity, amount, state, at, cleared, abandoned,
-        seen_row, claimed_row, claimed_state, report, caused_by)
+        seen_row, claimed_row, claimed_state, report, caused_by, answer_run, answer_news, invitation)
       select tenant, run, call::bigint, tool, agent, owner, owner_team, end_user, request,
         conversation, delegates::bigint[], arguments, identity, amount::numeric, state,
         at::timestamptz, cleared::boolean, abandoned::boolean, seen_row::bigint,
-        claimed_row::bigint, claimed_state, report, caused_by::jsonb
+        claimed_row::bigint, claimed_state, report, caused_by::jsonb, answer_run, answer_news, invitation
       from %s as row (tenant, run, call, tool, agent, owner, owner_team, end_user, request,
         conversation, delegates, arguments, identity, amount, state, at, cleared, abandoned,
-        seen_row, claimed_row, claimed_state, report, caused_by)
+        seen_row, claimed_row, claimed_state, report, caused_by, answer_run, answer_news, invitation)
       order by tenant, run, call
       on conflict (tenant, run, call) do update set tool = excluded.tool,
       """;
@@ -107,7 +109,7 @@ public final class ActionTable {
         and id = substr(wanted.id, strpos(wanted.id, '|') + 1) offset 0) v on true
       """;
 
-  private static final int WIDTH = 23;
+  private static final int WIDTH = 26;
   private static final int PAGE_SIZE = 200;
 
   private final Connection connection;
@@ -215,10 +217,22 @@ public final class ActionTable {
         new ActionRow(
             call,
             progress,
-            new ActionRow.Delivery(report, Sql.optionalText(row, "told_in"), false)),
+            new ActionRow.Delivery(
+                report, Sql.optionalText(row, "told_in"), false, readReceipt(row))),
         row.getLong("seen_row"),
         row.getLong("claimed_row"),
         Sql.optionalText(row, "claimed_state").map(CallState::parse));
+  }
+
+  private static McpReceipt readReceipt(ResultSet row) throws SQLException {
+    Optional<ActionNews> news =
+        Sql.optionalText(row, "answer_news")
+            .map(it -> ActionNews.valueOf(it.toUpperCase(Locale.ROOT)));
+    return new McpReceipt(
+        Sql.optionalText(row, "answer_run")
+            .flatMap(run -> news.map(it -> new McpReceipt.Offer(run, it))),
+        Sql.optionalText(row, "invitation"),
+        row.getBoolean("told_elsewhere"));
   }
 
   /** Returns the rows in the same order, as of the ends of their runs' journals. */
@@ -373,6 +387,7 @@ public final class ActionTable {
   private static void add(BulkRows values, Stored stored, Optional<CallState> state) {
     ActionRow.Call call = stored.row().call();
     ActionRow.Progress progress = stored.row().progress();
+    McpReceipt receipt = stored.row().delivery().receipt();
     values.add(
         stored.tenant(),
         call.run(),
@@ -396,24 +411,51 @@ public final class ActionTable {
         Long.toString(stored.claimedRow()),
         stored.claimedState().map(CallState::text).orElse(null),
         text(stored.row().delivery().report()),
-        CausedByColumn.text(call.owner()).orElse(null));
+        CausedByColumn.text(call.owner()).orElse(null),
+        receipt.offer().map(McpReceipt.Offer::run).orElse(null),
+        receipt.offer().map(it -> text(it.news())).orElse(null),
+        receipt.invitation().orElse(null));
   }
 
-  /** Sets the report of the actions with these ids, unless they are reported for good. */
-  public void setReport(String tenant, Collection<String> ids, Report report, Optional<String> turn)
-      throws SQLException {
+  /** Stores only the offer of a row. */
+  void setOffer(String tenant, ActionRow row) throws SQLException {
+    McpReceipt.Offer offer = row.delivery().receipt().offer().orElseThrow();
     Sql.update(
         connection,
-        "update action set report = ?, told_in = ? where tenant = ? and run = any (?)"
-            + " and id = any (?) and report <> 'reported'",
-        text(report),
-        turn,
+        "update action set answer_run = ?, answer_news = ? where tenant = ? and run = ? and call = ?",
+        offer.run(),
+        text(offer.news()),
         tenant,
-        ids.stream().map(ActionRow::runOf).toList(),
-        ids);
+        row.call().run(),
+        row.call().number());
   }
 
-  static String text(Report report) {
-    return report.name().toLowerCase(Locale.ROOT);
+  /**
+   * Stores the delivery of a row.
+   *
+   * @param isLocked whether this transaction has locked the row; otherwise a reported row stays so
+   */
+  void setDelivery(String tenant, ActionRow row, boolean isLocked) throws SQLException {
+    McpReceipt receipt = row.delivery().receipt();
+    Sql.update(
+        connection,
+        """
+        update action set report = ?, told_in = ?, answer_run = ?, answer_news = ?, invitation = ?,
+          told_elsewhere = ? where tenant = ? and run = ? and call = ? and (? or report <> 'reported')
+        """,
+        text(row.delivery().report()),
+        row.delivery().toldIn(),
+        receipt.offer().map(McpReceipt.Offer::run),
+        receipt.offer().map(it -> text(it.news())),
+        receipt.invitation(),
+        receipt.toldElsewhere(),
+        tenant,
+        row.call().run(),
+        row.call().number(),
+        isLocked);
+  }
+
+  static String text(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -4,6 +4,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.action.ActionLog;
+import io.signalbox.protocol.action.McpRequestLog;
 import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.runtime.action.ActionTable;
 import io.signalbox.runtime.action.ActionTable.Stored;
@@ -25,7 +26,8 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /** Reads the record of actions for conversations and for people. */
-public record JdbcActionLog(Database database, ContentKeyStore keys) implements ActionLog {
+public record JdbcActionLog(Database database, ContentKeyStore keys, McpRequestLog mcpRequests)
+    implements ActionLog {
   /** Only an action with the same identity is related for longer. */
   private static final Duration RELATED_PERIOD = Duration.ofDays(30);
 
@@ -41,7 +43,7 @@ public record JdbcActionLog(Database database, ContentKeyStore keys) implements 
         connection -> {
           ActionTable table = table(connection);
           String newest =
-              "where tenant = ? and conversation = ? order by at desc, call desc limit ?";
+              "where tenant = ? and conversation = ? and call > 0 order by at desc, call desc limit ?";
           return current(table, table.select(newest, tenant, conversation.text(), limit))
               .map(ActionRow::toAction)
               .toList()
@@ -71,26 +73,15 @@ public record JdbcActionLog(Database database, ContentKeyStore keys) implements 
   }
 
   @Override
-  public void markDelivered(RunId request) {
-    mark(request, Optional.empty(), "reported");
-  }
-
-  @Override
-  public void markUnreported(RunId request, Optional<Long> call) {
-    mark(request, call, "unreported");
-  }
-
-  private void mark(RunId request, Optional<Long> call, String report) {
+  public void markUnreported(RunId job, long call) {
     database.callOrRefuse(
         connection ->
             Sql.update(
                 connection,
-                "update action set report = ?, told_in = null where tenant = ? and request = ?"
-                    + " and conversation is not null and (?::bigint is null or (run = request and call = ?))",
-                report,
-                request.tenant(),
-                request.id(),
-                call,
+                "update action set report = 'unreported', told_in = null"
+                    + " where tenant = ? and run = ? and call = ? and conversation is not null",
+                job.tenant(),
+                job.id(),
                 call));
   }
 
@@ -99,7 +90,7 @@ public record JdbcActionLog(Database database, ContentKeyStore keys) implements 
       String tenant, Visibility visibility, Filter filter, int limit, Optional<String> cursor) {
     PageQuery query = new PageQuery("action", "at", tenant);
     query.where(OwnerColumns.SQL.listed(visibility));
-    query.where("state is not null");
+    query.where("state is not null and call > 0");
     filter.tool().ifPresent(it -> query.where("tool = ?", it));
     filter.state().ifPresent(it -> query.where("state = ?", it.text()));
     filter.endUser().ifPresent(it -> query.where("end_user = ?", it));

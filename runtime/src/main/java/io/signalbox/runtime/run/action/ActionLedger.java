@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.JsonDigest;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.action.Action;
-import io.signalbox.protocol.run.ActionScope;
+import io.signalbox.protocol.action.ActionNews;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -44,7 +44,8 @@ public final class ActionLedger {
   private final Map<String, ActionRow> rows = new LinkedHashMap<>();
   private final Set<ActionQuery> queries = new HashSet<>();
   private final Set<String> claimed = new HashSet<>();
-  private final List<Told> told = new ArrayList<>();
+  private final List<ActionRow> told = new ArrayList<>();
+  private final List<ActionRow> offers = new ArrayList<>();
 
   /**
    * What the record of actions has for some queries, as of the runs' journals.
@@ -83,9 +84,6 @@ public final class ActionLedger {
     }
   }
 
-  /** The new report of an action with which a call was answered. */
-  public record Told(String id, Report report, Optional<String> turn) {}
-
   public ActionLedger(String run, Facts facts) {
     this.run = run;
     this.facts = facts;
@@ -112,6 +110,12 @@ public final class ActionLedger {
   public void markUnreported(ActionRow.Call call) {
     var delivery = new ActionRow.Delivery(Report.UNREPORTED, Optional.empty(), false);
     rows.computeIfPresent(call.id(), (_, it) -> new ActionRow(it.call(), it.progress(), delivery));
+  }
+
+  /** Notes that a claimed call is reported only once its MCP client has received the response. */
+  public void awaitReceipt(ActionRow.Call call) {
+    rows.computeIfPresent(
+        call.id(), (_, it) -> it.with(it.delivery().offering(run, ActionNews.RESULT)));
   }
 
   /** Applies the events of a decision that is part of the batch. */
@@ -206,7 +210,7 @@ public final class ActionLedger {
    */
   public List<ActionRow> findOwed(
       ActionRow.Call call, Optional<Instant> knownUntil, List<RunEvent> events, Instant now) {
-    ActionQuery.Owed query = owed(call, knownUntil);
+    var query = new ActionQuery.Owed(call, knownUntil);
     return find(query, call, events, now, Optional.empty())
         .filter(
             it ->
@@ -216,25 +220,29 @@ public final class ActionLedger {
         .toList();
   }
 
-  private static ActionQuery.Owed owed(ActionRow.Call call, Optional<Instant> knownUntil) {
-    return new ActionQuery.Owed(
-        call.conversation().orElseThrow(), call.tool(), call.content().arguments(), knownUntil);
-  }
-
   /**
-   * Notes that the call is answered with these actions, and is no action itself. A model may have
-   * sent an equal call at the same time, so only an equal call uses up an action's answer.
+   * Notes that the call is answered with these actions.
+   *
+   * @param awaitsReceipt whether the answer counts only once an MCP client has received it
    */
-  public void answer(ActionRow.Call call, List<ActionRow> earlier) {
-    claimed.remove(call.id());
-    rows.remove(call.id());
-    Optional<String> turn =
-        call.conversation().filter(ActionScope::isSession).map(_ -> call.request());
-    Report complete = turn.isPresent() ? Report.PENDING : Report.REPORTED;
+  public void answer(ActionRow.Call call, List<ActionRow> earlier, boolean awaitsReceipt) {
+    var query = new ActionQuery.Owed(call, Optional.empty());
     for (ActionRow row : earlier) {
-      if (row.delivery().report() != Report.PENDING && row.delivery().report() != Report.REPORTED) {
-        boolean isComplete = owed(call, Optional.empty()).isEqual(row) && row.hasEnded();
-        told.add(new Told(row.call().id(), isComplete ? complete : Report.MENTIONED, turn));
+      ActionRow.Delivery delivery = row.delivery();
+      ActionNews news = ActionNews.of(query.isOwnSession(row), query.isEqual(row), row.hasEnded());
+      boolean isLeftToRequester =
+          delivery.report() == Report.PENDING && delivery.receipt().offer().isEmpty();
+      if (delivery.report() == Report.REPORTED || isLeftToRequester) {
+        continue;
+      }
+      if (awaitsReceipt) {
+        // This replaces the offer of a twin in flight, whose client may have timed out silently.
+        offers.add(row.with(delivery.offering(run, news)));
+      } else if (query.conversation().isSession()) {
+        Report report = news == ActionNews.RESULT ? Report.PENDING : Report.MENTIONED;
+        told.add(row.with(new ActionRow.Delivery(report, Optional.of(call.request()), false)));
+      } else if (!delivery.after(news).equals(delivery)) {
+        told.add(row.with(delivery.after(news)));
       }
     }
   }
@@ -258,8 +266,13 @@ public final class ActionLedger {
         .toList();
   }
 
-  /** Returns the reports to store once the batch is journalled. */
-  public List<Told> told() {
+  /** Returns the earlier actions whose new offers are stored with the claims. */
+  public List<ActionRow> offers() {
+    return List.copyOf(offers);
+  }
+
+  /** Returns the earlier actions whose new deliveries are stored once the batch is journalled. */
+  public List<ActionRow> told() {
     return List.copyOf(told);
   }
 }

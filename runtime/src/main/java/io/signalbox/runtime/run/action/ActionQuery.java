@@ -1,5 +1,6 @@
 package io.signalbox.runtime.run.action;
 
+import io.signalbox.protocol.mcp.McpRunIds;
 import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.runtime.policy.condition.ActionHistory;
 import java.time.Instant;
@@ -54,43 +55,64 @@ public sealed interface ActionQuery {
   }
 
   /**
-   * A conversation's actions of a tool that a call with this digest of arguments may be owed.
+   * The actions of a call's conversation and tool with which it is answered instead of being sent.
    *
    * @param knownUntil the time after which the caller has not learned of new actions, even if the
    *     conversation has
    */
-  record Owed(ActionScope conversation, String tool, String arguments, Optional<Instant> knownUntil)
-      implements ActionQuery {
+  record Owed(ActionRow.Call call, Optional<Instant> knownUntil) implements ActionQuery {
+    public ActionScope conversation() {
+      return call.conversation().orElseThrow();
+    }
+
     @Override
     public String lock() {
-      return conversation.text() + "|" + tool;
+      return conversation().text() + "|" + call.tool();
     }
 
     @Override
     public boolean matches(ActionRow row) {
-      return row.call().tool().equals(tool)
-          && row.call().conversation().equals(Optional.of(conversation))
-          && row.mayTakeEffect()
-          && (isOvertaken(row)
-              || switch (row.delivery().report()) {
-                case UNREPORTED -> true;
-                case MENTIONED -> isEqual(row);
-                case PENDING -> isEqual(row) && conversation.isSession();
-                case REPORTED -> isEqual(row) && isNewer(row);
-              });
+      return row.mayTakeEffect() && isOwed(row);
+    }
+
+    /** Returns whether the call may repeat the row's, whose outcome its caller has not learned. */
+    boolean isOwed(ActionRow row) {
+      if (!concerns(row)) {
+        return false;
+      }
+      ActionRow.Report report = row.delivery().report();
+      boolean isNewer = knownUntil.filter(row.progress().at()::isAfter).isPresent();
+      return isEqual(row)
+          ? report != ActionRow.Report.REPORTED || isNewer
+          : mayReword(row)
+              && (report == ActionRow.Report.UNREPORTED || (isNewer && mayBeOvertaken()));
+    }
+
+    boolean concerns(ActionRow row) {
+      return row.call().tool().equals(call.tool())
+          && row.call().conversation().equals(call.conversation())
+          && (isOwnSession(row) || !row.delivery().receipt().toldElsewhere());
+    }
+
+    /** Only its own session rewords a call, and another identity names another effect. */
+    private boolean mayReword(ActionRow row) {
+      Optional<String> own = call.content().identity();
+      Optional<String> other = row.call().content().identity();
+      return isOwnSession(row) && (own.isEmpty() || other.isEmpty() || own.equals(other));
     }
 
     /** An MCP client's later call may be a revision of this one, with any arguments. */
-    private boolean isOvertaken(ActionRow row) {
-      return conversation.isMcpCaller() && isNewer(row);
+    public boolean mayBeOvertaken() {
+      return conversation().isMcpCaller() && call.agent().isEmpty();
     }
 
-    private boolean isNewer(ActionRow row) {
-      return knownUntil.filter(row.progress().at()::isAfter).isPresent();
+    public boolean isOwnSession(ActionRow row) {
+      return !conversation().isMcpCaller()
+          || McpRunIds.isSameSession(call.request(), row.call().request());
     }
 
     public boolean isEqual(ActionRow row) {
-      return row.call().content().arguments().equals(arguments);
+      return row.call().content().arguments().equals(call.content().arguments());
     }
   }
 }

@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.action;
 import io.signalbox.protocol.access.CausingPerson;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.action.Action;
+import io.signalbox.protocol.action.ActionNews;
 import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallTimeline;
@@ -99,7 +100,47 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
    * @param toldIn the turn that was told in the requester's place
    * @param runEnded whether the action's own run is known to have ended
    */
-  public record Delivery(Report report, Optional<String> toldIn, boolean runEnded) {}
+  public record Delivery(
+      Report report, Optional<String> toldIn, boolean runEnded, McpReceipt receipt) {
+    public Delivery(Report report, Optional<String> toldIn, boolean runEnded) {
+      this(report, toldIn, runEnded, McpReceipt.NONE);
+    }
+
+    Delivery with(Report other) {
+      return new Delivery(other, toldIn, runEnded, receipt);
+    }
+
+    public Delivery with(McpReceipt other) {
+      return new Delivery(report, toldIn, runEnded, other);
+    }
+
+    Delivery offering(String run, ActionNews news) {
+      return with(receipt.withOffer(Optional.of(new McpReceipt.Offer(run, news))));
+    }
+
+    /**
+     * A model may have sent an equal call at the same time, so only that call uses up an outcome.
+     */
+    Delivery after(ActionNews news) {
+      Delivery mentioned = report == Report.UNREPORTED ? with(Report.MENTIONED) : this;
+      return switch (news) {
+        case NONE -> this;
+        case PROGRESS -> mentioned;
+        case OUTCOME -> mentioned.with(receipt.withInvitation(Optional.empty()));
+        case RESULT -> with(Report.REPORTED);
+        case RESULT_ELSEWHERE -> with(receipt.withToldElsewhere(true));
+      };
+    }
+  }
+
+  public ActionRow with(Delivery other) {
+    return new ActionRow(call, progress, other);
+  }
+
+  /** Returns whether the row stands for a whole MCP request, and so is no action. */
+  public boolean isRequest() {
+    return call.number() == 0;
+  }
 
   /** Returns the row of a call that is in no journal yet. */
   public static ActionRow requested(Call call, Instant at) {
@@ -210,7 +251,7 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
    */
   public ActionRow resolve(RunStatus own, RunStatus requester) {
     Report report = delivery.report();
-    if (report == Report.REPORTED || progress.state().isEmpty()) {
+    if (report == Report.REPORTED || progress.state().isEmpty() || isRequest()) {
       return this;
     }
     // An MCP caller reads the error of its own call's run.
@@ -219,8 +260,11 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
             && call.run().equals(call.request())
             && call.conversation().filter(ActionScope::isMcpCaller).isPresent();
     boolean isTold = delivery.toldIn().isPresent();
+    McpReceipt receipt = delivery.receipt();
     if (!mayTakeEffect()) {
-      report = Report.REPORTED;
+      report = receipt.invitation().isPresent() ? report : Report.REPORTED;
+    } else if (report == Report.PENDING && receipt.offer().isPresent()) {
+      report = own == RunStatus.CANCELLED ? Report.UNREPORTED : report;
     } else if (report == Report.PENDING && !isTold && isDirect && own == RunStatus.FAULTED) {
       report = Report.REPORTED;
     } else if (report == Report.PENDING && !isTold && (progress.abandoned() || hasFailed(own))) {
@@ -230,7 +274,7 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
       boolean staysMentioned = isTold && !hasFailed(requester);
       report = isComplete ? Report.REPORTED : staysMentioned ? report : Report.UNREPORTED;
     }
-    return new ActionRow(call, progress, new Delivery(report, delivery.toldIn(), own.ended()));
+    return with(new Delivery(report, delivery.toldIn(), own.ended(), receipt));
   }
 
   private static boolean hasFailed(RunStatus status) {
@@ -283,7 +327,9 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
         call.owner().withoutCauses(),
         call.request(),
         progress.state().orElseThrow(),
-        delivery.report() == Report.UNREPORTED,
+        delivery.report() == Report.UNREPORTED
+            && mayTakeEffect()
+            && !delivery.receipt().toldElsewhere(),
         progress.at(),
         call.content().amount());
   }

@@ -47,14 +47,14 @@ class ActionLedgerTest {
     ActionLedger ledger = new ActionLedger("second", facts);
     ActionRow.Call next = call("second", earlier.call().conversation().orElseThrow(), arguments);
     List<ActionRow> owed = ledger.findOwed(next, Optional.empty(), List.of(), Instant.EPOCH);
-    ledger.answer(next, owed);
+    ledger.answer(next, owed, false);
     return owed.stream()
         .findFirst()
         .map(
             it ->
                 ledger.told().isEmpty()
                     ? it.delivery().report()
-                    : ledger.told().getFirst().report());
+                    : ledger.told().getFirst().delivery().report());
   }
 
   @Test
@@ -87,7 +87,7 @@ class ActionLedgerTest {
             answer(
                 earlier(CHAT, CallState.SUCCEEDED, Report.PENDING, RunStatus.COMPLETED), "paris"))
         .isEmpty();
-    assertThat(answer(earlier(MCP, CallState.SENT, Report.PENDING, RunStatus.RUNNING), "paris"))
+    assertThat(answer(earlier(MCP, CallState.SENT, Report.PENDING, RunStatus.RUNNING), "rome"))
         .isEmpty();
     assertThat(answer(earlier(MCP, CallState.UNKNOWN, Report.PENDING, RunStatus.FAULTED), "paris"))
         .isEmpty();

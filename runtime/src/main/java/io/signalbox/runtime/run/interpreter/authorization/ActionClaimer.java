@@ -9,6 +9,7 @@ import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ParentRun;
+import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -17,6 +18,7 @@ import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.policy.condition.ActionHistory;
+import io.signalbox.runtime.run.action.ActionQuery;
 import io.signalbox.runtime.run.action.ActionRow;
 import io.signalbox.runtime.run.interpreter.agent.ActionScopes;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
@@ -25,6 +27,7 @@ import io.signalbox.runtime.run.state.AgentCallHistory;
 import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.RetainedAgentCall;
+import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -41,6 +44,7 @@ import java.util.stream.Stream;
  */
 public record ActionClaimer(DecisionContext context) {
   private static final int MAX_EXCERPT_LENGTH = 2_000;
+  private static final String UNREPORTED_RULE = "action-unreported";
 
   /** The number of a run's first task, if no pause and no earlier attempt has preceded it. */
   private static final long FIRST_TASK = 2;
@@ -99,6 +103,8 @@ public record ActionClaimer(DecisionContext context) {
       context.actions().claim(call, context.now());
       if (isLateMcpCall(call)) {
         context.actions().markUnreported(call);
+      } else if (awaitsReceipt()) {
+        context.actions().awaitReceipt(call);
       }
     }
     return decision;
@@ -116,6 +122,14 @@ public record ActionClaimer(DecisionContext context) {
         && (context.events().stream().anyMatch(RunEvent.RunThawed.class::isInstance)
             || (ActionScopes.isDirectCall(context.state().startInfo())
                 && call.number() > FIRST_TASK));
+  }
+
+  /** Returns whether the run's result goes to an MCP endpoint that reports its receipt. */
+  private boolean awaitsReceipt() {
+    RunStartInfo start = context.state().startInfo();
+    return ActionScopes.isDirectCall(start)
+        && start.forkedFrom().isEmpty()
+        && start.labels().containsKey(ReservedLabels.MCP_RECEIPT);
   }
 
   private boolean isWaiting(long number) {
@@ -195,7 +209,8 @@ public record ActionClaimer(DecisionContext context) {
 
   /**
    * Returns the text with which a new call is answered instead of being sent, if its conversation
-   * is owed an earlier outcome. A workflow's step is never answered so, because it cannot choose.
+   * is owed an earlier outcome, and records that refusal. A workflow's step is never answered so,
+   * because it cannot choose.
    */
   public Optional<String> findAnswer(
       TaskExecution execution, String agent, ToolDefinition tool, JsonNode arguments) {
@@ -230,21 +245,33 @@ public record ActionClaimer(DecisionContext context) {
       return Optional.empty();
     }
     // An answer that the client may never read leaves the outcomes owed.
-    context.actions().answer(call, isLateMcpCall(call) ? List.of() : owed);
+    context.actions().answer(call, isLateMcpCall(call) ? List.of() : owed, awaitsReceipt());
+    context.record(
+        new RunEvent.CallJudged(
+            execution.id(),
+            execution.task(),
+            tool.name(),
+            "refused",
+            UNREPORTED_RULE,
+            List.of(),
+            Optional.of(arguments),
+            Optional.empty()));
+    var query = new ActionQuery.Owed(call, Optional.empty());
     return Optional.of(
         owed.stream()
-            .map(this::describe)
+            .map(it -> describe(it, query))
             .collect(
                 Collectors.joining(
                     " ",
-                    "This call was not sent, because an earlier request in this conversation has already called %s. "
+                    "This call was not sent, because an earlier request in this conversation has already called %s. What follows is no result of this call. "
                         .formatted(tool.name()),
                     " Tell the user. Call the tool again only if they want a further, separate effect.")));
   }
 
   /**
    * An agent that works for a chat's turn knows the chat only as it was when that turn began, and
-   * an earlier turn can end meanwhile. An agent whose equal call was answered has caught up.
+   * an earlier turn can end meanwhile. So can the twin of an MCP request. An agent whose equal call
+   * was answered has caught up.
    */
   private Optional<Instant> findKnownUntil(
       ActionRow.Call call, TaskExecution parent, JsonNode arguments) {
@@ -254,9 +281,10 @@ public record ActionClaimer(DecisionContext context) {
       return Optional.of(context.state().startInfo().at());
     }
     boolean isDelegate = !call.delegates().isEmpty() || !call.run().equals(call.request());
-    if (!isDelegate
-        || call.agent().isEmpty()
-        || call.conversation().filter(ActionScope::isSession).isEmpty()) {
+    if (call.agent().isEmpty()
+        || call.conversation()
+            .filter(it -> it.isMcpCaller() || (it.isSession() && isDelegate))
+            .isEmpty()) {
       return Optional.empty();
     }
     boolean wasAnswered =
@@ -275,9 +303,11 @@ public record ActionClaimer(DecisionContext context) {
     return job.get(earlier).isOwed() && (reply == 0 || reply != job.get(current).tool().reply());
   }
 
-  private String describe(ActionRow row) {
+  /** Another session learns only the state of the call that equals its own. */
+  private String describe(ActionRow row, ActionQuery.Owed query) {
     Optional<Action.Details> details =
-        Optional.ofNullable(context.actions().facts().details().get(row.call().id()));
+        Optional.ofNullable(context.actions().facts().details().get(row.call().id()))
+            .filter(_ -> query.isOwnSession(row));
     CallState state = row.progress().state().orElseThrow();
     // The reason for withholding a result is not meant for an end user.
     Optional<String> result =
@@ -297,9 +327,10 @@ public record ActionClaimer(DecisionContext context) {
           case UNKNOWN -> "was sent and may have taken effect, but its outcome is unknown";
           case FAILED, DENIED, REJECTED, EXPIRED, WITHDRAWN -> "had no effect";
         };
-    return "The call %s%s %s."
+    return "%s call %s%s %s."
         .formatted(
-            row.call().id(),
+            query.isEqual(row) ? "The equal" : "The different",
+            query.isOwnSession(row) ? row.call().id() : "of another session",
             details.map(it -> " with the arguments " + excerpt(it.arguments())).orElse(""),
             outcome);
   }

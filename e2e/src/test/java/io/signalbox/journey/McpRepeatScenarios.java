@@ -1,0 +1,257 @@
+package io.signalbox.journey;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.journey.RecordingService.Said;
+import io.signalbox.protocol.Json;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Shows which MCP calls the record of actions holds. An instance has a tool and a key of its own.
+ */
+final class McpRepeatScenarios {
+  private static final String NOT_SENT = "This call was not sent";
+  private static final String APPROVED = ", approvers: ['role:admin']";
+  private static final String STATELESS = "2026-07-28";
+
+  private final Client admin;
+  private final RecordingService service;
+  private final String tool;
+  private final Client caller;
+  private final McpClient client;
+  private volatile CompletableFuture<Boolean> mayAnswer = CompletableFuture.completedFuture(true);
+
+  McpRepeatScenarios(Client admin, RecordingService service, String tool) throws Exception {
+    this.admin = admin;
+    this.service = service;
+    this.tool = tool;
+    this.caller = admin.keyFor("service:" + tool, "clerk");
+    this.client = McpClient.open(caller);
+  }
+
+  void sendTwice() throws Exception {
+    define("write");
+    for (String name : List.of(tool, tool, workflow(), workflow())) {
+      assertThat(client.call(name, "order: a").toString())
+          .contains("R-7")
+          .doesNotContain("earlier");
+    }
+    assertThat(callStateless("a") + callStateless("a")).doesNotContain("earlier");
+    assertThat(effects()).isEqualTo(6);
+  }
+
+  /** The first connection stays open and unread, as that of a Python client that has timed out. */
+  void sendTwins() throws Exception {
+    define("write");
+    for (String name : List.of(tool, workflow())) {
+      int before = effects();
+      try (var _ = begin("/mcp", params(name, "a"), "Mcp-Session-Id", client.session())) {
+        assertThat(text(client, name, "a")).startsWith(NOT_SENT).doesNotContain("R-7");
+        finish();
+        assertThat(text(client, name, "a")).startsWith(NOT_SENT).contains("R-7");
+      }
+      assertThat(effects()).isEqualTo(before + 1);
+      assertThat(text(client, name, "a")).doesNotContain(NOT_SENT);
+    }
+    assertThat(effects()).isEqualTo(4);
+    awaitActions("state", "denied", 2);
+  }
+
+  void shareKey() throws Exception {
+    define("write");
+    begin("/mcp", params(tool, "private"), "Mcp-Session-Id", client.session()).close();
+    finish();
+    awaitActions("unreported", "true", 1);
+
+    McpClient other = McpClient.open(caller);
+    assertThat(text(other, tool, "unrelated")).doesNotContain(NOT_SENT);
+    assertThat(text(other, tool, "private"))
+        .startsWith(NOT_SENT)
+        .doesNotContain("R-7", client.session());
+    assertThat(effects()).isEqualTo(2);
+    assertThat(text(McpClient.open(caller), tool, "private")).doesNotContain(NOT_SENT);
+    assertThat(text(client, tool, "reworded")).startsWith(NOT_SENT).contains("private", "R-7");
+  }
+
+  void declareIdentity() throws Exception {
+    define("write, action: {identity: [/order]}" + APPROVED);
+    for (String order : List.of("a", "b", "c")) {
+      assertThat(text(client, tool, order)).startsWith("Not done yet");
+    }
+    assertThat(text(client, tool, "B")).startsWith(NOT_SENT).containsOnlyOnce("order");
+  }
+
+  void switchOnOffOn() throws Exception {
+    define("write" + APPROVED);
+    approve(text(client, tool, "up"));
+    for (String state : List.of("down", "up")) {
+      assertThat(text(client, tool, state)).startsWith(NOT_SENT);
+      approve(text(client, tool, state));
+    }
+    assertThat(effects()).isEqualTo(3);
+  }
+
+  void closeConnections() throws Exception {
+    define("write");
+    begin("/mcp", statelessParams("a"), statelessHeaders()).close();
+    finish();
+    awaitActions("unreported", "true", 1);
+    assertThat(callStateless("reworded")).contains(NOT_SENT, "R-7");
+
+    String job = "/jobs/" + tool + "/mcp";
+    begin(job, params(tool, "b")).close();
+    finish();
+    awaitActions("unreported", "true", 1);
+    assertThat(text(new McpClient(caller, job, ""), tool, "reworded")).startsWith(NOT_SENT);
+    assertThat(effects()).isEqualTo(2);
+  }
+
+  void resumeStream() throws Exception {
+    define("write");
+    String event;
+    try (Socket socket = begin("/mcp", params(tool, "a"), "Mcp-Session-Id", client.session())) {
+      var reader = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+      event =
+          reader.lines().filter(it -> it.startsWith("id: ")).findFirst().orElseThrow().substring(4);
+    }
+    awaitActions("unreported", "true", 1);
+    finish();
+    Client.Reply resumed =
+        caller.get(
+            "/mcp",
+            "Accept",
+            "text/event-stream",
+            "Mcp-Session-Id",
+            client.session(),
+            "Last-Event-ID",
+            event);
+    assertThat(resumed.response().body()).contains("R-7");
+    assertThat(text(client, tool, "a")).doesNotContain(NOT_SENT);
+    assertThat(effects()).isEqualTo(2);
+  }
+
+  void fetchLater() throws Exception {
+    define("read" + APPROVED);
+    for (String name : List.of(tool, workflow())) {
+      String waiting = text(client, name, "a");
+      assertThat(text(client, name, "a")).isEqualTo(waiting);
+      approve(waiting);
+      assertThat(client.call(name, "order: a").toString())
+          .contains("R-7", "Nothing was sent now", "io.signalbox/earlierResult");
+      assertThat(text(client, name, "a")).startsWith("Not done yet");
+    }
+    assertThat(admin.get("/v1/actions?tool=" + tool).json().path("items")).isEmpty();
+  }
+
+  private void define(String riskAndMore) throws Exception {
+    service.on(
+        "/" + tool,
+        _ -> {
+          mayAnswer.join();
+          return Said.json(200, "{\"receipt\": \"R-7\"}");
+        });
+    admin
+        .put(
+            "/v1/tools/" + tool,
+            "{kind: http, description: Pays., config: {method: post, url: '%s/%s'}, risk: %s}"
+                .formatted(service.url(), tool, riskAndMore))
+        .expect(201);
+    admin.deploy(
+        tool + "-flow", "do: [{a: {call: tool, with: {tool: %s, arguments: {}}}}]".formatted(tool));
+  }
+
+  private String workflow() throws Exception {
+    return client.names("tools/list", "tools", "name").stream()
+        .filter(it -> it.endsWith(tool + "-flow"))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Sends a call that the service holds until {@link #finish}, and returns its connection. */
+  private Socket begin(String path, JsonNode params, String... headers) throws Exception {
+    int before = effects();
+    mayAnswer = new CompletableFuture<Boolean>().completeOnTimeout(true, 1, TimeUnit.MINUTES);
+    URI gateway = URI.create(caller.gateway() + path);
+    String body = McpClient.message("9", "tools/call", params);
+    var request =
+        new StringBuilder(
+            "POST %s HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\nContent-Type: application/json\r\nContent-Length: %d\r\n"
+                .formatted(path, gateway.getAuthority(), caller.key(), body.length()));
+    for (int i = 0; i < headers.length; i += 2) {
+      request.append(headers[i]).append(": ").append(headers[i + 1]).append("\r\n");
+    }
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), gateway.getPort());
+    socket.setSoTimeout(60_000);
+    socket.getOutputStream().write((request + "\r\n" + body).getBytes(UTF_8));
+    Eventually.get("the call has arrived", this::effects, it -> it > before);
+    return socket;
+  }
+
+  private void finish() throws Exception {
+    mayAnswer.complete(true);
+    awaitActions("state", "succeeded", effects());
+  }
+
+  private void awaitActions(String field, String value, int count) throws Exception {
+    Eventually.get(
+        "%d actions have %s %s".formatted(count, field, value),
+        () -> admin.get("/v1/actions?tool=" + tool).json().findValuesAsText(field),
+        it -> Collections.frequency(it, value) == count);
+  }
+
+  private void approve(String waiting) throws Exception {
+    assertThat(waiting).startsWith("Not done yet");
+    String id = waiting.replaceFirst("(?s).*waiting for approval (\\S+-\\d+).*", "$1");
+    admin.post("/v1/approvals/" + id + "/decisions", "{decision: approve}").expect(200);
+    admin.completed(id.replaceFirst("-\\d+$", ""));
+  }
+
+  private String callStateless(String order) throws Exception {
+    return caller
+        .post(
+            "/mcp",
+            McpClient.message("1", "tools/call", statelessParams(order)),
+            statelessHeaders())
+        .expect(200)
+        .response()
+        .body();
+  }
+
+  private JsonNode statelessParams(String order) {
+    ObjectNode params = params(tool, order);
+    params
+        .putObject("_meta")
+        .put("io.modelcontextprotocol/protocolVersion", STATELESS)
+        .putObject("io.modelcontextprotocol/clientCapabilities");
+    return params;
+  }
+
+  private String[] statelessHeaders() {
+    return new String[] {
+      "MCP-Protocol-Version", STATELESS, "Mcp-Method", "tools/call", "Mcp-Name", tool
+    };
+  }
+
+  private static ObjectNode params(String name, String order) {
+    return Json.object().put("name", name).set("arguments", Json.object().put("order", order));
+  }
+
+  private static String text(McpClient session, String name, String order) throws Exception {
+    return session.call(name, "order: " + order).at("/content/0/text").asText();
+  }
+
+  private int effects() {
+    return service.received("/" + tool).size();
+  }
+}

@@ -1,0 +1,183 @@
+package io.signalbox.http.mcp;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Ascii;
+import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.action.ActionLog;
+import io.signalbox.protocol.action.ActionNews;
+import io.signalbox.protocol.action.McpRequestLog;
+import io.signalbox.protocol.action.McpRequestLog.Earlier;
+import io.signalbox.protocol.action.McpRequestLog.Ending;
+import io.signalbox.protocol.action.McpRequestLog.Requester;
+import io.signalbox.protocol.mcp.McpRunIds;
+import io.signalbox.protocol.run.ActionScope;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.run.RunView;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Decides from the record of actions which run answers one MCP request, and notes there what the
+ * response tells. A direct call that starts a run is checked by that run. Methods block.
+ *
+ * @param findRun returns a run with its content, if it exists and is the caller's
+ */
+public record McpRequestDecider(
+    ActionLog actions, McpRequestLog.Request request, Function<String, Optional<RunView>> findRun) {
+  /** The entry of a result's metadata that names the earlier run from which it comes. */
+  public static final String EARLIER_RESULT = "io.signalbox/earlierResult";
+
+  private static final Duration FRESH = Duration.ofMinutes(15);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
+  private static final int MAX_DISMISSALS = 200;
+  private static final int MAX_ACTIONS = 200;
+  private static final int MAX_EXCERPT_LENGTH = 2_000;
+
+  /** How a request is answered. */
+  public sealed interface Decision {
+    /** The request gets a run of its own. */
+    record Start() implements Decision {}
+
+    /** The client has come back for the result of this run, as it was asked to. */
+    record Follow(RunView run) implements Decision {}
+
+    /** The request may repeat an earlier call of its agent or workflow, and gets this result. */
+    record Refuse(JsonNode result) implements Decision {}
+  }
+
+  public Decision decide(Instant now) {
+    for (int i = 0; i < MAX_DISMISSALS; i++) {
+      Optional<Earlier> earlier = log().begin(request);
+      Optional<Decision> decision =
+          earlier.isEmpty() ? Optional.of(new Decision.Start()) : answerWith(earlier.get(), now);
+      if (decision.isPresent()) {
+        return decision.get();
+      }
+      log().dismiss(new RunId(request.run().tenant(), earlier.orElseThrow().run()));
+    }
+    throw new McpRequestException(
+        McpJsonRpc.INTERNAL_ERROR,
+        "This call was not sent, because too many earlier ones had to be checked. Call again.");
+  }
+
+  /** Returns nothing if the earlier request has nothing to tell. */
+  private Optional<Decision> answerWith(Earlier earlier, Instant now) {
+    Optional<RunView> found = findRun.apply(earlier.run());
+    boolean isOwnSession = McpRunIds.isSameSession(request.run().id(), earlier.run());
+    if (earlier.requester() == Requester.INVITED
+        && found.filter(it -> hasResult(it, now)).isPresent()) {
+      log().offer(request.run(), earlier.run(), ActionNews.of(isOwnSession, true, true));
+      return found.map(Decision.Follow::new);
+    }
+    boolean hasEnded = found.filter(it -> it.status().ended()).isPresent();
+    boolean mayStart =
+        earlier.requester() == Requester.WAITING && earlier.at().plus(START_TIMEOUT).isAfter(now);
+    if (!request.indirect()
+        || (found.isEmpty() && !mayStart)
+        || (hasEnded && earlier.requester() == Requester.POLLING)) {
+      return Optional.empty();
+    }
+    List<String> effects = findEffects(earlier.run());
+    // An agent's writes are checked one by one, whereas a workflow's steps cannot take a notice.
+    if (effects.isEmpty()
+        && request.tool().startsWith(McpCatalog.AGENT_PREFIX)
+        && (hasEnded || earlier.requester() != Requester.GONE)) {
+      return Optional.empty();
+    }
+    log()
+        .offer(
+            request.run(), earlier.run(), ActionNews.of(isOwnSession, earlier.equal(), hasEnded));
+    String reason =
+        found
+            .filter(_ -> isOwnSession)
+            .map(it -> describe(it, effects))
+            .orElse(
+                "an earlier request has made an equal call, which is %s."
+                    .formatted(found.map(RunView::status).orElse(RunStatus.RUNNING).text()));
+    String text =
+        "This call was not sent, because %s Tell the user. Call the tool again only if they want a further, separate effect."
+            .formatted(reason);
+    return Optional.of(
+        new Decision.Refuse(McpResults.failureWithCode(text, ErrorCode.ACTION_UNREPORTED.id())));
+  }
+
+  /** An old prompt or resource is read again, which does no harm. */
+  private static boolean hasResult(RunView run, Instant now) {
+    boolean isStale =
+        McpTasks.toolName(run).isEmpty()
+            && run.endedAt().filter(it -> it.plus(FRESH).isBefore(now)).isPresent();
+    return run.status() != RunStatus.CANCELLED && !McpConsentElicitor.hasGivenUp(run) && !isStale;
+  }
+
+  private List<String> findEffects(String run) {
+    return actions
+        .ofConversation(
+            request.run().tenant(), ActionScope.ofMcpCaller(request.owner()), MAX_ACTIONS)
+        .stream()
+        .filter(it -> it.request().equals(run) && it.state().mayHaveTakenEffect())
+        .map(it -> it.tool() + " (" + it.state().text() + ")")
+        .toList();
+  }
+
+  private static String describe(RunView run, List<String> effects) {
+    return "you have not seen the outcome of your earlier call of this tool with the input %s. Its run %s is %s%s.%s"
+        .formatted(
+            excerpt(run.input()),
+            run.id(),
+            run.status().text(),
+            run.output().map(it -> " with the result " + excerpt(it)).orElse(""),
+            effects.isEmpty() ? "" : " It has called " + String.join(", ", effects) + ".");
+  }
+
+  private static String excerpt(JsonNode value) {
+    return Ascii.truncate(value.toString(), MAX_EXCERPT_LENGTH, "…");
+  }
+
+  /** Notes that the request is answered with the present state of this run. */
+  public void onResponse(RunView run) {
+    if (!run.status().ended()) {
+      log().invite(request, run.id());
+    } else if (run.status() == RunStatus.CANCELLED) {
+      log().end(request.run(), Ending.ABANDONED);
+    }
+  }
+
+  /** Notes that the request gets an error, such as a timeout, in place of its run's outcome. */
+  public void onFailure() {
+    log().end(request.run(), Ending.ABANDONED);
+    if (request.indirect() && findRun.apply(request.run().id()).isEmpty()) {
+      log().dismiss(request.run());
+    }
+  }
+
+  /** Says that a response comes from an earlier run, so that a new call is not lost unnoticed. */
+  public JsonNode label(JsonNode response, RunView run) {
+    JsonNode copy = response.deepCopy();
+    if (copy.path("result") instanceof ObjectNode result
+        && run.endedAt().isPresent()
+        && !run.id().equals(request.run().id())) {
+      (result.get("_meta") instanceof ObjectNode it ? it : result.putObject("_meta"))
+          .put(EARLIER_RESULT, run.id());
+      String note =
+          "This is the result of your earlier call, which ended at %s. Nothing was sent now. Calling again makes a new call."
+              .formatted(run.endedAt().get());
+      if (!McpTasks.toolName(run).isEmpty()) {
+        (result.get("content") instanceof ArrayNode it ? it : result.putArray("content"))
+            .addObject()
+            .put("type", "text")
+            .put("text", note);
+      }
+    }
+    return copy;
+  }
+
+  private McpRequestLog log() {
+    return actions.mcpRequests();
+  }
+}

@@ -1,0 +1,66 @@
+package io.signalbox.protocol.action;
+
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.access.Owner;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Notes in the record of actions what MCP clients have received. A response first offers its news,
+ * which counts as told only once the response has been {@link Ending#RECEIVED received}. Every
+ * method blocks and may throw a {@code RefusalException}.
+ */
+public interface McpRequestLog {
+  /**
+   * Finds the earlier request that must answer this one. If there is none, it claims an indirect
+   * request in the same transaction. A direct call is claimed by its run.
+   */
+  Optional<Earlier> begin(Request request);
+
+  /** Notes that an earlier request has nothing to tell, so that it is not found again. */
+  void dismiss(RunId earlier);
+
+  /** Notes that a request's response is going to tell of an earlier request. */
+  void offer(RunId request, String earlier, ActionNews news);
+
+  /** Notes that the client is asked to repeat the request for the result of this run. */
+  void invite(Request request, String run);
+
+  /** Notes what has become of a request's response. */
+  void end(RunId request, Ending ending);
+
+  /**
+   * A request of an MCP client.
+   *
+   * @param key the digest that equal requests of one caller share
+   * @param indirect whether it calls an agent or a workflow
+   */
+  record Request(RunId run, Owner owner, String tool, String key, boolean indirect) {}
+
+  /** A request whose outcome is not known to have reached its client. */
+  record Earlier(String run, Instant at, boolean equal, Requester requester) {}
+
+  /** What is known of the client of an earlier request. */
+  enum Requester {
+    WAITING,
+    /** It has got a task, from which it can fetch the result. */
+    POLLING,
+    /** It was asked to send the present request for the result. */
+    INVITED,
+    GONE
+  }
+
+  /** What has become of a response. */
+  enum Ending {
+    /** It is being written to an open connection. */
+    RECEIVED,
+    /** It names a task in place of the outcome. */
+    DEFERRED,
+    /** Its connection has closed. The client may still receive it on a resumed stream. */
+    DISCONNECTED,
+    /**
+     * It tells nothing, even if it is received, because the request was cancelled or has failed.
+     */
+    ABANDONED
+  }
+}

@@ -1,0 +1,118 @@
+package io.signalbox.runtime.action;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.mcp.McpRunIds;
+import io.signalbox.runtime.action.ActionTable.Stored;
+import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.run.action.ActionQuery;
+import io.signalbox.runtime.run.action.ActionRow;
+import io.signalbox.runtime.run.action.McpRequestRecorder;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/** Reads and changes the rows of MCP requests in the table {@code action}. Methods block. */
+public record McpRequestTable(Database database, ContentKeyStore keys, ActionStore store)
+    implements McpRequestRecorder.Rows {
+  private static final String OWED =
+      """
+      where tenant = ? and conversation = ? and tool = ? and report <> 'reported'
+        and (starts_with(request, ?) or not told_elsewhere)
+        and (invitation = ? or (call = 0
+          and (arguments = ? or (report = 'unreported' and starts_with(request, ?)))))
+      order by (invitation = ? or arguments = ?) is true desc, at desc limit 30
+      """;
+
+  private static final String OF_REQUEST =
+      """
+      where tenant = ? and conversation is not null and request = any (cast(? as text) || array(
+        select request from action where tenant = ? and answer_run = ? and answer_run <> request))
+      order by run, call for update
+      """;
+
+  @Override
+  public String digest(String key) {
+    return store.requireKey().digest("", Json.tree(key));
+  }
+
+  @Override
+  public Optional<ActionRow> findOrClaim(
+      String tenant,
+      ActionQuery.Owed query,
+      Function<List<ActionRow>, Optional<ActionRow>> choose,
+      Optional<ActionRow> claim) {
+    String digest = query.call().content().arguments();
+    String session = McpRunIds.sessionPrefix(query.call().request());
+    return database.callOrRefuse(
+        connection -> {
+          if (claim.isPresent()) {
+            Sql.execute(connection, ActionStore.LOCK, List.of(tenant + "|" + digest));
+          } else {
+            Sql.forceCustomPlans(connection);
+          }
+          ActionTable table = new ActionTable(connection, keys);
+          Optional<ActionRow> chosen =
+              choose.apply(
+                  table
+                      .select(
+                          OWED,
+                          tenant,
+                          query.conversation().text(),
+                          query.call().tool(),
+                          session,
+                          digest,
+                          digest,
+                          session,
+                          digest,
+                          digest)
+                      .stream()
+                      .map(Stored::row)
+                      .toList());
+          if (chosen.isEmpty() && claim.isPresent()) {
+            insert(table, tenant, claim.get());
+          }
+          return chosen;
+        });
+  }
+
+  @Override
+  public void change(RunId request, UnaryOperator<List<ActionRow>> change) {
+    String tenant = request.tenant();
+    database.callOrRefuse(
+        connection -> {
+          Sql.forceCustomPlans(connection);
+          ActionTable table = new ActionTable(connection, keys);
+          Map<String, ActionRow> before = new LinkedHashMap<>();
+          table
+              .select(OF_REQUEST, tenant, request.id(), tenant, request.id())
+              .forEach(it -> before.put(it.row().call().id(), it.row()));
+          for (ActionRow row : change.apply(List.copyOf(before.values()))) {
+            ActionRow old = before.remove(row.call().id());
+            if (old == null) {
+              insert(table, tenant, row);
+            } else if (!old.equals(row)) {
+              table.setDelivery(tenant, row, true);
+            }
+          }
+          for (ActionRow dropped : before.values()) {
+            Sql.update(
+                connection,
+                "delete from action where tenant = ? and run = ? and call = 0",
+                tenant,
+                dropped.call().run());
+          }
+          return true;
+        });
+  }
+
+  private static void insert(ActionTable table, String tenant, ActionRow row) throws SQLException {
+    table.advance(List.of(new Stored(tenant, row, 0, 0, Optional.empty())));
+  }
+}
