@@ -20,6 +20,7 @@ import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.policy.condition.ActionHistory.Totals;
 import io.signalbox.runtime.policy.condition.ActionHistory.Window;
 import io.signalbox.runtime.run.action.ActionLedger;
+import io.signalbox.runtime.run.action.ActionQuery;
 import io.signalbox.runtime.run.action.ActionRow;
 import io.signalbox.runtime.run.action.McpRequestRecorder;
 import io.signalbox.runtime.storage.Sql;
@@ -255,7 +256,9 @@ class ActionStoreTest {
             run,
             1,
             store.firstLedger(run),
-            it -> it.findOwed(call, knownUntil, List.of(), Instant.now()))
+            it ->
+                it.findOwed(
+                    new ActionQuery.Owed(call, knownUntil, false), List.of(), Instant.now()))
         .toCompletableFuture()
         .join();
   }

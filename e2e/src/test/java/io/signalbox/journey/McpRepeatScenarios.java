@@ -113,7 +113,8 @@ final class McpRepeatScenarios {
     begin(job, params(tool, "b")).close();
     finish();
     awaitActions("unreported", "true", 1);
-    assertThat(text(new McpClient(caller, job, ""), tool, "reworded")).startsWith(NOT_SENT);
+    assertThat(text(new McpClient(caller, job, ""), tool, "reworded"))
+        .startsWith("Error: " + NOT_SENT);
     assertThat(effects()).isEqualTo(2);
   }
 

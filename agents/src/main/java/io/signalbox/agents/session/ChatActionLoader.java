@@ -127,7 +127,7 @@ record ChatActionLoader(SessionState state) {
               .map(Action::id)
               .toList();
       if (!mentioned.isEmpty()) {
-        log.markMentioned(tenant, mentioned, message.run().id());
+        log.markMentioned(tenant, mentioned, message.run().id(), mentionOf(message));
       }
     }
     return events;
@@ -147,6 +147,19 @@ record ChatActionLoader(SessionState state) {
         && action.state() == CallState.SUCCEEDED
         && (turn.map(ChatContext::turnId).filter(dropped::contains).isPresent()
             || ActionNote.find(state, subject(action)).filter(ActionNote::shown).isPresent());
+  }
+
+  private ActionLog.Mention mentionOf(SessionCommand.Converse message) {
+    List<String> dropped = MessageContext.replacedTurns(message.brief());
+    if (dropped.isEmpty()) {
+      return ActionLog.Mention.FAILED;
+    }
+    boolean isRepeated =
+        state.memory().stream()
+            .filter(it -> it.message().equals(message.message()))
+            .flatMap(it -> it.work().stream())
+            .anyMatch(it -> dropped.contains(ChatContext.turnId(it.key())));
+    return isRepeated ? ActionLog.Mention.REGENERATED : ActionLog.Mention.EDITED;
   }
 
   /** Journals the loaded events, except those that another load or an erasure has outdated. */

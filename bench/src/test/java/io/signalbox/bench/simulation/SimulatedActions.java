@@ -30,7 +30,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -244,15 +243,6 @@ public final class SimulatedActions implements ActionLog {
     return row.resolve(status(row.call().run()), status(row.requester()));
   }
 
-  private void mark(Predicate<ActionRow.Call> selected, Report report, Optional<String> turn) {
-    var delivery = new ActionRow.Delivery(report, turn, false);
-    entries.replaceAll(
-        (_, it) ->
-            selected.test(it.row().call()) && it.row().call().conversation().isPresent()
-                ? it.with(new ActionRow(it.row().call(), it.row().progress(), delivery), it.seen())
-                : it);
-  }
-
   @Override
   public List<Action> ofConversation(String tenant, ActionScope conversation, int limit) {
     List<Action> all =
@@ -274,13 +264,15 @@ public final class SimulatedActions implements ActionLog {
   }
 
   @Override
-  public void markMentioned(String tenant, Collection<String> ids, String turn) {
-    mark(it -> ids.contains(it.id()), Report.MENTIONED, Optional.of(turn));
+  public void markMentioned(String tenant, Collection<String> ids, String turn, Mention mention) {
+    ids.forEach(id -> change(id, _ -> ActionRow.Delivery.of(mention, turn)));
   }
 
   @Override
   public void markUnreported(RunId job, long call) {
-    mark(it -> it.id().equals(job.id() + "-" + call), Report.UNREPORTED, Optional.empty());
+    change(
+        job.id() + "-" + call,
+        _ -> new ActionRow.Delivery(Report.UNREPORTED, Optional.empty(), false));
   }
 
   @Override

@@ -142,8 +142,8 @@ final class SimulatedMcpRequest {
             caller.id(),
             ReservedLabels.MCP_TOOL,
             request.tool(),
-            ReservedLabels.MCP_RECEIPT,
-            "true");
+            ReservedLabels.MCP_REQUESTED,
+            Long.toString(cluster.queue.millis()));
     var command =
         new StartRun(
             workflow.ref(),
@@ -174,7 +174,8 @@ final class SimulatedMcpRequest {
                                       .anyMatch(it -> !it.kind().equals("timer"))))
                   .ifPresentOrElse(this::respond, () -> poll(delay.multipliedBy(2))));
     } else if (isServed) {
-      decider.onFailure();
+      // The real lookup of a run that has not started waits behind its start, and times out too.
+      findRun(run).ifPresentOrElse(_ -> decider.onFailure(), () -> end(Ending.ABANDONED));
       respond(Kind.TIMEOUT, "", false);
     }
   }

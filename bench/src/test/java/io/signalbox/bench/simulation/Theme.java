@@ -22,6 +22,7 @@ interface Theme {
           new RejectionTheme(),
           new AftermathTheme(),
           new AftermathTheme(),
+          new McpTheme(),
           new PermissionTheme(),
           new PermissionTheme());
 

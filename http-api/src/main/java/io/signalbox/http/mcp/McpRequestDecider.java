@@ -34,7 +34,7 @@ public record McpRequestDecider(
   public static final String EARLIER_RESULT = "io.signalbox/earlierResult";
 
   private static final Duration FRESH = Duration.ofMinutes(15);
-  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
   private static final int MAX_DISMISSALS = 200;
   private static final int MAX_ACTIONS = 200;
   private static final int MAX_EXCERPT_LENGTH = 2_000;
@@ -76,8 +76,7 @@ public record McpRequestDecider(
       return found.map(Decision.Follow::new);
     }
     boolean hasEnded = found.filter(it -> it.status().ended()).isPresent();
-    boolean mayStart =
-        earlier.requester() == Requester.WAITING && earlier.at().plus(START_TIMEOUT).isAfter(now);
+    boolean mayStart = earlier.at().plus(START_TIMEOUT).isAfter(now);
     if (!request.indirect()
         || (found.isEmpty() && !mayStart)
         || (hasEnded && earlier.requester() == Requester.POLLING)) {

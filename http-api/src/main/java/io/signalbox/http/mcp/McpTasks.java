@@ -13,6 +13,7 @@ import io.signalbox.http.runs.SingleTaskRunner;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.mcp.McpRunIds;
+import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunStatus;
@@ -57,8 +58,8 @@ record McpTasks(
         tool,
         RESULT,
         raw ? RAW : "structured",
-        ReservedLabels.MCP_RECEIPT,
-        "true");
+        ReservedLabels.MCP_REQUESTED,
+        Long.toString(NodeClock.now().toEpochMilli()));
   }
 
   static boolean isRaw(Map<String, String> labels) {

@@ -20,12 +20,22 @@ public interface ActionLog {
   List<Action.Details> withDetails(String tenant, List<Action> actions);
 
   /**
-   * Notes that a turn's prompt names these actions. A model may overlook that, so an equal call of
-   * the turn is still answered with their outcomes, once.
+   * Notes that a turn's prompt names these actions. A model may overlook that, so a call is still
+   * answered with their outcomes, once.
    *
-   * @param turn the run of the turn; if it fails, the actions are unreported again
+   * @param turn the run of the turn
    */
-  void markMentioned(String tenant, Collection<String> ids, String turn);
+  void markMentioned(String tenant, Collection<String> ids, String turn, Mention mention);
+
+  /** Why a prompt names an action, which decides the calls that are answered with it. */
+  enum Mention {
+    /** Its turn has failed. It answers an equal call until a turn has completed. */
+    FAILED,
+    /** An edit has removed it from the page. It answers an equal call of any later turn. */
+    EDITED,
+    /** Its message is answered again, so it also answers a reworded call of that turn. */
+    REGENERATED
+  }
 
   /** Returns the part of the record that follows the responses to MCP clients. */
   McpRequestLog mcpRequests();

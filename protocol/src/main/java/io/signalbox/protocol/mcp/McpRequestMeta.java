@@ -7,6 +7,9 @@ import java.util.regex.Pattern;
 
 /** Selects the parts of a client's {@code _meta} that a server may get. It is pure. */
 public final class McpRequestMeta {
+  /** The entry in which a server gets the key that all attempts of a call share. */
+  public static final String IDEMPOTENCY_KEY = "io.signalbox/idempotencyKey";
+
   private static final String TRACE = "traceparent";
   private static final Pattern TRACE_FORMAT =
       Pattern.compile("[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}");

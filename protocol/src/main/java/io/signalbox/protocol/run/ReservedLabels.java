@@ -11,8 +11,10 @@ public final class ReservedLabels {
   public static final String MCP_TOOL = "mcp.tool";
   public static final String MCP_RESULT = "mcp.result";
 
-  /** Says that the endpoint reports the receipt of the response, which release 0.5 does not. */
-  public static final String MCP_RECEIPT = "signalbox.receipt";
+  /**
+   * The time of an MCP request. An endpoint that sets it also reports the receipt of the response.
+   */
+  public static final String MCP_REQUESTED = "signalbox.requested";
 
   /** Marks the run of a crew whose input a chat session wrote, and no model. */
   public static final String CREW_CHAT = "crew.chat";
@@ -25,7 +27,7 @@ public final class ReservedLabels {
           MCP_OWNER,
           MCP_TOOL,
           MCP_RESULT,
-          MCP_RECEIPT,
+          MCP_REQUESTED,
           CREW_CHAT,
           ReplayMode.LABEL);
 

@@ -455,7 +455,8 @@ public final class ActionTable {
         isLocked);
   }
 
-  static String text(Enum<?> value) {
+  /** Returns the stored name of a report or of its news. */
+  public static String text(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT);
   }
 }

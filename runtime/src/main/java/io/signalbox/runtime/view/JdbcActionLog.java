@@ -59,14 +59,16 @@ public record JdbcActionLog(Database database, ContentKeyStore keys, McpRequestL
   }
 
   @Override
-  public void markMentioned(String tenant, Collection<String> ids, String turn) {
+  public void markMentioned(String tenant, Collection<String> ids, String turn, Mention mention) {
+    var delivery = ActionRow.Delivery.of(mention, turn);
     database.callOrRefuse(
         connection ->
             Sql.update(
                 connection,
-                "update action set report = 'mentioned', told_in = ?"
+                "update action set report = ?, told_in = ?"
                     + " where tenant = ? and run = any (?) and id = any (?)",
-                turn,
+                ActionTable.text(delivery.report()),
+                delivery.toldIn(),
                 tenant,
                 ids.stream().map(ActionRow::runOf).toList(),
                 ids));

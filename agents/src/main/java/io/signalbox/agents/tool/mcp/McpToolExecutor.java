@@ -9,6 +9,7 @@ import io.signalbox.agents.tool.mcp.McpSessionTracker.Change;
 import io.signalbox.agents.tool.outcome.CallEnding;
 import io.signalbox.agents.tool.outcome.OutcomeClassifier;
 import io.signalbox.agents.tool.support.CallException;
+import io.signalbox.agents.tool.support.IdempotencyMarker;
 import io.signalbox.agents.tool.support.ToolExecutor;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
@@ -263,6 +264,11 @@ public final class McpToolExecutor implements ToolExecutor {
     ObjectNode params =
         McpServerRequest.withClientMeta(plain, isGuarded ? McpRequestMeta.traceOnly(meta) : meta);
     params.withObjectProperty("_meta").put("progressToken", request.run().id());
+    if (method.equals("tools/call")) {
+      params
+          .withObjectProperty("_meta")
+          .put(McpRequestMeta.IDEMPOTENCY_KEY, IdempotencyMarker.of(request).text());
+    }
     return new McpServerRequest(
         method,
         params,

@@ -203,14 +203,9 @@ public final class ActionLedger {
     return !row.progress().cleared() && (later > 0 || (later == 0 && isLaterInBatch));
   }
 
-  /**
-   * Returns the actions with which a new call must be answered, those that it repeats first.
-   *
-   * @param knownUntil as in {@link ActionQuery.Owed}
-   */
-  public List<ActionRow> findOwed(
-      ActionRow.Call call, Optional<Instant> knownUntil, List<RunEvent> events, Instant now) {
-    var query = new ActionQuery.Owed(call, knownUntil);
+  /** Returns the actions with which a new call must be answered, those that it repeats first. */
+  public List<ActionRow> findOwed(ActionQuery.Owed query, List<RunEvent> events, Instant now) {
+    ActionRow.Call call = query.call();
     return find(query, call, events, now, Optional.empty())
         .filter(
             it ->
@@ -226,7 +221,7 @@ public final class ActionLedger {
    * @param awaitsReceipt whether the answer counts only once an MCP client has received it
    */
   public void answer(ActionRow.Call call, List<ActionRow> earlier, boolean awaitsReceipt) {
-    var query = new ActionQuery.Owed(call, Optional.empty());
+    var query = new ActionQuery.Owed(call);
     for (ActionRow row : earlier) {
       ActionRow.Delivery delivery = row.delivery();
       ActionNews news = ActionNews.of(query.isOwnSession(row), query.isEqual(row), row.hasEnded());

@@ -59,8 +59,15 @@ public sealed interface ActionQuery {
    *
    * @param knownUntil the time after which the caller has not learned of new actions, even if the
    *     conversation has
+   * @param mayBeOvertaken whether such a new action may be a revision of the call, with any
+   *     arguments
    */
-  record Owed(ActionRow.Call call, Optional<Instant> knownUntil) implements ActionQuery {
+  record Owed(ActionRow.Call call, Optional<Instant> knownUntil, boolean mayBeOvertaken)
+      implements ActionQuery {
+    public Owed(ActionRow.Call call) {
+      this(call, Optional.empty(), false);
+    }
+
     public ActionScope conversation() {
       return call.conversation().orElseThrow();
     }
@@ -99,11 +106,6 @@ public sealed interface ActionQuery {
       Optional<String> own = call.content().identity();
       Optional<String> other = row.call().content().identity();
       return isOwnSession(row) && (own.isEmpty() || other.isEmpty() || own.equals(other));
-    }
-
-    /** An MCP client's later call may be a revision of this one, with any arguments. */
-    public boolean mayBeOvertaken() {
-      return conversation().isMcpCaller() && call.agent().isEmpty();
     }
 
     public boolean isOwnSession(ActionRow row) {

@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.action;
 import io.signalbox.protocol.access.CausingPerson;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.action.Action;
+import io.signalbox.protocol.action.ActionLog;
 import io.signalbox.protocol.action.ActionNews;
 import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.protocol.run.CallState;
@@ -104,6 +105,15 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
       Report report, Optional<String> toldIn, boolean runEnded, McpReceipt receipt) {
     public Delivery(Report report, Optional<String> toldIn, boolean runEnded) {
       this(report, toldIn, runEnded, McpReceipt.NONE);
+    }
+
+    /** Returns the delivery of an action that this turn's prompt names. */
+    public static Delivery of(ActionLog.Mention mention, String turn) {
+      return switch (mention) {
+        case FAILED -> new Delivery(Report.MENTIONED, Optional.of(turn), false);
+        case EDITED -> new Delivery(Report.MENTIONED, Optional.empty(), false);
+        case REGENERATED -> new Delivery(Report.UNREPORTED, Optional.of(turn), false);
+      };
     }
 
     Delivery with(Report other) {
@@ -269,6 +279,8 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
       report = Report.REPORTED;
     } else if (report == Report.PENDING && !isTold && (progress.abandoned() || hasFailed(own))) {
       report = Report.UNREPORTED;
+    } else if (report == Report.UNREPORTED && isTold) {
+      report = requester == RunStatus.COMPLETED ? Report.MENTIONED : report;
     } else if ((report == Report.PENDING || isTold) && requester.ended()) {
       boolean isComplete = !hasFailed(requester) && hasEnded(own.ended());
       boolean staysMentioned = isTold && !hasFailed(requester);

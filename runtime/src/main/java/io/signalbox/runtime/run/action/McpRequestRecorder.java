@@ -44,7 +44,7 @@ public record McpRequestRecorder(Rows rows, InstantSource clock) implements McpR
   @Override
   public Optional<Earlier> begin(Request request) {
     ActionRow own = rowOf(request, request.run().id());
-    var query = new ActionQuery.Owed(own.call(), Optional.empty());
+    var query = new ActionQuery.Owed(own.call());
     Predicate<ActionRow> isInvited =
         it ->
             query.concerns(it)

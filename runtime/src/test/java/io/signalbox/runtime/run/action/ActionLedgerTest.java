@@ -46,7 +46,7 @@ class ActionLedgerTest {
     var facts = new ActionLedger.Facts("key", List.of(earlier), Map.of(), Set.of(), Map.of());
     ActionLedger ledger = new ActionLedger("second", facts);
     ActionRow.Call next = call("second", earlier.call().conversation().orElseThrow(), arguments);
-    List<ActionRow> owed = ledger.findOwed(next, Optional.empty(), List.of(), Instant.EPOCH);
+    List<ActionRow> owed = ledger.findOwed(new ActionQuery.Owed(next), List.of(), Instant.EPOCH);
     ledger.answer(next, owed, false);
     return owed.stream()
         .findFirst()

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.interpreter.authorization;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.primitives.Longs;
 import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.blob.BlobExternalizer;
@@ -32,6 +33,7 @@ import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.runtime.run.state.UnsettledCall;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +50,9 @@ public record ActionClaimer(DecisionContext context) {
 
   /** The number of a run's first task, if no pause and no earlier attempt has preceded it. */
   private static final long FIRST_TASK = 2;
+
+  /** A request that takes longer to reach its run may have been overtaken by its own retry. */
+  private static final Duration SLOW_START = Duration.ofSeconds(1);
 
   /**
    * Decides a call with its history.
@@ -126,10 +131,15 @@ public record ActionClaimer(DecisionContext context) {
 
   /** Returns whether the run's result goes to an MCP endpoint that reports its receipt. */
   private boolean awaitsReceipt() {
+    return findMcpRequestTime().isPresent();
+  }
+
+  private Optional<Instant> findMcpRequestTime() {
     RunStartInfo start = context.state().startInfo();
-    return ActionScopes.isDirectCall(start)
-        && start.forkedFrom().isEmpty()
-        && start.labels().containsKey(ReservedLabels.MCP_RECEIPT);
+    return Optional.ofNullable(start.labels().get(ReservedLabels.MCP_REQUESTED))
+        .filter(_ -> ActionScopes.isDirectCall(start) && start.forkedFrom().isEmpty())
+        .map(Longs::tryParse)
+        .map(Instant::ofEpochMilli);
   }
 
   private boolean isWaiting(long number) {
@@ -229,12 +239,10 @@ public record ActionClaimer(DecisionContext context) {
     // A retried agent is shown its earlier calls, and a job's client may have fetched a result.
     boolean isRetried = earlierAttempts(parent, agent, tool.name()).findAny().isPresent();
     boolean isInJob = JobEventApplier.delivery(execution).isPresent();
+    var query =
+        new ActionQuery.Owed(call, findKnownUntil(call, parent, arguments), isLateMcpCall(call));
     List<ActionRow> owed =
-        context
-            .actions()
-            .findOwed(
-                call, findKnownUntil(call, parent, arguments), context.events(), context.now())
-            .stream()
+        context.actions().findOwed(query, context.events(), context.now()).stream()
             .filter(it -> !(isRetried && it.call().request().equals(call.request())))
             .filter(
                 it ->
@@ -256,7 +264,7 @@ public record ActionClaimer(DecisionContext context) {
             List.of(),
             Optional.of(arguments),
             Optional.empty()));
-    var query = new ActionQuery.Owed(call, Optional.empty());
+
     return Optional.of(
         owed.stream()
             .map(it -> describe(it, query))
@@ -278,7 +286,10 @@ public record ActionClaimer(DecisionContext context) {
     // A person who retries a failed call wants it sent, whatever the client has called since.
     if (isLateMcpCall(call)
         && context.events().stream().noneMatch(RunEvent.RunRetried.class::isInstance)) {
-      return Optional.of(context.state().startInfo().at());
+      return Optional.of(findMcpRequestTime().orElse(context.state().startInfo().at()));
+    }
+    if (awaitsReceipt() && !isLateMcpCall(call)) {
+      return findMcpRequestTime().filter(it -> it.plus(SLOW_START).isBefore(context.now()));
     }
     boolean isDelegate = !call.delegates().isEmpty() || !call.run().equals(call.request());
     if (call.agent().isEmpty()
