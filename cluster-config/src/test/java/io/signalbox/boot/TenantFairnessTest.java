@@ -10,6 +10,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.approval.NotificationChannel;
 import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.event.EventBacklog;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.notify.Notification;
 import io.signalbox.protocol.notify.NotificationRequest;
@@ -270,7 +271,8 @@ class TenantFairnessTest {
     for (int i = 0; i <= 20; i++) {
       RunId run = new RunId(i == 0 ? "few" : "many", "r" + i);
       router.tell(
-          new EventCommand.Subscribe(run, "s" + i, List.of(EventFilter.MATCH_ALL), replies.ref()));
+          new EventCommand.Subscribe(
+              run, "s" + i, List.of(EventFilter.MATCH_ALL), EventBacklog.NONE, replies.ref()));
       replies.receiveMessage(TIMEOUT);
     }
     router.tell(new EventCommand.Publish("many", List.of(event()), replies.ref()));

@@ -161,6 +161,24 @@ class ContentControlsJourney {
   }
 
   @Test
+  void aRunKeepsOnlyTheEventsOfItsOwnTeam() throws Exception {
+    ann.deploy(
+        "keeps",
+        """
+        do:
+          - gate: {listen: {to: {one: {with: {type: gate}}}}}
+          - hear: {listen: {to: {one: {with: {type: early}, correlate: {c: {from: .type, expect: early}}}}, read: envelope}}
+        """);
+    String run = ann.start("keeps", "");
+    ann.waiting(run, "event");
+    publish(bob, "early", "early-of-bob");
+    publish(ann, "early", "early-of-ann");
+    publish(ann, "gate", "gate");
+
+    assertThat(ann.completed(run).at("/output/0/id").asText()).isEqualTo("early-of-ann");
+  }
+
+  @Test
   void anExhaustedBudgetOfTheAuthorStopsTheRunThatAnEventStarts() throws Exception {
     Client poor = admin.keyFor("service:blue/poor", "");
     poor.put("/v1/agents/unpaid", "model: openai/m").expect(201);

@@ -9,12 +9,17 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests correlated listening for several events, over HTTP and with the real tables. */
 class ListenJourney {
-  @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
+  @RegisterExtension
+  static final LiveGateway GATEWAY =
+      new LiveGateway(
+          "signalbox.runtime.events { max-kept = 10, trim-interval = 500 ms, poll-interval = 500 ms }");
 
   private final Client client = GATEWAY.client();
   private final ExternalEventPublisher publisher = new ExternalEventPublisher(client);
@@ -166,5 +171,185 @@ class ListenJourney {
   @Test
   void anUnstorableEventIsAClientError() throws Exception {
     publisher.send(ExternalEventPublisher.event("nul\0", "t", "{}")).problem(422);
+  }
+
+  /**
+   * Returns a workflow whose tasks follow the event NAME.go. In them, OWN is a correlated filter.
+   */
+  private static String gated(String name, String tasks) {
+    String own =
+        "{with: {type: %s}, correlate: {job: {from: .data.job, expect: '${ $workflow.id }'}}}"
+            .formatted(name);
+    return "do: [{gate: {listen: {to: {one: {with: {type: %s.go}}}}}}, %s]"
+        .formatted(name, tasks.replace("OWN", own));
+  }
+
+  private void startGated(String name, String tasks) throws Exception {
+    client.deploy(name, gated(name, tasks));
+    client.waiting(client.start(name, "id: " + name), "event");
+  }
+
+  private void openGate(String name) throws Exception {
+    publisher.publish(name + ".go", name + ".go", "{}");
+  }
+
+  /** Publishes one batch, whose ids sort against its order. */
+  private void publishNumbers(String name, int first, int last) throws Exception {
+    ArrayNode batch = Json.MAPPER.createArrayNode();
+    for (int n = first; n <= last; n++) {
+      batch.add(
+          ExternalEventPublisher.event(
+              name + (99 - n), name, "{job: %s, number: %d}".formatted(name, n)));
+    }
+    publisher.send(batch).expect(202);
+  }
+
+  private void assertHandled(String run, int first, int last) throws Exception {
+    assertThat(client.completed(run).path("output").findValues("number"))
+        .map(JsonNode::asInt)
+        .isEqualTo(IntStream.rangeClosed(first, last).boxed().toList());
+  }
+
+  private static String loop(int times) {
+    return """
+        {loop: {for: {in: '${ [range(%d)] }'}, output: {as: '${ $context }'}, do: [
+          {hear: {listen: {to: {one: OWN}}, export: {as: '${ ($context // []) + . }'}}}]}}
+        """
+        .formatted(times);
+  }
+
+  private JsonNode onlyDeadLetter(String run) throws Exception {
+    List<JsonNode> letters =
+        Eventually.get(
+            "a dead letter",
+            () ->
+                client
+                    .get("/v1/dead-letters")
+                    .json()
+                    .path("items")
+                    .valueStream()
+                    .filter(it -> it.path("run").asText().equals(run))
+                    .toList(),
+            it -> !it.isEmpty());
+    assertThat(letters).hasSize(1);
+    return letters.getFirst();
+  }
+
+  private void resend(JsonNode letter) throws Exception {
+    client.post("/v1/dead-letters/" + letter.path("id").asText() + "/resend", "{}").expect(202);
+  }
+
+  @Test
+  void aLoopGetsEachOfItsEventsSinceItsStartOnceAndInOrder() throws Exception {
+    publishNumbers("kept", 0, 0);
+    startGated("kept", loop(10));
+    publisher.publish("kept-other", "kept", "{job: other, number: 77}");
+    publishNumbers("kept", 1, 4);
+    openGate("kept");
+    for (int n = 5; n <= 10; n++) {
+      publishNumbers("kept", n, n);
+    }
+
+    assertHandled("kept", 1, 10);
+  }
+
+  @Test
+  void aRunDoesNotHearTheEventThatStartedIt() throws Exception {
+    client.deploy(
+        "echo",
+        """
+        schedule: {on: {one: {with: {type: echo, data: {number: 1}}}}}
+        do: [{hear: {listen: {to: {one: {with: {type: echo}, correlate: {job: {from: .data.job, expect: echo}}}}}}}]
+        """);
+    publishNumbers("echo", 1, 1);
+    String run =
+        Eventually.get(
+            "the run",
+            () -> client.get("/v1/runs?workflow=echo").json().at("/items/0/id").asText(),
+            it -> !it.isEmpty());
+    publishNumbers("echo", 2, 2);
+
+    assertHandled(run, 2, 2);
+  }
+
+  @Test
+  void anEventBeyondTheCountIsADeadLetterThatCanBeResent() throws Exception {
+    startGated("many", loop(11));
+    publishNumbers("many", 1, 11);
+    openGate("many");
+    JsonNode letter = onlyDeadLetter("many");
+    assertThat(letter.toString()).contains("max-kept", "many88");
+    resend(letter);
+
+    assertHandled("many", 1, 11);
+  }
+
+  @Test
+  void anExpiredEventIsADeadLetterOnlyIfARunMightWantIt() throws Exception {
+    startGated("old", loop(1));
+    publishNumbers("old", 1, 1);
+    publisher.publish("old-stray", "stray", "{job: old}");
+    Eventually.get(
+        "the view", () -> number("select count(*) from run_view where id = 'old'"), it -> it == 1);
+    change(
+        "update run_view set started_at = started_at - interval '25 hours' where id = 'old';"
+            + " update inbox set received_at = received_at - interval '25 hours' where id like 'old%'");
+    JsonNode letter = onlyDeadLetter("old");
+    assertThat(number("select count(*) from inbox where id like 'old%'")).isZero();
+    resend(letter);
+    openGate("old");
+
+    assertHandled("old", 1, 1);
+  }
+
+  @Test
+  void aFaultedRunGetsItsEventsAfterARetryWithinTheTimeLimit() throws Exception {
+    try (RecordingService service = RecordingService.open()) {
+      AtomicInteger calls = new AtomicInteger();
+      service.on(
+          "/work", _ -> RecordingService.Said.json(calls.incrementAndGet() == 1 ? 400 : 200, "{}"));
+      startGated(
+          "broken",
+          """
+          {hear: {listen: {to: {any: [OWN], until: '${ length == 3 }'}}, foreach: {do: [
+            {work: {call: http, with: {method: get, endpoint: '%s/work'}, output: {as: '${ $item }'}}}]}}}
+          """
+              .formatted(service.url()));
+      openGate("broken");
+      publishNumbers("broken", 1, 1);
+      assertThat(client.ended("broken").path("status").asText()).isEqualTo("faulted");
+      publishNumbers("broken", 2, 4);
+      Eventually.get(
+          "the deferral",
+          () ->
+              number(
+                  "select count(*) from delivery where next_try > now() + interval '30 minutes'"),
+          it -> it == 2);
+      change(
+          "update delivery set queued_at = now() - interval '8 days' where event_id = 'broken95'");
+      assertThat(onlyDeadLetter("broken").toString()).contains("keep-correlated");
+      client.post("/v1/runs/broken/retry", "{}").expect(202);
+
+      assertHandled("broken", 1, 3);
+    }
+  }
+
+  @Test
+  void aCorrectedListenTaskGetsTheEventOnWhichItFailed() throws Exception {
+    String task = "{hear: {listen: {to: {one: OWN}}, output: {as: '${ %s }'}}}";
+    startGated("mistaken", task.formatted(". + 1"));
+    publishNumbers("mistaken", 1, 1);
+    openGate("mistaken");
+    assertThat(client.ended("mistaken").path("status").asText()).isEqualTo("faulted");
+    client
+        .post(
+            "/v1/workflows",
+            "document: {dsl: '1.0.3', namespace: journey, name: mistaken, version: '2.0.0'}\n"
+                + gated("mistaken", task.formatted(".")))
+        .expect(201);
+    client.post("/v1/runs/mistaken/migrate", "workflowVersion: '2.0.0'").expect(200);
+    client.post("/v1/runs/mistaken/retry", "{}").expect(202);
+
+    assertHandled("mistaken", 1, 1);
   }
 }

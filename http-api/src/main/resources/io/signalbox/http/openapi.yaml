@@ -4887,6 +4887,7 @@ components:
         retries: {type: integer, minimum: 0, maximum: 5, description: The number of additional passes through the list of models. The default is 1.}
         content: {enum: [keep, metadata], description: "With `metadata`, calls through the route are stored without their prompts and responses. The default is `keep`."}
         onOutage: {enum: [wait, continue], description: "With `continue`, calls through the route go on while the database is unavailable. By default, the tenant's choice applies."}
+        timeout: {type: string, format: duration, description: "The deadline of each attempt without a stream, and the default of `firstToken` and `betweenTokens`."}
         firstToken: {type: string, format: duration}
         betweenTokens: {type: string, format: duration}
         circuit: {type: object, properties: {failures: {type: integer, minimum: 0}, resetAfter: {type: string, format: duration}}}

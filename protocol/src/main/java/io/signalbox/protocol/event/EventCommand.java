@@ -22,11 +22,15 @@ public sealed interface EventCommand {
   }
 
   /**
-   * Subscribes a run. After the reply, the run receives every event that matches one of the
-   * filters. The filters replace the subscription's previous ones.
+   * Subscribes a run. After the reply, the run receives its backlog and then every event that
+   * matches one of the filters. The filters replace the subscription's previous ones.
    */
   record Subscribe(
-      RunId run, String subscription, List<EventFilter> filters, ActorRef<Reply> replyTo)
+      RunId run,
+      String subscription,
+      List<EventFilter> filters,
+      EventBacklog backlog,
+      ActorRef<Reply> replyTo)
       implements EventCommand {
     public Subscribe {
       filters = List.copyOf(filters);

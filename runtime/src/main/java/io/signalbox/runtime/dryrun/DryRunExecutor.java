@@ -26,6 +26,7 @@ import io.signalbox.runtime.run.interpreter.RunInterpreter;
 import io.signalbox.runtime.run.interpreter.decision.RunBounds;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.DueTimes;
+import io.signalbox.runtime.run.state.ListenEventApplier;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
 import io.signalbox.runtime.view.HistoryEventMapper;
@@ -34,6 +35,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -168,6 +170,7 @@ public final class DryRunExecutor {
     private final RunId run;
     private final Map<String, TaskStub> stubs;
     private final Map<String, ExternalRequest> requests = new LinkedHashMap<>();
+    private final Map<String, Long> firstListeners = new HashMap<>();
     private final Set<Long> unanswered = new HashSet<>();
 
     StubResponder(RunId run, Map<String, TaskStub> stubs) {
@@ -257,7 +260,29 @@ public final class DryRunExecutor {
               "an event",
               Json.tree(listen.filter().with()),
               !events.isEmpty()));
-      return events.stream().map(it -> new RunInput.Delivered(listen.subscription(), it)).toList();
+      return events.stream()
+          .map(it -> new RunInput.Delivered(listen.subscription(), distinct(it, listen.id())))
+          .toList();
+    }
+
+    /**
+     * A run takes an event only once, so each further task that uses a stub gets it with another
+     * id.
+     */
+    private CloudEvent distinct(CloudEvent event, long listener) {
+      return firstListeners.computeIfAbsent(ListenEventApplier.eventKey(event), _ -> listener)
+              == listener
+          ? event
+          : new CloudEvent(
+              event.id() + "-" + listener,
+              event.source(),
+              event.type(),
+              event.subject(),
+              event.time(),
+              event.datacontenttype(),
+              event.extensions(),
+              event.data(),
+              event.bare());
     }
 
     private TaskStub stubFor(String task) {

@@ -1,9 +1,11 @@
 package io.signalbox.runtime.event;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.DeadLetter;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.runtime.event.EventDelivery.Lane;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -12,9 +14,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Stores failed deliveries with everything that is needed to retry them. */
 final class DeadLetterTable {
+  /** Ends the id of a subscription that no task has. */
+  private static final String NO_TASK = "-0";
+
   private static final String INSERT_DEAD_LETTER =
       """
       insert into dead_letter
@@ -59,6 +65,90 @@ final class DeadLetterTable {
         delivery.target(),
         delivery.event().source(),
         delivery.event().id());
+  }
+
+  /** Moves the newest deliveries of a lane to the dead letters, if more than the limit wait. */
+  static int moveExcess(Connection connection, Lane lane, int max) throws SQLException {
+    return move(
+        connection,
+        "More than %d events were waiting for the run (signalbox.runtime.events.max-kept)."
+            .formatted(max),
+        "(tenant, run, target) = (?, ?, ?) order by ordinal offset ?",
+        lane.run().tenant(),
+        lane.run().id(),
+        lane.target(),
+        max);
+  }
+
+  /** Moves deliveries that have waited for too long to the dead letters. */
+  static int moveExpired(Connection connection, Duration age, int max) throws SQLException {
+    return move(
+        connection,
+        "The run did not take the event within %s (signalbox.runtime.events.keep-correlated)."
+            .formatted(age),
+        "queued_at < now() - ? * interval '1 millisecond' limit ?",
+        age.toMillis(),
+        max);
+  }
+
+  private static int move(
+      Connection connection, String reason, String selection, Object... parameters)
+      throws SQLException {
+    String sql =
+        """
+        with gone as (
+          delete from delivery where ctid = any (array(
+            select ctid from delivery where taken_at is null and %s for update skip locked))
+          returning tenant, kind, attempts, ?::text as reason, run, target, source, event_id, input)
+        """
+            .formatted(selection);
+    return Sql.update(
+        connection,
+        sql + INSERT_DEAD_LETTER + " order by i.ordinal",
+        Stream.concat(Stream.of(parameters), Stream.of(reason)).toArray());
+  }
+
+  /** Adds an event that this run, or another one, might still have listened for. */
+  static void addUnclaimed(
+      Connection connection, EventInbox.EventKey event, String run, Duration age)
+      throws SQLException {
+    Sql.update(
+        connection,
+        """
+        with gone (tenant, source, event_id, run, target, reason, kind, attempts, input) as (
+          values (?, ?, ?, ?, ?, ?, 'deliver', 0, null::json))
+        """
+            + INSERT_DEAD_LETTER,
+        event.tenant(),
+        event.source(),
+        event.id(),
+        run,
+        run + NO_TASK,
+        "No run listened for the event within %s (signalbox.runtime.events.deduplication-window). It may be meant for this run or for another unfinished one."
+            .formatted(age));
+  }
+
+  /** The event of a dead letter, and its run if that is certain. */
+  record Undelivered(CloudEvent event, Optional<String> run) {}
+
+  static Optional<Undelivered> findEvent(Connection connection, String tenant, String id)
+      throws SQLException {
+    return Sql.first(
+            connection,
+            "select run, target, body from dead_letter where tenant = ? and id = ? and kind = 'event' for update",
+            row ->
+                UnreadableRows.read(
+                    "dead_letter",
+                    id,
+                    () ->
+                        new Undelivered(
+                            Sql.json(row, "body", CloudEvent.class),
+                            row.getString("target").endsWith(NO_TASK)
+                                ? Optional.empty()
+                                : Optional.of(row.getString("run")))),
+            tenant,
+            id)
+        .flatMap(it -> it);
   }
 
   /** Returns one page, newest first. */

@@ -5,6 +5,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.journal.UnreadableRows;
+import io.signalbox.runtime.event.EventDelivery.Lane;
 import io.signalbox.runtime.storage.FairQueueSql;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -16,13 +17,54 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The table of pending deliveries. A delivery that fails too often becomes a dead letter. Only the
- * database's clock is used, so a node with a wrong clock cannot delay deliveries.
+ * The table of deliveries. Only the first pending delivery of a lane is ever attempted, whichever
+ * node claims it. A delivery that fails too often becomes a dead letter. Only the database's clock
+ * is used, so a node with a wrong clock cannot delay deliveries.
  */
 final class DeliveryTable {
+  private static final String HAS_BACKLOG =
+      """
+      (select bool_and(s.remind_at is not null) from subscription s
+        where (s.tenant, s.id) = (delivery.tenant, delivery.target)) is not true
+      """;
+
   private static final String DUE =
-      FairQueueSql.due("delivery", "taken_at is null")
-          + """
+      FairQueueSql.due(
+          "delivery",
+          """
+          taken_at is null and not exists (
+            select 1 from delivery e
+             where (e.tenant, e.run, e.target) = (delivery.tenant, delivery.run, delivery.target)
+               and e.taken_at is null and e.ordinal < delivery.ordinal offset 0) and
+          """
+              + HAS_BACKLOG);
+
+  private static final String FIRST_OF_LANES =
+      """
+      with due as (
+        select delivery.* from unnest(?, ?, ?) as w (tenant, run, target), delivery
+         where delivery.ctid = (
+                 select e.ctid from delivery e
+                  where (e.tenant, e.run, e.target) = (w.tenant, w.run, w.target) and e.taken_at is null
+                  order by e.ordinal limit 1)
+           and taken_at is null and (attempts = 0 or next_try <= now()) and attempts < ? and %s
+           for update of delivery skip locked)
+      """
+          .formatted(HAS_BACKLOG);
+
+  /**
+   * Selects the pending deliveries of some lanes that meet a condition, without waiting for a lock.
+   */
+  private static final String OF_LANES =
+      """
+       where ctid = any (array(
+         select d.ctid from unnest(?, ?, ?) as w (tenant, run, target), delivery d
+          where (d.tenant, d.run, d.target) = (w.tenant, w.run, w.target) and d.taken_at is null and %s
+            for update of d skip locked))
+      """;
+
+  private static final String CLAIM =
+      """
           update delivery d
              set attempts = d.attempts + 1,
                  next_try = now()
@@ -58,9 +100,11 @@ final class DeliveryTable {
     Sql.update(
         connection,
         """
-        insert into delivery (tenant, run, target, source, event_id, kind, input, next_try)
+        insert into delivery (tenant, run, target, source, event_id, kind, input, next_try, ordinal)
         select tenant, run, target, source, event_id, kind, nullif(input, '')::json,
-               now() + ? * interval '1 millisecond'
+               now() + ? * interval '1 millisecond',
+               (select i.ordinal from inbox i
+                 where (i.tenant, i.source, i.id) = (t.tenant, t.source, t.event_id))
           from unnest(?, ?, ?, ?, ?, ?, ?)
             as t (tenant, run, target, source, event_id, kind, input)
         on conflict do nothing
@@ -76,18 +120,89 @@ final class DeliveryTable {
   }
 
   /**
-   * Marks deliveries as accepted. They are retained for as long as a late subscriber could
-   * otherwise receive one twice.
+   * Records that the runs have taken the events. The rows last as long as a later task could find
+   * the events.
    */
-  static int markDelivered(Connection connection, List<EventDelivery> deliveries, boolean keep)
-      throws SQLException {
-    return Sql.update(
+  static void markTaken(Connection connection, List<EventDelivery> deliveries) throws SQLException {
+    if (deliveries.isEmpty()) {
+      return;
+    }
+    Sql.update(
         connection,
-        (keep ? "update delivery d set taken_at = now() from" : "delete from delivery d using")
-            + " unnest(?, ?, ?, ?, ?) as t (tenant, run, target, source, event_id)"
-            + " where (d.tenant, d.run, d.target, d.source, d.event_id)"
-            + " = (t.tenant, t.run, t.target, t.source, t.event_id)",
+        """
+        with taken as (
+          update delivery d set taken_at = coalesce(taken_at, now()), input = null
+            from unnest(?, ?, ?, ?, ?) as t (tenant, run, target, source, event_id)
+           where (d.tenant, d.run, d.target, d.source, d.event_id)
+               = (t.tenant, t.run, t.target, t.source, t.event_id)
+          returning d.tenant, d.source, d.event_id)
+        update inbox set taken = true where ctid = any (array(
+          select i.ctid from inbox i, taken t
+           where (i.tenant, i.source, i.id) = (t.tenant, t.source, t.event_id) and not i.taken
+             for no key update of i skip locked))
+        """,
         keyColumns(deliveries));
+  }
+
+  /** Deletes deliveries that were not wanted. Their events stay in the inbox for later tasks. */
+  static void delete(Connection connection, List<EventDelivery> deliveries) throws SQLException {
+    if (deliveries.isEmpty()) {
+      return;
+    }
+    Sql.update(
+        connection,
+        """
+        delete from delivery d using unnest(?, ?, ?, ?, ?) as t (tenant, run, target, source, event_id)
+         where (d.tenant, d.run, d.target, d.source, d.event_id)
+             = (t.tenant, t.run, t.target, t.source, t.event_id) and d.taken_at is null
+        """,
+        keyColumns(deliveries));
+  }
+
+  /**
+   * Empties the lanes of ended subscriptions. An attempted delivery stays until its run says
+   * whether it took it.
+   */
+  static void close(Connection connection, List<Lane> lanes) throws SQLException {
+    change(connection, lanes, "delete from delivery", "d.attempts = 0");
+  }
+
+  /** Lets the lane of a faulted run wait without using up its attempts or burdening each poll. */
+  static void defer(Connection connection, Lane lane, EventSettings settings) throws SQLException {
+    int half = settings.attempts() / 2;
+    change(
+        connection,
+        List.of(lane),
+        "update delivery set next_try = now() + interval '1 hour'",
+        "d.attempts = 0 and d.next_try <= now()");
+    change(
+        connection,
+        List.of(lane),
+        "update delivery set attempts = " + half,
+        "d.attempts > " + half);
+  }
+
+  /** Makes the lanes due at once, because their runs have said that they listen. */
+  static void resume(Connection connection, List<Lane> lanes, EventSettings settings)
+      throws SQLException {
+    change(
+        connection,
+        lanes,
+        "update delivery set next_try = now()",
+        "d.next_try > now() and d.attempts < " + settings.attempts());
+  }
+
+  private static void change(
+      Connection connection, List<Lane> lanes, String statement, String condition)
+      throws SQLException {
+    if (!lanes.isEmpty()) {
+      Sql.update(
+          connection,
+          statement + OF_LANES.replace("%s", condition),
+          Sql.column(lanes, it -> it.run().tenant()),
+          Sql.column(lanes, it -> it.run().id()),
+          Sql.column(lanes, Lane::target));
+    }
   }
 
   static int recordFailure(Connection connection, EventDelivery delivery, String reason)
@@ -111,19 +226,38 @@ final class DeliveryTable {
   static List<EventDelivery> claimDue(Connection connection, EventSettings settings)
       throws SQLException {
     DeadLetterTable.moveToDeadLetters(connection, settings);
+    return claim(connection, settings, DUE, settings.deliveries(), settings.deliveries());
+  }
+
+  /** Returns the next delivery of each lane, unless it is being attempted or waits for a retry. */
+  static List<EventDelivery> claimNext(
+      Connection connection, List<Lane> lanes, EventSettings settings) throws SQLException {
+    return claim(
+        connection,
+        settings,
+        FIRST_OF_LANES,
+        Sql.column(lanes, it -> it.run().tenant()),
+        Sql.column(lanes, it -> it.run().id()),
+        Sql.column(lanes, Lane::target),
+        settings.attempts());
+  }
+
+  private static List<EventDelivery> claim(
+      Connection connection, EventSettings settings, String selection, Object... parameters)
+      throws SQLException {
+    List<Object> all = new ArrayList<>(List.of(parameters));
+    all.add((double) settings.maxBackoff().toMillis());
+    all.add((double) settings.minBackoff().toMillis());
     List<EventDelivery> due = new ArrayList<>();
+    Sql.forceIndexScans(connection);
+    // An unreadable delivery uses up its attempts and becomes a dead letter.
     Sql.forEach(
         connection,
-        DUE,
-        row -> {
-          // An unreadable delivery uses up its attempts and becomes a dead letter.
-          UnreadableRows.read("delivery", row.getString("run"), () -> readDue(row))
-              .ifPresent(due::add);
-        },
-        settings.deliveries(),
-        settings.deliveries(),
-        (double) settings.maxBackoff().toMillis(),
-        (double) settings.minBackoff().toMillis());
+        selection + CLAIM,
+        row ->
+            UnreadableRows.read("delivery", row.getString("run"), () -> readDue(row))
+                .ifPresent(due::add),
+        all.toArray());
     return due;
   }
 
@@ -140,18 +274,6 @@ final class DeliveryTable {
                 input
                     .map(it -> Sql.parseJson(it, JsonNode.class))
                     .orElseGet(() -> Json.tree(List.of(event.toJson()))))
-            : Optional.empty(),
-        true);
-  }
-
-  /** Deletes accepted deliveries that are older than the given age. */
-  static int trim(Connection connection, Duration age, int max) throws SQLException {
-    String sql =
-        """
-        delete from delivery where (tenant, run, target, source, event_id) in (
-          select tenant, run, target, source, event_id from delivery
-           where taken_at < now() - ? * interval '1 millisecond' limit ?)
-        """;
-    return Sql.update(connection, sql, age.toMillis(), max);
+            : Optional.empty());
   }
 }

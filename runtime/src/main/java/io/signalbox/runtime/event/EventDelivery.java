@@ -15,16 +15,18 @@ import java.util.stream.Stream;
  *
  * @param target the subscription's id, or the digest of the workflow to start
  * @param input the run's input, present if the event starts the run
- * @param again whether the run may already have received it
  */
-record EventDelivery(
-    RunId run, String target, CloudEvent event, Optional<JsonNode> input, boolean again) {
+record EventDelivery(RunId run, String target, CloudEvent event, Optional<JsonNode> input) {
   /** The member of a stored input's event that has its people. No attribute can have this name. */
   private static final String CAUSED_BY = "causedBy";
 
-  /** Creates a first delivery. */
-  EventDelivery(RunId run, String target, CloudEvent event, Optional<JsonNode> input) {
-    this(run, target, event, input, false);
+  /**
+   * The deliveries to one subscription, which are made one at a time in the order of publication.
+   */
+  record Lane(RunId run, String target) {}
+
+  Lane lane() {
+    return new Lane(run, target);
   }
 
   /** Returns the stored form of one of several events that start a run together. */

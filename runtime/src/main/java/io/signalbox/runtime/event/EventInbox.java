@@ -5,15 +5,17 @@ import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/** Stores each received event once, and deletes it after the retention period. */
+/** Stores each received event once, and numbers the events in the order of their publication. */
 final class EventInbox {
   /** An event of a tenant. */
   record Arrival(String tenant, CloudEvent event) {
@@ -25,11 +27,19 @@ final class EventInbox {
   /** The unique identity of an event. */
   record EventKey(String tenant, String source, String id) {}
 
-  /** Stores the events and returns the new ones in their original order. */
-  static List<Arrival> insertNew(Connection connection, List<Arrival> arrivals)
+  /**
+   * Stores the events and returns the new ones in their original order. The transaction counts as a
+   * publication until it ends.
+   *
+   * @param keeps whether runs that listen later may find the events
+   */
+  static List<Arrival> insertNew(Connection connection, List<Arrival> arrivals, boolean keeps)
       throws SQLException {
     Map<EventKey, Arrival> distinct = new LinkedHashMap<>();
     arrivals.forEach(it -> distinct.putIfAbsent(it.key(), it));
+    Map<EventKey, Integer> places = new HashMap<>();
+    distinct.keySet().forEach(it -> places.put(it, places.size()));
+    lock(connection, "pg_advisory_xact_lock_shared", arrivals.stream().map(Arrival::tenant));
     // Always insert in the same order, so that two writers with the same events cannot deadlock.
     List<Arrival> ordered =
         distinct.values().stream()
@@ -41,10 +51,16 @@ final class EventInbox {
     Set<EventKey> fresh = new HashSet<>();
     Sql.forEach(
         connection,
-        "insert into inbox (tenant, source, id, type, body)"
-            + " select tenant, source, id, type, body::json"
-            + " from unnest(?, ?, ?, ?, ?) as t (tenant, source, id, type, body)"
-            + " on conflict do nothing returning tenant, source, id",
+        """
+        with numbered as materialized (
+          select t.*, nextval('inbox_ordinal') as ordinal
+            from unnest(?, ?, ?, ?, ?, ?) with ordinality as t (tenant, source, id, type, body, place, turn)
+           order by place)
+        insert into inbox (tenant, source, id, type, body, ordinal, kept_for)
+        select tenant, source, id, type, body::json, ordinal, case when ? then array['*'] end
+          from numbered order by turn
+        on conflict do nothing returning tenant, source, id
+        """,
         row ->
             fresh.add(
                 new EventKey(
@@ -53,22 +69,38 @@ final class EventInbox {
         Sql.column(ordered, it -> it.event().source()),
         Sql.column(ordered, it -> it.event().id()),
         Sql.column(ordered, it -> it.event().type()),
-        Sql.column(ordered, it -> Json.tree(it.event()).toString()));
+        Sql.column(ordered, it -> Json.tree(it.event()).toString()),
+        ordered.stream().map(it -> places.get(it.key())).toArray(Integer[]::new),
+        keeps);
     return distinct.values().stream().filter(it -> fresh.contains(it.key())).toList();
   }
 
-  /** Deletes events that are older than the given age and have no deliveries. */
-  static int trim(Connection connection, Duration age, int max) throws SQLException {
-    String sql =
-        """
-        delete from inbox where (tenant, source, id) in (
-          select i.tenant, i.source, i.id from inbox i
-           where i.received_at < now() - ? * interval '1 millisecond'
-             and not exists (
-               select 1 from delivery d
-                where (d.tenant, d.source, d.event_id) = (i.tenant, i.source, i.id))
-           order by i.received_at limit ?)
-        """;
-    return Sql.update(connection, sql, age.toMillis(), max);
+  /**
+   * Waits for the tenants' current publications, and returns an ordinal below which none will
+   * follow.
+   */
+  static long awaitPublications(Connection connection, Stream<String> tenants) throws SQLException {
+    lock(connection, "pg_advisory_xact_lock", tenants);
+    return Sql.single(
+        connection, "select nextval('inbox_ordinal') as next", it -> it.getLong("next"));
+  }
+
+  private static void lock(Connection connection, String function, Stream<String> tenants)
+      throws SQLException {
+    for (String tenant : tenants.distinct().sorted().toList()) {
+      Sql.execute(connection, "select " + function + "(hashtextextended(?, 7))", tenant);
+    }
+  }
+
+  /** Lets a later listen task of this run find the event, or one of any run. */
+  static void keepFor(Connection connection, EventKey event, Optional<String> run)
+      throws SQLException {
+    Sql.update(
+        connection,
+        "update inbox set kept_for = array_append(kept_for, ?::text) where (tenant, source, id) = (?, ?, ?)",
+        run.orElse("*"),
+        event.tenant(),
+        event.source(),
+        event.id());
   }
 }

@@ -2,16 +2,19 @@ package io.signalbox.runtime.event;
 
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.blob.BlobStore;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.event.EventBacklog;
 import io.signalbox.protocol.event.EventCommand;
 import io.signalbox.protocol.event.EventCommand.Reply;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.StartRun;
-import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.runtime.catalog.DefinitionCache;
+import io.signalbox.runtime.event.EventDelivery.Lane;
 import io.signalbox.runtime.event.EventStore.PublicationWriter.Published;
 import io.signalbox.runtime.event.SubscriptionTable.Subscription;
 import io.signalbox.runtime.storage.Database;
@@ -21,10 +24,10 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -37,8 +40,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores each published event once, together with its deliveries, before acknowledging it. It then
- * retries each delivery until the run accepts it. Every node has one router, and all routers share
- * the tables.
+ * retries each delivery until the run answers, and only then makes the next one of the same
+ * subscription. Every node has one router, and all routers share the tables.
  */
 public final class EventRouter {
   private static final Logger LOG = LoggerFactory.getLogger(EventRouter.class);
@@ -54,12 +57,13 @@ public final class EventRouter {
   private final EventDispatcher dispatcher;
   private final WriteBatcher<EventCommand.Publish> publications;
   private final WriteBatcher<PendingSubscription> subscriptions;
-  private final WriteBatcher<EventDelivery> accepted;
-  private final WriteBatcher<EventDelivery> unmatched;
+  private final WriteBatcher<DeliveryAttempt> answers;
+  private final WriteBatcher<Lane> lanes;
   private boolean polling;
 
   /** A subscription change and the actor to reply to. An unsubscribe has no reply. */
-  private record PendingSubscription(Subscription wish, Optional<ActorRef<Reply>> replyTo) {}
+  private record PendingSubscription(
+      BacklogFinder.Request wish, Optional<ActorRef<Reply>> replyTo) {}
 
   /** Triggers a poll for deliveries that are due. */
   private record Poll() {}
@@ -70,17 +74,15 @@ public final class EventRouter {
   /** Triggers the deletion of expired rows. */
   private record Trim() {}
 
-  private record DueDeliveries(List<EventDelivery> deliveries) {}
-
   private record PublicationsWritten(
       List<EventCommand.Publish> batch, List<EventStore.Outcome<Published>> outcomes) {}
 
   private record SubscriptionsWritten(
-      List<PendingSubscription> batch, List<EventStore.Outcome<List<EventDelivery>>> outcomes) {}
+      List<PendingSubscription> batch, List<EventStore.Outcome<List<Lane>>> outcomes) {}
 
-  private record AcceptancesWritten(List<EventDelivery> batch) {}
+  private record AnswersWritten(List<DeliveryAttempt> batch) {}
 
-  private record Rerouted(List<EventDelivery> batch, List<EventDelivery> found) {}
+  private record Claimed(List<Lane> batch, List<EventDelivery> found) {}
 
   private EventRouter(
       ActorContext<Object> context,
@@ -92,15 +94,16 @@ public final class EventRouter {
     this.context = context;
     this.timers = timers;
     this.settings = settings;
-    this.tables = new EventStore(database, definitions, settings);
+    this.tables =
+        new EventStore(database, definitions, settings, FormatLevel.of(context.getSystem()));
     this.dispatcher = new EventDispatcher(context, definitions, blobs, settings);
     this.publications =
         new WriteBatcher<>(
             settings.batch(), settings.writers(), p -> Math.max(1, p.events().size()));
     // A single writer keeps the order, so that a run's latest change wins.
     this.subscriptions = new WriteBatcher<>(settings.batch(), 1, _ -> 1);
-    this.accepted = new WriteBatcher<>(settings.batch(), 1, _ -> 1);
-    this.unmatched = new WriteBatcher<>(settings.batch(), 1, _ -> 1);
+    this.answers = new WriteBatcher<>(settings.batch(), 1, _ -> 1);
+    this.lanes = new WriteBatcher<>(settings.batch(), 1, _ -> 1);
   }
 
   public static Behavior<EventCommand> create(
@@ -123,25 +126,23 @@ public final class EventRouter {
         message -> {
           switch (message) {
             case EventCommand command -> onCommand(command);
-            case EventDispatcher.Attempt attempt -> onAttempt(attempt);
+            case DeliveryAttempt attempt -> onAttempt(attempt);
             case PublicationsWritten p -> onPublished(p);
             case SubscriptionsWritten s -> onSubscribed(s);
-            case AcceptancesWritten n -> {
-              accepted.complete(n.batch());
-              writeAcceptances();
+            case AnswersWritten it -> {
+              answers.complete(it.batch());
+              advance(lanesOf(it.batch().stream().map(DeliveryAttempt::delivery)));
+              writeAnswers();
             }
-            case Rerouted e -> {
-              unmatched.complete(e.batch());
-              dispatcher.deliver(e.found());
-              rerouteUnmatched();
+            case Claimed it -> {
+              lanes.complete(it.batch());
+              dispatcher.deliver(it.found());
+              claimNext();
             }
-            case Flush _ -> {
-              writeSubscriptions();
-              writeAcceptances();
-              rerouteUnmatched();
-            }
+            case Flush _ -> writeSubscriptions();
             case Poll _ -> poll();
-            case DueDeliveries f -> {
+            case EventStore.Due f -> {
+              f.incomplete().forEach(dispatcher::load);
               polling = false;
               dispatcher.deliver(f.deliveries());
               if (f.deliveries().size() == settings.deliveries()) {
@@ -163,12 +164,15 @@ public final class EventRouter {
       case EventCommand.Subscribe s ->
           subscribe(
               new PendingSubscription(
-                  new Subscription(s.run(), s.subscription(), s.filters()),
+                  new BacklogFinder.Request(
+                      new Subscription(s.run(), s.subscription(), s.filters()), s.backlog()),
                   Optional.of(s.replyTo())));
       case EventCommand.Unsubscribe u -> {
         subscriptions.add(
             new PendingSubscription(
-                new Subscription(u.run(), u.subscription(), List.of()), Optional.empty()));
+                new BacklogFinder.Request(
+                    new Subscription(u.run(), u.subscription(), List.of()), EventBacklog.NONE),
+                Optional.empty()));
         scheduleFlush(subscriptions);
       }
       case EventCommand.ListDeadLetters l -> answer(l.replyTo(), tables.deadLetters(l));
@@ -224,7 +228,9 @@ public final class EventRouter {
                     .<Reply>map(it -> new Reply.Accepted(it.fresh().get(index)))
                     .orElseGet(() -> refused(outcome.failure().orElseThrow())));
       }
-      outcome.result().ifPresent(it -> dispatcher.deliver(it.deliveries()));
+      List<EventDelivery> queued = outcome.result().map(Published::deliveries).orElse(List.of());
+      dispatcher.deliver(queued.stream().filter(EventDelivery::starts).toList());
+      advance(lanesOf(queued.stream()));
       if (outcome.result().map(Published::more).orElse(false)) {
         poll();
       }
@@ -274,41 +280,36 @@ public final class EventRouter {
   private void onSubscribed(SubscriptionsWritten s) {
     subscriptions.complete(s.batch());
     int offset = 0;
-    for (EventStore.Outcome<List<EventDelivery>> outcome : s.outcomes()) {
+    for (EventStore.Outcome<List<Lane>> outcome : s.outcomes()) {
       Optional<Reply> refusal = outcome.failure().map(EventRouter::refused);
       outcome.failure().ifPresent(it -> warn("Could not store subscriptions", it));
       for (PendingSubscription pending : s.batch().subList(offset, offset + outcome.items())) {
         pending.replyTo().ifPresent(it -> it.tell(refusal.orElseGet(() -> new Reply.Accepted(1))));
       }
       offset += outcome.items();
-      outcome.result().ifPresent(dispatcher::deliver);
+      outcome.result().ifPresent(this::advance);
     }
     writeSubscriptions();
   }
 
   // -- deliveries --------------------------------------------------------------------------------
 
-  private void onAttempt(EventDispatcher.Attempt attempt) {
+  private void onAttempt(DeliveryAttempt attempt) {
     switch (attempt) {
-      case EventDispatcher.Accepted t -> {
-        accepted.add(t.delivery());
-        scheduleFlush(accepted);
+      case DeliveryAttempt.Taken _, DeliveryAttempt.Unwanted _ -> {
+        answers.add(attempt);
+        writeAnswers();
       }
-      case EventDispatcher.Unmatched u when settings.lateSubscribers() -> {
-        unmatched.add(u.delivery()); // They are rerouted together so that they keep their order.
-        scheduleFlush(unmatched);
-      }
-      case EventDispatcher.Unmatched u -> {
-        accepted.add(u.delivery());
-        scheduleFlush(accepted);
-      }
-      case EventDispatcher.RetryableFailure n -> {
+      case DeliveryAttempt.Deferred it ->
+          warnOnFailure(
+              tables.defer(it.delivery().lane()), "Could not defer a faulted run's events");
+      case DeliveryAttempt.RetryableFailure n -> {
         LOG.debug("A delivery failed and will be retried: {}", n);
         warnOnFailure(
             tables.recordFailure(n.delivery(), n.reason()),
             "Could not store the reason for a failed delivery");
       }
-      case EventDispatcher.PermanentFailure h -> {
+      case DeliveryAttempt.PermanentFailure h -> {
         LOG.warn(
             "Event {} for run {} became a dead letter: {}",
             h.delivery().event().id(),
@@ -322,28 +323,47 @@ public final class EventRouter {
     dispatcher.attemptFinished();
   }
 
-  private void writeAcceptances() {
-    List<EventDelivery> batch = accepted.next();
+  private void writeAnswers() {
+    List<DeliveryAttempt> batch = answers.next();
     if (!batch.isEmpty()) {
       context.pipeToSelf(
-          tables.markDelivered(batch),
+          tables.settle(batch),
           (_, failure) -> {
             if (failure != null) {
               LOG.debug(
                   "Could not mark deliveries as accepted, so they will be retried: {}",
                   failure.toString());
             }
-            return new AcceptancesWritten(batch);
+            return new AnswersWritten(batch);
           });
     }
   }
 
-  private void rerouteUnmatched() {
-    List<EventDelivery> batch = unmatched.next();
+  private static List<Lane> lanesOf(Stream<EventDelivery> deliveries) {
+    return deliveries.filter(it -> !it.starts()).map(EventDelivery::lane).distinct().toList();
+  }
+
+  /**
+   * Looks at lanes whose change has been committed. A poll finds those that do not fit in memory.
+   */
+  private void advance(List<Lane> changed) {
+    if (lanes.pendingSize() < settings.maxQueuedDeliveries()) {
+      changed.forEach(lanes::add);
+    }
+    claimNext();
+  }
+
+  private void claimNext() {
+    List<Lane> batch = lanes.next();
     if (!batch.isEmpty()) {
       context.pipeToSelf(
-          tables.reroute(batch),
-          (found, failure) -> new Rerouted(batch, failure == null ? found : List.of()));
+          tables.claimNext(batch),
+          (found, failure) -> {
+            if (failure != null) {
+              warn("Could not claim the next deliveries", failure);
+            }
+            return new Claimed(batch, failure == null ? found : List.of());
+          });
     }
   }
 
@@ -366,7 +386,7 @@ public final class EventRouter {
             if (failure != null) {
               LOG.debug("Could not read the due deliveries: {}", failure.toString());
             }
-            return new DueDeliveries(failure == null ? found : List.of());
+            return failure == null ? found : new EventStore.Due(List.of(), List.of());
           });
     }
   }
@@ -398,21 +418,6 @@ public final class EventRouter {
     private final Map<String, Queue<EventDelivery>> queues = new LinkedHashMap<>();
     private int queued;
     private int inFlight;
-
-    /** The result of one delivery attempt. */
-    sealed interface Attempt {}
-
-    /** The run has received the event or no longer needs it. */
-    record Accepted(EventDelivery delivery) implements Attempt {}
-
-    /** The subscription did not want the event, but the run may wait for it in another one. */
-    record Unmatched(EventDelivery delivery) implements Attempt {}
-
-    /** The attempt failed, but a retry may succeed. */
-    record RetryableFailure(EventDelivery delivery, String reason) implements Attempt {}
-
-    /** The delivery can never succeed. */
-    record PermanentFailure(EventDelivery delivery, String reason) implements Attempt {}
 
     EventDispatcher(
         ActorContext<Object> context,
@@ -479,7 +484,12 @@ public final class EventRouter {
                   .externalize(tenant, delivery.event())
                   .thenCompose(
                       it -> ask(delivery, to -> new RunCommand.Deliver(delivery.target(), it, to)));
-      context.pipeToSelf(reply, (answer, failure) -> classify(delivery, answer, failure));
+      context.pipeToSelf(
+          reply,
+          (answer, failure) ->
+              failure == null
+                  ? DeliveryAttempt.answered(delivery, answer)
+                  : DeliveryAttempt.failed(delivery, failure));
     }
 
     private CompletionStage<RunReply> start(EventDelivery delivery, WorkflowDefinition definition) {
@@ -501,26 +511,11 @@ public final class EventRouter {
           .ask(command, settings.deliveryTimeout());
     }
 
-    private static Attempt classify(EventDelivery delivery, RunReply answer, Throwable failure) {
-      if (failure != null) {
-        Throwable cause = StageFailures.unwrap(failure);
-        return cause instanceof NoSuchElementException
-            ? new PermanentFailure(delivery, String.valueOf(cause.getMessage()))
-            : new RetryableFailure(delivery, cause.toString());
-      }
-      if (!(answer instanceof RunReply.Refused(Refusal refused))) {
-        return new Accepted(delivery);
-      }
-      return switch (refused) {
-        // For a retry, it is unknown whether the run has already received the event.
-        case Refusal.Conflict _ when !delivery.starts() && !delivery.again() ->
-            new Unmatched(delivery);
-        // The run no longer exists, or this same event already started it.
-        case Refusal.NotFound _, Refusal.Conflict _ -> new Accepted(delivery);
-        case Refusal.TooBusy busy -> new RetryableFailure(delivery, busy.detail());
-        case Refusal.Invalid refusal -> new PermanentFailure(delivery, refusal.detail());
-        case Refusal.NotAllowed refusal -> new PermanentFailure(delivery, refusal.detail());
-      };
+    /** Loads a run into memory, where it repeats its subscriptions. */
+    void load(RunId run) {
+      sharding
+          .entityRefFor(RunCommand.KEY, run.text())
+          .tell(new RunCommand.Get(context.getSystem().ignoreRef()));
     }
   }
 }

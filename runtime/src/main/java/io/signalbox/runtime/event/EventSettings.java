@@ -16,6 +16,7 @@ public record EventSettings(
     int attempts,
     Duration deduplicationWindow,
     Duration lookback,
+    int maxKept,
     Duration keepDeadLetters,
     Duration keepCorrelated,
     Duration trimInterval,
@@ -27,6 +28,7 @@ public record EventSettings(
     atLeastOne("deliveries", deliveries);
     atLeastOne("max-queued-deliveries", maxQueuedDeliveries);
     atLeastOne("attempts", attempts);
+    atLeastOne("max-kept", maxKept);
     atLeastOne("trim-batch", trimBatch);
     positive("delivery-timeout", deliveryTimeout);
     positive("poll-interval", pollInterval);

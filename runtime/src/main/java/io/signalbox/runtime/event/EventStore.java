@@ -5,6 +5,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.EventCommand;
@@ -12,13 +13,13 @@ import io.signalbox.protocol.event.EventCommand.Reply;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.runtime.catalog.DefinitionCache;
+import io.signalbox.runtime.event.EventDelivery.Lane;
 import io.signalbox.runtime.event.EventInbox.Arrival;
 import io.signalbox.runtime.event.EventInbox.EventKey;
 import io.signalbox.runtime.event.EventStore.PublicationWriter.Published;
 import io.signalbox.runtime.event.SubscriptionTable.Subscription;
 import io.signalbox.runtime.match.EventMatcher;
 import io.signalbox.runtime.match.EventRoutingKey;
-import io.signalbox.runtime.run.state.ListenEventApplier;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /** The event router's database operations, which run outside the router's thread. */
@@ -40,9 +42,12 @@ final class EventStore {
   private final Database database;
   private final DefinitionCache definitions;
   private final EventSettings settings;
+  private final FormatLevel level;
   private final EventTrigger.Cache triggers = new EventTrigger.Cache();
 
-  EventStore(Database database, DefinitionCache definitions, EventSettings settings) {
+  EventStore(
+      Database database, DefinitionCache definitions, EventSettings settings, FormatLevel level) {
+    this.level = level;
     this.database = database;
     this.definitions = definitions;
     this.settings = settings;
@@ -113,42 +118,67 @@ final class EventStore {
                   part ->
                       database.callBlocking(
                           connection ->
-                              PublicationWriter.publish(connection, part, scheduled, settings)));
+                              PublicationWriter.publish(
+                                  connection, part, scheduled, settings, keepsEvents())));
             },
             database.threads());
   }
 
+  /** Release 0.5 forgets that a run has taken an event, so a later task would get it again. */
+  private boolean keepsEvents() {
+    return level.atLeast(9);
+  }
+
   /**
-   * Stores subscription changes and returns the deliveries of matching events that arrived earlier.
+   * Stores subscription changes, queues their earlier events, and returns the lanes that remain.
    */
-  CompletionStage<List<Outcome<List<EventDelivery>>>> subscribe(List<Subscription> batch) {
+  CompletionStage<List<Outcome<List<Lane>>>> subscribe(List<BacklogFinder.Request> batch) {
     return CompletableFuture.supplyAsync(
-        () ->
-            runBatched(
-                batch,
-                part -> {
-                  database.callBlocking(
-                      connection -> {
-                        SubscriptionTable.replace(connection, part);
-                        return true;
-                      });
-                  List<Subscription> active =
-                      part.stream().filter(it -> !it.filters().isEmpty()).toList();
-                  return settings.lateSubscribers() && !active.isEmpty()
-                      ? LateSubscriberMatcher.find(database, active, settings)
-                      : List.of();
-                }),
-        database.threads());
+        () -> runBatched(batch, this::storeSubscriptions), database.threads());
   }
 
-  CompletionStage<Integer> markDelivered(List<EventDelivery> batch) {
-    return database.call(it -> DeliveryTable.markDelivered(it, batch, settings.lateSubscribers()));
+  private List<Lane> storeSubscriptions(List<BacklogFinder.Request> requests) throws SQLException {
+    List<Subscription> changes =
+        requests.stream().map(BacklogFinder.Request::subscription).toList();
+    List<Lane> open = new ArrayList<>();
+    List<Lane> ended = new ArrayList<>();
+    changes.forEach(it -> (it.filters().isEmpty() ? ended : open).add(it.lane()));
+    database.callBlocking(
+        connection -> {
+          SubscriptionTable.replace(connection, changes);
+          DeliveryTable.close(connection, ended);
+          DeliveryTable.resume(connection, open, settings);
+          return true;
+        });
+    new BacklogFinder(database, settings).complete(requests);
+    return open;
   }
 
-  /** Returns deliveries to other subscriptions of the same runs that may want these events. */
-  CompletionStage<List<EventDelivery>> reroute(List<EventDelivery> batch) {
+  /** Records the runs' answers, which lets the next deliveries of their lanes follow. */
+  CompletionStage<Boolean> settle(List<DeliveryAttempt> batch) {
+    List<EventDelivery> taken = new ArrayList<>();
+    List<EventDelivery> unwanted = new ArrayList<>();
+    batch.forEach(
+        it -> (it instanceof DeliveryAttempt.Taken ? taken : unwanted).add(it.delivery()));
     return database.call(
-        connection -> LateSubscriberMatcher.reroute(connection, batch, settings.minBackoff()));
+        connection -> {
+          DeliveryTable.markTaken(connection, taken);
+          DeliveryTable.delete(connection, unwanted);
+          return true;
+        });
+  }
+
+  CompletionStage<Integer> defer(Lane lane) {
+    return database.call(
+        connection -> {
+          DeliveryTable.defer(connection, lane, settings);
+          return DeadLetterTable.moveExcess(connection, lane, settings.maxKept());
+        });
+  }
+
+  CompletionStage<List<EventDelivery>> claimNext(List<Lane> lanes) {
+    return database.call(
+        it -> DeliveryTable.claimNext(it, lanes.stream().distinct().toList(), settings));
   }
 
   CompletionStage<Integer> recordFailure(EventDelivery delivery, String reason) {
@@ -159,8 +189,18 @@ final class EventStore {
     return database.call(it -> DeadLetterTable.moveToDeadLetters(it, delivery, reason));
   }
 
-  CompletionStage<List<EventDelivery>> claimDue() {
-    return database.call(connection -> DeliveryTable.claimDue(connection, settings));
+  /**
+   * The deliveries that are due, and the runs that stopped before they had completed a
+   * subscription.
+   */
+  record Due(List<EventDelivery> deliveries, List<RunId> incomplete) {}
+
+  CompletionStage<Due> claimDue() {
+    return database.call(
+        it ->
+            new Due(
+                DeliveryTable.claimDue(it, settings),
+                SubscriptionTable.claimIncomplete(it, settings.deliveries())));
   }
 
   CompletionStage<Reply> deadLetters(EventCommand.ListDeadLetters query) {
@@ -182,21 +222,56 @@ final class EventStore {
   CompletionStage<Reply> resend(EventCommand.Resend command) {
     return database.call(
         connection ->
-            DeadLetterTable.resend(connection, command.tenant(), command.id())
+            resend(connection, command.tenant(), command.id())
                 ? new Reply.Resent()
                 : new Reply.Refused(
                     new Refusal.NotFound("There is no dead letter " + command.id() + ".")));
   }
 
-  /** Deletes one batch of expired rows and returns their number. */
-  CompletionStage<Integer> trim() {
+  /**
+   * The task that an event was meant for may have ended, so the current and later ones get it too.
+   */
+  private boolean resend(Connection connection, String tenant, String id) throws SQLException {
+    Optional<DeadLetterTable.Undelivered> letter =
+        DeadLetterTable.findEvent(connection, tenant, id);
+    if (letter.isPresent() && keepsEvents()) {
+      Arrival arrival = new Arrival(tenant, letter.get().event());
+      Optional<String> run = letter.get().run();
+      EventInbox.insertNew(connection, List.of(arrival), false);
+      EventInbox.keepFor(connection, arrival.key(), run);
+      SubscriberFinder.find(
+          connection,
+          List.of(arrival),
+          found ->
+              DeliveryTable.insert(
+                  connection,
+                  found.stream()
+                      .filter(it -> run.stream().allMatch(it.run().id()::equals))
+                      .toList(),
+                  Duration.ZERO));
+    }
+    return DeadLetterTable.resend(connection, tenant, id);
+  }
+
+  /** Removes one batch of expired rows from each table. */
+  CompletionStage<Void> trim() {
     int max = settings.trimBatch();
-    return database.call(
-        connection ->
-            DeliveryTable.trim(connection, settings.lookback(), max)
-                + EventInbox.trim(connection, settings.deduplicationWindow(), max)
-                + TriggerMatcher.trimCorrelated(connection, settings.keepCorrelated(), max)
-                + DeadLetterTable.trim(connection, settings.keepDeadLetters(), max));
+    return database
+        .call(
+            connection ->
+                DeadLetterTable.moveExpired(connection, settings.keepCorrelated(), max)
+                    + TriggerMatcher.trimCorrelated(connection, settings.keepCorrelated(), max)
+                    + DeadLetterTable.trim(connection, settings.keepDeadLetters(), max)
+                    + BacklogFinder.trim(connection))
+        .thenRunAsync(
+            () -> {
+              try {
+                new InboxSweeper(database, definitions, settings).sweep();
+              } catch (SQLException e) {
+                throw new CompletionException(e);
+              }
+            },
+            database.threads());
   }
 
   /** Stores many publications and their deliveries in one transaction. */
@@ -205,7 +280,7 @@ final class EventStore {
      * The committed result.
      *
      * @param fresh the number of new events in each publication
-     * @param deliveries the deliveries to start from memory
+     * @param deliveries the deliveries that need not wait for a poll
      * @param more whether further deliveries are in the table and due immediately
      */
     record Published(List<Integer> fresh, List<EventDelivery> deliveries, boolean more) {}
@@ -214,7 +289,8 @@ final class EventStore {
         Connection connection,
         List<EventCommand.Publish> publications,
         Map<String, List<EventTrigger>> scheduled,
-        EventSettings settings)
+        EventSettings settings,
+        boolean keeps)
         throws SQLException {
       List<Arrival> arrivals = new ArrayList<>();
       for (EventCommand.Publish publication : publications) {
@@ -222,11 +298,8 @@ final class EventStore {
             .events()
             .forEach(event -> arrivals.add(new Arrival(publication.tenant(), event)));
       }
-      if (settings.lateSubscribers()) {
-        LateSubscriberMatcher.lockForPublishing(
-            connection, arrivals.stream().map(Arrival::tenant).distinct().sorted().toList());
-      }
-      List<Arrival> inserted = EventInbox.insertNew(connection, arrivals);
+
+      List<Arrival> inserted = EventInbox.insertNew(connection, arrivals, keeps);
       DeliveryCollector collector = new DeliveryCollector(connection, settings);
       collector.add(TriggerMatcher.find(connection, inserted, scheduled));
       SubscriberFinder.find(connection, inserted, collector::add);
@@ -273,143 +346,6 @@ final class EventStore {
         DeliveryTable.insert(connection, overflow, Duration.ZERO);
         more |= !overflow.isEmpty();
       }
-    }
-  }
-
-  /** Finds events that arrived shortly before a run subscribed to them. */
-  private static final class LateSubscriberMatcher {
-    /**
-     * Takes a shared lock that marks events of these tenants as being published until the
-     * transaction ends.
-     */
-    static void lockForPublishing(Connection connection, List<String> tenants) throws SQLException {
-      lock(connection, "pg_advisory_xact_lock_shared", tenants);
-    }
-
-    /**
-     * Returns the deliveries of events that preceded these committed subscriptions. Publishers that
-     * start later see the subscriptions, and this method waits for those that started earlier.
-     */
-    static List<EventDelivery> find(
-        Database database, List<Subscription> subscriptions, EventSettings settings)
-        throws SQLException {
-      List<String> tenants =
-          subscriptions.stream().map(it -> it.run().tenant()).distinct().sorted().toList();
-      database.callBlocking(
-          connection -> {
-            lock(connection, "pg_advisory_xact_lock", tenants);
-            return true;
-          });
-      return database.callBlocking(
-          connection -> {
-            List<EventDelivery> found = new ArrayList<>();
-            for (Subscription subscription : subscriptions) {
-              found.addAll(find(connection, subscription, settings.lookback(), settings.batch()));
-            }
-            DeliveryTable.insert(connection, found, settings.minBackoff());
-            return found;
-          });
-    }
-
-    /**
-     * Offers events that one subscription did not want to the run's newer subscriptions.
-     * Subscriptions that the run creates later find them among the earlier events.
-     */
-    static List<EventDelivery> reroute(
-        Connection connection, List<EventDelivery> unmatched, Duration retryAfter)
-        throws SQLException {
-      lockForPublishing(
-          connection, unmatched.stream().map(it -> it.run().tenant()).distinct().sorted().toList());
-      DeliveryTable.markDelivered(connection, unmatched, false);
-      List<EventDelivery> found = new ArrayList<>();
-      for (EventDelivery delivery : inArrivalOrder(connection, unmatched)) {
-        for (Subscription subscription : SubscriptionTable.findByRun(connection, delivery.run())) {
-          if (ListenEventApplier.executionId(subscription.id())
-                  > ListenEventApplier.executionId(delivery.target())
-              && matches(
-                  subscription,
-                  subscription.filters().stream().map(EventRoutingKey::of).toList(),
-                  delivery.event().toJson())) {
-            found.add(
-                new EventDelivery(
-                    delivery.run(), subscription.id(), delivery.event(), Optional.empty()));
-          }
-        }
-      }
-      DeliveryTable.insert(connection, found, retryAfter);
-      return found;
-    }
-
-    private static List<EventDelivery> inArrivalOrder(
-        Connection connection, List<EventDelivery> deliveries) throws SQLException {
-      return Sql.query(
-          connection,
-          """
-              select d.place from unnest(?, ?, ?) with ordinality as d (tenant, source, id, place)
-                join inbox i on (i.tenant, i.source, i.id) = (d.tenant, d.source, d.id)
-               order by i.received_at, d.place
-              """,
-          row -> deliveries.get(row.getInt("place") - 1),
-          Sql.column(deliveries, it -> it.run().tenant()),
-          Sql.column(deliveries, it -> it.event().source()),
-          Sql.column(deliveries, it -> it.event().id()));
-    }
-
-    private static void lock(Connection connection, String lockFunction, List<String> tenants)
-        throws SQLException {
-      for (String tenant : tenants) {
-        Sql.execute(connection, "select " + lockFunction + "(hashtextextended(?, 7))", tenant);
-      }
-    }
-
-    private static List<EventDelivery> find(
-        Connection connection, Subscription subscription, Duration since, int max)
-        throws SQLException {
-      List<EventRoutingKey> keys =
-          subscription.filters().stream().map(EventRoutingKey::of).toList();
-      boolean matchesAllTypes = keys.stream().anyMatch(it -> it.type().isEmpty());
-      List<EventDelivery> found = new ArrayList<>();
-      Sql.forEach(
-          connection,
-          """
-              select i.body from inbox i
-               where i.tenant = ? and i.received_at >= now() - ? * interval '1 millisecond'
-                 and (? or i.type = any (?))
-                 and not exists (
-                   select 1 from delivery d where d.tenant = i.tenant and d.run = ?
-                      and d.source = i.source and d.event_id = i.id)
-               order by i.received_at limit ?
-              """,
-          row ->
-              UnreadableRows.read(
-                      "inbox",
-                      subscription.run().tenant(),
-                      () -> Sql.json(row, "body", CloudEvent.class))
-                  .filter(event -> matches(subscription, keys, event.toJson()))
-                  .ifPresent(
-                      event ->
-                          found.add(
-                              new EventDelivery(
-                                  subscription.run(), subscription.id(), event, Optional.empty()))),
-          subscription.run().tenant(),
-          since.toMillis(),
-          matchesAllTypes,
-          Sql.column(keys, EventRoutingKey::type),
-          subscription.run().id(),
-          max);
-      return found;
-    }
-
-    private static boolean matches(
-        Subscription subscription, List<EventRoutingKey> keys, JsonNode event) {
-      for (int i = 0; i < keys.size(); i++) {
-        EventRoutingKey key = keys.get(i);
-        if (EventMatcher.mayMatch(subscription.filters().get(i), event)
-            && EventRoutingKey.of(key.extractors(), event).equals(Optional.of(key.key()))) {
-          return true;
-        }
-      }
-      return false;
     }
   }
 

@@ -3,7 +3,6 @@ package io.signalbox.runtime.event;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.definition.EventFilter;
-import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.match.EventRoutingKey;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -30,6 +29,14 @@ public final class SubscriptionTable {
     public Subscription {
       filters = List.copyOf(filters);
     }
+
+    boolean isCorrelated() {
+      return filters.stream().anyMatch(EventFilter::expectsCorrelation);
+    }
+
+    EventDelivery.Lane lane() {
+      return new EventDelivery.Lane(run, id);
+    }
   }
 
   private record Row(
@@ -48,7 +55,10 @@ public final class SubscriptionTable {
     add(connection, latest);
   }
 
-  /** Adds the filters that do not exist yet. */
+  /**
+   * Adds the filters that do not exist yet. A correlated subscription gets no event until {@link
+   * #markComplete}.
+   */
   public static void add(Connection connection, List<Subscription> subscriptions)
       throws SQLException {
     List<Row> rows = new ArrayList<>();
@@ -64,11 +74,12 @@ public final class SubscriptionTable {
     Sql.update(
         connection,
         """
-        insert into subscription (tenant, run, id, slot, type, shape, extractors, key, filter)
+        insert into subscription (tenant, run, id, slot, type, shape, extractors, key, filter, remind_at)
         select tenant, run, id, slot, type, shape,
-               array(select json_array_elements_text(extractors::json)), key, filter::json
-          from unnest(?, ?, ?, ?, ?, ?, ?, ?, ?)
-            as t (tenant, run, id, slot, type, shape, extractors, key, filter)
+               array(select json_array_elements_text(extractors::json)), key, filter::json,
+               case when waits::boolean then now() + interval '2 seconds' end
+          from unnest(?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+            as t (tenant, run, id, slot, type, shape, extractors, key, filter, waits)
         on conflict do nothing
         """,
         Sql.column(rows, it -> it.subscription().run().tenant()),
@@ -79,25 +90,37 @@ public final class SubscriptionTable {
         Sql.column(rows, it -> it.key().shape()),
         Sql.column(rows, it -> Json.tree(it.key().extractors()).toString()),
         Sql.column(rows, it -> it.key().key()),
-        Sql.column(rows, it -> Json.tree(it.filter()).toString()));
+        Sql.column(rows, it -> Json.tree(it.filter()).toString()),
+        Sql.column(rows, it -> it.subscription().isCorrelated()));
   }
 
-  /** Returns the subscriptions of a run. */
-  static List<Subscription> findByRun(Connection connection, RunId run) throws SQLException {
-    Map<String, List<EventFilter>> filtersById = new LinkedHashMap<>();
-    Sql.forEach(
+  /**
+   * Records that the earlier events of these subscriptions are queued, so that later ones may
+   * follow.
+   */
+  static void markComplete(Connection connection, List<Subscription> subscriptions)
+      throws SQLException {
+    Sql.update(
         connection,
-        "select id, filter from subscription where tenant = ? and run = ? order by id, slot",
-        row -> {
-          String id = row.getString("id");
-          UnreadableRows.read("subscription", id, () -> Sql.json(row, "filter", EventFilter.class))
-              .ifPresent(it -> filtersById.computeIfAbsent(id, _ -> new ArrayList<>()).add(it));
-        },
-        run.tenant(),
-        run.id());
-    return filtersById.entrySet().stream()
-        .map(it -> new Subscription(run, it.getKey(), it.getValue()))
-        .toList();
+        "update subscription s set remind_at = null from unnest(?, ?) as w (tenant, id)"
+            + " where s.tenant = w.tenant and s.id = w.id",
+        Sql.column(subscriptions, it -> it.run().tenant()),
+        Sql.column(subscriptions, Subscription::id));
+  }
+
+  /** Returns the runs that have not completed a subscription, each at doubling intervals. */
+  static List<RunId> claimIncomplete(Connection connection, int max) throws SQLException {
+    return Sql.query(
+        connection,
+        """
+        update subscription set remind_at = now() + (now() - created_at)
+         where (tenant, id, slot) in (
+           select tenant, id, slot from subscription where remind_at <= now()
+            order by remind_at limit ? for update skip locked)
+        returning tenant, run
+        """,
+        row -> new RunId(row.getString("tenant"), row.getString("run")),
+        max);
   }
 
   private static List<Subscription> latestPerId(List<Subscription> subscriptions) {

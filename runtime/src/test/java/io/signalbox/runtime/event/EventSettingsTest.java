@@ -34,6 +34,7 @@ class EventSettingsTest {
                 12,
                 Duration.ofHours(24),
                 Duration.ZERO,
+                1000,
                 Duration.ofDays(30),
                 Duration.ofDays(7),
                 Duration.ofMinutes(1),
@@ -49,7 +50,7 @@ class EventSettingsTest {
             publications = 1, batch = 2, writers = 3, deliveries = 4, max-queued-deliveries = 5
             delivery-timeout = 6 s, poll-interval = 7 s, min-backoff = 8 s, max-backoff = 9 s
             attempts = 10, deduplication-window = 11 s, lookback = 10 s, keep-dead-letters = 12 s
-            keep-correlated = 13 s, trim-interval = 14 s, trim-batch = 15
+            keep-correlated = 13 s, trim-interval = 14 s, trim-batch = 15, max-kept = 16
             """);
     assertThat(all)
         .isEqualTo(
@@ -66,6 +67,7 @@ class EventSettingsTest {
                 10,
                 Duration.ofSeconds(11),
                 Duration.ofSeconds(10),
+                16,
                 Duration.ofSeconds(12),
                 Duration.ofSeconds(13),
                 Duration.ofSeconds(14),

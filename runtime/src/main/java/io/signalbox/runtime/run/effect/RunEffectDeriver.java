@@ -86,9 +86,8 @@ public final class RunEffectDeriver {
   private static Stream<RunEffect> pending(
       RunId run, TenantRules rules, RunState state, TaskExecution execution) {
     return switch (execution.work()) {
-      case TaskState.Listening work ->
-          Stream.of(new RunEffect.Subscribe(work.subscription(), List.of(work.filter())));
-      case TaskState.Consuming work -> ListenEventApplier.subscribe(work).stream();
+      case TaskState.Listening _, TaskState.Consuming _ ->
+          ListenEventApplier.subscribe(state, execution.id()).stream();
       case TaskState.Emitting work ->
           Stream.of(new RunEffect.Publish(key(run, execution), work.event()));
       case TaskState.Calling work when work.kind() == CallKind.AGENT ->
@@ -133,19 +132,17 @@ public final class RunEffectDeriver {
       case RunEvent.CallProbed probed -> probe(run, rules, probed, after).stream();
       case RunEvent.EventEmitted emitted ->
           Stream.of(new RunEffect.Publish(run.id() + "-" + emitted.id(), emitted.event()));
-      case RunEvent.ListenStarted started -> ListenEventApplier.effect(started).stream();
+      case RunEvent.ListenStarted started ->
+          ListenEventApplier.subscribe(after, started.id()).stream();
       case RunEvent.EventReceived received ->
           ListenEventApplier.effect(run, received, after).stream();
       case RunEvent.EventProcessed processed when processed.last() ->
           Stream.of(new RunEffect.Unsubscribe(run.id() + "-" + processed.id()));
       case RunEvent.EventProcessed _ -> Stream.of();
-      case RunEvent.RunFaulted _ ->
-          Stream.concat(
-              ListenEventApplier.activeListeners(after).map(ListenEventApplier::unsubscribe),
-              ChildRunEffects.reportToParent(run, before, after));
+      case RunEvent.RunFaulted _ -> ChildRunEffects.reportToParent(run, before, after);
       case RunEvent.RunRetried _ ->
-          ListenEventApplier.activeListeners(after)
-              .flatMap(work -> ListenEventApplier.subscribe(work).stream());
+          before.live().keySet().stream()
+              .flatMap(id -> ListenEventApplier.subscribe(after, id).stream());
       case RunEvent.CallSettled settled -> settled(run, rules, settled, before, after);
       case RunEvent.ToolRefused refused -> answerAgent(run, rules, refused.id(), after).stream();
       case RunEvent.RunFrozen _, RunEvent.CallHeld _ -> Stream.of();

@@ -197,7 +197,8 @@ final class EffectDispatcher {
         dependencies.events(),
         TIMEOUT,
         replyTo ->
-            new EventCommand.Subscribe(run, subscribe.subscription(), subscribe.filters(), replyTo),
+            new EventCommand.Subscribe(
+                run, subscribe.subscription(), subscribe.filters(), subscribe.backlog(), replyTo),
         (reply, failure) ->
             new InternalRunCommand.Subscribed(
                 subscribe, reply instanceof EventCommand.Reply.Accepted));

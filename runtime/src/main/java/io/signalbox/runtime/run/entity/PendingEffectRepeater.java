@@ -111,8 +111,15 @@ final class PendingEffectRepeater {
 
   /** Retries an effect that failed, unless the run no longer waits for it. */
   void retry(RunEffect effect, TenantRules rules, RunState state) {
-    if (RunEffectDeriver.pending(run, rules, state).contains(effect)) {
-      dispatcher.accept(effect);
-    }
+    // The filters and the backlog of a subscription may have changed in the meantime.
+    RunEffectDeriver.pending(run, rules, state).stream()
+        .filter(
+            it ->
+                (it instanceof RunEffect.Subscribe current
+                        && effect instanceof RunEffect.Subscribe failed)
+                    ? current.subscription().equals(failed.subscription())
+                    : it.equals(effect))
+        .findFirst()
+        .ifPresent(dispatcher);
   }
 }

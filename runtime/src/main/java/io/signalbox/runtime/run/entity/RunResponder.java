@@ -98,16 +98,21 @@ final class RunResponder {
     followers.removeIf(it -> tryAnswer(it, state));
   }
 
+  /** Tells the router whether the run has taken an event, in this batch or earlier. */
+  static RunReply replyToDelivery(
+      RunInput.Delivered delivered, RunState before, List<RunEvent> events) {
+    return ListenEventApplier.wasConsumed(
+            delivered.subscription(), delivered.event(), before, events)
+        ? new RunReply.Done()
+        : new RunReply.Refused(
+            new Refusal.Conflict("The run does not wait for this event.")
+                .withCode(ErrorCode.RUN_STATE_CONFLICT));
+  }
+
   private RunReply replyFor(
       RunInput input, RunState before, List<RunEvent> events, RunState state) {
     return switch (input) {
-      case RunInput.Delivered delivered ->
-          ListenEventApplier.wasConsumed(
-                  delivered.subscription(), delivered.event(), before, events)
-              ? new RunReply.Done()
-              : new RunReply.Refused(
-                  new Refusal.Conflict("The run does not wait for this event.")
-                      .withCode(ErrorCode.RUN_STATE_CONFLICT));
+      case RunInput.Delivered delivered -> replyToDelivery(delivered, before, events);
       case RunInput.Decided decided ->
           RunViews.decidedApproval(run, before, events, decided.approvalId())
               .<RunReply>map(RunReply.IsApproval::new)

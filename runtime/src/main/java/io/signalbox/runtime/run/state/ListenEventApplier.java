@@ -11,6 +11,7 @@ import io.signalbox.protocol.definition.EventCorrelation;
 import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.definition.EventReadMode;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.event.EventBacklog;
 import io.signalbox.protocol.run.ListenMatch;
 import io.signalbox.protocol.run.ListenSpec;
 import io.signalbox.protocol.run.RunEvent;
@@ -204,8 +205,28 @@ public final class ListenEventApplier {
 
   // Subscriptions
 
-  public static Optional<RunEffect> effect(RunEvent.ListenStarted event) {
-    return Optional.of(new RunEffect.Subscribe(event.subscription(), subscriptionFilters(event)));
+  /** Returns the subscription of an execution, if it still listens. */
+  public static Optional<RunEffect> subscribe(RunState state, long id) {
+    TaskExecution execution = state.live().get(id);
+    if (execution == null) {
+      return Optional.empty();
+    }
+    if (execution.work() instanceof TaskState.Listening work) {
+      return Optional.of(
+          new RunEffect.Subscribe(work.subscription(), List.of(work.filter()), EventBacklog.NONE));
+    }
+    if (!(execution.work() instanceof TaskState.Consuming work) || work.closed()) {
+      return Optional.empty();
+    }
+    ReceivedEvents received = ReceivedEvents.of(state);
+    EventBacklog backlog =
+        new EventBacklog(
+            allFilters(work.listening()).stream().filter(EventFilter::expectsCorrelation).toList(),
+            received.forkedAt().orElse(state.startInfo().at()),
+            execution.startedAt(),
+            received.returnedKeys());
+    return Optional.of(
+        new RunEffect.Subscribe(work.subscription(), remainingFilters(work), backlog));
   }
 
   /**
@@ -218,30 +239,11 @@ public final class ListenEventApplier {
       return Optional.of(new RunEffect.Unsubscribe(run.id() + "-" + event.id()));
     }
     boolean narrower = event.heard().map(it -> !it.learnt().isEmpty()).orElse(false);
-    TaskExecution execution = after.live().get(event.id());
-    return narrower && execution != null && execution.work() instanceof TaskState.Consuming work
-        ? subscribe(work)
-        : Optional.empty();
-  }
-
-  public static Optional<RunEffect> subscribe(TaskState.Consuming work) {
-    return work.closed()
-        ? Optional.empty()
-        : Optional.of(new RunEffect.Subscribe(work.subscription(), remainingFilters(work)));
+    return narrower ? subscribe(after, event.id()) : Optional.empty();
   }
 
   public static RunEffect unsubscribe(TaskState.Consuming work) {
     return new RunEffect.Unsubscribe(work.subscription());
-  }
-
-  public static Stream<TaskState.Consuming> activeListeners(RunState state) {
-    return state.live().values().stream()
-        .flatMap(
-            execution ->
-                execution.work() instanceof TaskState.Consuming work
-                    ? Stream.of(work)
-                    : Stream.of())
-        .filter(work -> !work.closed());
   }
 
   /** Returns all filters, with those of {@code until} last. A filter's index is its slot. */
@@ -298,7 +300,7 @@ public final class ListenEventApplier {
   }
 
   /**
-   * Returns whether a listen task consumed this event or was faulted by it.
+   * Returns whether a listen task consumed this event or failed to evaluate an expression on it.
    *
    * @param before the state at delivery; {@code events} are the run events that followed
    */
@@ -309,13 +311,15 @@ public final class ListenEventApplier {
     return (listening != null
             && listening.work() instanceof TaskState.Consuming work
             && work.seen().contains(eventKey(event)))
+        || ReceivedEvents.of(before).wasTakenBefore(before.nextSeq(), event)
         || events.stream()
             .anyMatch(
                 recorded ->
                     (recorded instanceof RunEvent.EventReceived received
                             && eventKey(received.event()).equals(eventKey(event)))
                         || (recorded instanceof RunEvent.TaskFaulted faulted
-                            && faulted.id() == id));
+                            && faulted.id() == id
+                            && faulted.error().type().endsWith("/expression")));
   }
 
   /** Returns all filters, including those that end the listening. */

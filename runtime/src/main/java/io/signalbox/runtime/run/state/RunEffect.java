@@ -6,6 +6,7 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.definition.EventFilter;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.event.EventBacklog;
 import io.signalbox.protocol.recording.ReplayedCall;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
@@ -38,7 +39,8 @@ public sealed interface RunEffect {
   record Publish(String key, CloudEvent event) implements RunEffect {}
 
   /** Subscribes to events. The filters replace those of an earlier subscription. */
-  record Subscribe(String subscription, List<EventFilter> filters) implements RunEffect {
+  record Subscribe(String subscription, List<EventFilter> filters, EventBacklog backlog)
+      implements RunEffect {
     public Subscribe {
       filters = List.copyOf(filters);
     }

@@ -40,7 +40,8 @@ final class RunForkEventApplier {
                     startInfo.spoken(),
                     startInfo.ancestorNamespaces(),
                     startInfo.replay(),
-                    startInfo.servers()))
+                    startInfo.servers(),
+                    startInfo.received()))
             .with(SagaState.EMPTY)
             .withExecutions(shift(state.live(), delay));
     RunState withInput = event.value().map(value -> withRootInput(next, value)).orElse(next);

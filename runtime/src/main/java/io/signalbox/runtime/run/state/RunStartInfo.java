@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  * @param inherited the ancestors' namespaces of the child run from which this run was forked
  * @param replay present if the run is part of a replay
  * @param servers the MCP servers that have answered a call of the run
+ * @param received present once the run has taken an event or was forked
  */
 public record RunStartInfo(
     WorkflowRef workflow,
@@ -50,7 +51,8 @@ public record RunStartInfo(
     Optional<Map<String, ConversationProgress>> spoken,
     Optional<List<String>> inherited,
     Optional<ReplayMode> replay,
-    Optional<List<String>> servers) {
+    Optional<List<String>> servers,
+    Optional<ReceivedEvents> received) {
   public RunStartInfo {
     labels = Map.copyOf(labels);
   }
@@ -91,6 +93,7 @@ public record RunStartInfo(
     copy.labels = Map.of();
     copy.secretTag = Optional.empty();
     copy.spoken = Optional.empty();
+    copy.received = Optional.empty();
     copy.replay = Optional.empty();
     return copy.build();
   }
@@ -113,6 +116,12 @@ public record RunStartInfo(
     copy.servers =
         Optional.of(
             Stream.concat(servers.stream().flatMap(List::stream), Stream.of(server)).toList());
+    return copy.build();
+  }
+
+  RunStartInfo withReceived(ReceivedEvents events) {
+    var copy = new Draft();
+    copy.received = Optional.of(events);
     return copy.build();
   }
 
@@ -160,6 +169,7 @@ public record RunStartInfo(
   /** The changeable parts of a copy. */
   private final class Draft {
     Optional<List<String>> servers = RunStartInfo.this.servers;
+    Optional<ReceivedEvents> received = RunStartInfo.this.received;
     WorkflowRef workflow = RunStartInfo.this.workflow;
     String digest = RunStartInfo.this.digest;
     JsonNode input = RunStartInfo.this.input;
@@ -185,7 +195,8 @@ public record RunStartInfo(
           spoken,
           inherited,
           replay,
-          servers);
+          servers,
+          received);
     }
   }
 }

@@ -100,7 +100,8 @@ public record RunState(
   }
 
   public RunState after(RunEvent event, Instant at) {
-    return CallApprovals.apply(this, event, apply(event, at)).advanceSeq(event.sequenceCount());
+    RunState next = ReceivedEvents.apply(this, event, at, apply(event, at));
+    return CallApprovals.apply(this, event, next).advanceSeq(event.sequenceCount());
   }
 
   private RunState apply(RunEvent event, Instant at) {

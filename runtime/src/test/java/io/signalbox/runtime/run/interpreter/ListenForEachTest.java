@@ -2,6 +2,7 @@ package io.signalbox.runtime.run.interpreter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
@@ -130,13 +131,14 @@ class ListenForEachTest {
   }
 
   @Test
-  void aFaultInOneEventEndsTheListeningAndARetryContinuesWithIt() {
+  void aFaultInOneEventDefersLaterOnesAndARetryContinuesWithIt() {
     SimulatedEvents it = calling();
     it.give("1", "a", "{\"n\":1}").give("2", "a", "{\"n\":2}");
     it.play().fail(it.play().lastSent().key(), 1, "communication", 500);
     assertThat(it.play().status()).isEqualTo(RunStatus.FAULTED);
-    assertThat(it.effects().getLast()).isInstanceOf(RunEffect.Unsubscribe.class);
-    it.give("9", "a", "{\"n\":9}");
+    assertThat(it.effects()).noneMatch(RunEffect.Unsubscribe.class::isInstance);
+    it.give("9", "a", "{}");
+    assertThat(it.play().refusal).containsInstanceOf(Refusal.TooBusy.class);
     it.play().give(new RunInput.Control(Verb.RETRY, "ada", Optional.empty(), Optional.empty()));
     assertThat(it.effects().stream().filter(e -> e instanceof RunEffect.Subscribe)).hasSize(2);
     assertThat(it.play().lastSent().arguments()).isEqualTo(RunSimulator.json("{\"n\":1,\"i\":0}"));

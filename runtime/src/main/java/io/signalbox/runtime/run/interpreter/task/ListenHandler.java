@@ -23,6 +23,7 @@ import io.signalbox.runtime.run.interpreter.decision.RunCallers;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.interpreter.decision.WorkflowErrors;
 import io.signalbox.runtime.run.state.ListenEventApplier;
+import io.signalbox.runtime.run.state.ReceivedEvents;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -55,9 +56,8 @@ public record ListenHandler(
   }
 
   public Optional<Refusal> onDelivered(RunInput.Delivered delivery) {
-    if (context.state().phase() instanceof RunPhase.Faulted
-        || (context.state().begun().isPresent()
-            && !RunCallers.audience(context).receives(delivery.event()))) {
+    if (context.state().begun().isPresent()
+        && !RunCallers.audience(context).receives(delivery.event())) {
       return Optional.empty();
     }
     for (TaskExecution execution : List.copyOf(context.state().live().values())) {
@@ -70,6 +70,13 @@ public record ListenHandler(
         }
         case TaskState.Consuming work
             when work.subscription().equals(delivery.subscription()) && !work.closed() -> {
+          if (context.state().phase() instanceof RunPhase.Faulted) {
+            return Optional.of(
+                new Refusal.TooBusy(
+                        "The run is faulted. It takes the event after a retry.",
+                        Duration.ofMinutes(1))
+                    .withCode(ErrorCode.RUN_STATE_CONFLICT));
+          }
           if (work.queue().size() >= context.bounds().eventsQueued()) {
             return Optional.of(
                 new Refusal.TooBusy(
@@ -101,7 +108,9 @@ public record ListenHandler(
   }
 
   private void receive(TaskExecution execution, TaskState.Consuming work, CloudEvent event) {
-    if (work.seen().contains(ListenEventApplier.eventKey(event))) {
+    // Tasks that listen at the same time each get the event, but a later task does not.
+    if (work.seen().contains(ListenEventApplier.eventKey(event))
+        || ReceivedEvents.of(context.state()).wasTakenBefore(execution.id(), event)) {
       return;
     }
     Map<String, JsonNode> variables = context.variables(execution);

@@ -1,0 +1,24 @@
+package io.signalbox.protocol.event;
+
+import io.signalbox.protocol.definition.EventFilter;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * The events that a subscription gets although they were published before it existed.
+ *
+ * @param filters the correlated filters of the listen task
+ * @param since the start of the run
+ * @param listeningSince the start of the task; events that the run had taken by then are left out
+ * @param returned the keys of events that an earlier task took but did not use
+ */
+public record EventBacklog(
+    List<EventFilter> filters, Instant since, Instant listeningSince, List<String> returned) {
+  public static final EventBacklog NONE =
+      new EventBacklog(List.of(), Instant.EPOCH, Instant.EPOCH, List.of());
+
+  public EventBacklog {
+    filters = List.copyOf(filters);
+    returned = List.copyOf(returned);
+  }
+}

@@ -1,0 +1,192 @@
+package io.signalbox.runtime.event;
+
+import com.google.common.collect.Maps;
+import io.signalbox.jq.Expressions;
+import io.signalbox.protocol.definition.EventCorrelation;
+import io.signalbox.protocol.definition.EventFilter;
+import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.runtime.catalog.DefinitionCache;
+import io.signalbox.runtime.event.EventInbox.EventKey;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Deletes expired events. One that no run has taken becomes a dead letter if an unfinished run
+ * might still listen for it. The value that a run will expect is unknown until it listens, so the
+ * run of such a dead letter is only a candidate. Methods block.
+ */
+record InboxSweeper(Database database, DefinitionCache definitions, EventSettings settings) {
+  private static final int CHUNK_SIZE = 200;
+
+  private static final String HAS_NO_PENDING_DELIVERY =
+      """
+      not exists (
+        select 1 from delivery d
+         where (d.tenant, d.source, d.event_id) = (i.tenant, i.source, i.id) and d.taken_at is null)
+      """;
+
+  private static final String EXPIRED =
+      """
+      select i.tenant, i.source, i.id from inbox i
+       where i.received_at < now() - ? * interval '1 millisecond' and %s
+       order by i.received_at limit ?
+      """
+          .formatted(HAS_NO_PENDING_DELIVERY);
+
+  private static final String SELECTED =
+      "i.tenant = ? and (i.source, i.id) in (select * from unnest(?, ?)) and "
+          + HAS_NO_PENDING_DELIVERY;
+
+  private static final String UNCLAIMED =
+      """
+      select i.source, i.id, i.body, i.received_at from inbox i
+       where %s and i.kept_for is not null and not i.taken
+         and not exists (
+           select 1 from dead_letter l where (l.tenant, l.source, l.event_id) = (i.tenant, i.source, i.id))
+       order by i.ordinal
+      """
+          .formatted(SELECTED);
+
+  private static final String DELETE =
+      """
+      with gone as (delete from inbox i where %s returning tenant, source, id)
+      delete from delivery d using gone g where (d.tenant, d.source, d.event_id) = (g.tenant, g.source, g.id)
+      """
+          .formatted(SELECTED);
+
+  /** The oldest unfinished run of a definition. */
+  private record OpenRun(String id, String digest, Instant startedAt) {}
+
+  private record Candidate(OpenRun run, List<EventFilter> filters) {}
+
+  /** Handles one batch of expired events. */
+  void sweep() throws SQLException {
+    Map<String, List<EventKey>> expired =
+        database
+            .callBlocking(
+                connection ->
+                    Sql.query(
+                        connection,
+                        EXPIRED,
+                        row ->
+                            new EventKey(
+                                row.getString("tenant"),
+                                row.getString("source"),
+                                row.getString("id")),
+                        settings.deduplicationWindow().toMillis(),
+                        settings.trimBatch()))
+            .stream()
+            .collect(Collectors.groupingBy(EventKey::tenant));
+    for (var tenant : expired.entrySet()) {
+      List<Candidate> candidates = findCandidates(tenant.getKey());
+      database.callBlocking(it -> remove(it, tenant.getKey(), tenant.getValue(), candidates));
+    }
+  }
+
+  private int remove(
+      Connection connection, String tenant, List<EventKey> events, List<Candidate> candidates)
+      throws SQLException {
+    Object[] keys = {
+      tenant, Sql.column(events, EventKey::source), Sql.column(events, EventKey::id)
+    };
+    // The later statements see every delivery that a subscription has queued before this lock.
+    Sql.execute(
+        connection,
+        "select 1 from inbox i where " + SELECTED + " order by i.source, i.id for update",
+        keys);
+    if (!candidates.isEmpty()) {
+      try (ResultSet row = Sql.open(connection, CHUNK_SIZE, UNCLAIMED, keys)) {
+        while (row.next()) {
+          Instant at = Sql.instant(row, "received_at");
+          Optional<Candidate> candidate =
+              BacklogFinder.read(row)
+                  .flatMap(
+                      event ->
+                          candidates.stream()
+                              .filter(
+                                  it ->
+                                      !it.run.startedAt.isAfter(at)
+                                          && BacklogFinder.matches(it.filters, event))
+                              .findFirst());
+          if (candidate.isPresent()) {
+            DeadLetterTable.addUnclaimed(
+                connection,
+                new EventKey(tenant, row.getString("source"), row.getString("id")),
+                candidate.get().run.id,
+                settings.deduplicationWindow());
+          }
+        }
+      }
+    }
+    return Sql.update(connection, DELETE, keys);
+  }
+
+  private List<Candidate> findCandidates(String tenant) throws SQLException {
+    return database
+        .callBlocking(
+            connection ->
+                Sql.query(
+                    connection,
+                    """
+                    select distinct on (digest) digest, id, started_at from run_view
+                     where tenant = ? and not hidden
+                       and status in ('pending', 'running', 'waiting', 'suspended', 'faulted')
+                     order by digest, started_at
+                    """,
+                    row ->
+                        new OpenRun(
+                            row.getString("id"),
+                            row.getString("digest"),
+                            Sql.instant(row, "started_at")),
+                    tenant))
+        .stream()
+        .map(it -> new Candidate(it, filtersOf(tenant, it.digest)))
+        .filter(it -> !it.filters.isEmpty())
+        .toList();
+  }
+
+  private List<EventFilter> filtersOf(String tenant, String digest) {
+    try {
+      return definitions
+          .byDigest(tenant, digest)
+          .toCompletableFuture()
+          .join()
+          .steps()
+          .values()
+          .stream()
+          .flatMap(
+              it ->
+                  it.task() instanceof WorkflowTask.Listen listen
+                      ? Stream.concat(Stream.of(listen.to()), listen.to().untilHeard().stream())
+                      : Stream.empty())
+          .flatMap(it -> it.filters().stream())
+          .filter(EventFilter::expectsCorrelation)
+          .map(InboxSweeper::withoutRunValues)
+          .toList();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof NoSuchElementException) {
+        return List.of(); // A run without its definition cannot listen.
+      }
+      throw e;
+    }
+  }
+
+  private static EventFilter withoutRunValues(EventFilter filter) {
+    return new EventFilter(
+        Maps.filterValues(filter.with(), it -> !Expressions.isExpression(it.asText())),
+        Optional.of(
+            Maps.transformValues(
+                filter.correlations(), it -> new EventCorrelation(it.from(), Optional.empty()))));
+  }
+}

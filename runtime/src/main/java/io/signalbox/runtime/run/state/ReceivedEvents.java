@@ -1,0 +1,146 @@
+package io.signalbox.runtime.run.state;
+
+import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.run.RunEvent;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The latest events that a run has taken. They keep a later listen task from taking one again
+ * before the router has recorded its delivery, and name those that a task has left unused. All
+ * methods are pure.
+ *
+ * @param forkedAt the start of a fork, before which events belong to its source
+ * @param receipts oldest first
+ */
+public record ReceivedEvents(Optional<Instant> forkedAt, List<Receipt> receipts) {
+  private static final ReceivedEvents NONE = new ReceivedEvents(Optional.empty(), List.of());
+
+  /** The number of receipts beyond those of the events that still wait in a task's queue. */
+  private static final int MAX_RECEIPTS = 1000;
+
+  public ReceivedEvents {
+    receipts = List.copyOf(receipts);
+  }
+
+  /** What has become of an event. */
+  public enum Use {
+    /** The event is an item of its task's output or of its {@code foreach}. */
+    ITEM,
+    /** The event matched {@code until}. */
+    END,
+    /** The task had all its events and then failed, which a corrected definition may not do. */
+    FAILED,
+    /** The task ended without using the event, so the next one may take it. */
+    RETURNED
+  }
+
+  /**
+   * One task's receipt of one event.
+   *
+   * @param time the event's time, which tells it from a much later event with the same key
+   * @param listener the execution of the listen task
+   * @param seq the history number of the receipt
+   */
+  public record Receipt(String key, Instant time, long listener, long seq, Use use) {
+    private Receipt as(Use next) {
+      return new Receipt(key, time, listener, seq, next);
+    }
+  }
+
+  public static ReceivedEvents of(RunState state) {
+    return state.begun().flatMap(RunStartInfo::received).orElse(NONE);
+  }
+
+  /** Returns whether a task had taken the event before this history number, and has kept it. */
+  public boolean wasTakenBefore(long seq, CloudEvent event) {
+    String key = ListenEventApplier.eventKey(event);
+    return receipts.stream()
+        .anyMatch(
+            it ->
+                it.seq < seq
+                    && it.use != Use.RETURNED
+                    && it.key.equals(key)
+                    && it.time.equals(event.time()));
+  }
+
+  List<String> returnedKeys() {
+    return receipts.stream().filter(it -> it.use == Use.RETURNED).map(Receipt::key).toList();
+  }
+
+  /** Returns the state {@code after} an event, with what that event means for the receipts. */
+  static RunState apply(RunState before, RunEvent event, Instant at, RunState after) {
+    ReceivedEvents current = of(before);
+    ReceivedEvents next =
+        switch (event) {
+          case RunEvent.EventReceived it ->
+              listener(before, it.id())
+                  .map(work -> current.plus(it, work, before.nextSeq()))
+                  .orElse(current);
+          case RunEvent.EventProcessed it when it.last() -> current.onEnded(before, it.id());
+          case RunEvent.TaskCancelled it -> current.onEnded(before, it.id());
+          case RunEvent.TaskFaulted it -> current.onEnded(before, it.id());
+          case RunEvent.RunMigrated _ -> current.settleFailed(Use.RETURNED);
+          // The run has gone on with the same definition, on which the event would fail again.
+          case RunEvent.TaskStarted _ -> current.settleFailed(Use.ITEM);
+          case RunEvent.RunForked _ -> new ReceivedEvents(Optional.of(at), List.of());
+          default -> current;
+        };
+    return next.equals(current) ? after : after.with(after.startInfo().withReceived(next));
+  }
+
+  private static Optional<TaskState.Consuming> listener(RunState state, long id) {
+    TaskExecution execution = state.live().get(id);
+    return execution != null && execution.work() instanceof TaskState.Consuming work
+        ? Optional.of(work)
+        : Optional.empty();
+  }
+
+  private ReceivedEvents plus(RunEvent.EventReceived event, TaskState.Consuming work, long seq) {
+    String key = ListenEventApplier.eventKey(event.event());
+    boolean ends =
+        event.heard().filter(it -> it.slot() >= work.listening().to().filters().size()).isPresent();
+    List<Receipt> next = new ArrayList<>(receipts);
+    next.removeIf(it -> it.use == Use.RETURNED && it.key.equals(key));
+    next.add(new Receipt(key, event.event().time(), event.id(), seq, ends ? Use.END : Use.ITEM));
+    int excess = Math.max(0, next.size() - MAX_RECEIPTS - work.queue().size());
+    return new ReceivedEvents(forkedAt, next.subList(excess, next.size()));
+  }
+
+  /** An event whose own tasks have begun is never returned, because they may have had effects. */
+  private ReceivedEvents onEnded(RunState before, long id) {
+    TaskState.Consuming work = listener(before, id).orElse(null);
+    if (work == null) {
+      return this;
+    }
+    if (!work.listening().each()) {
+      return mark(
+          it -> it.listener == id, receipts.size(), work.closed() ? Use.FAILED : Use.RETURNED);
+    }
+    int unused = work.queue().size() - (work.index() >= 0 ? 1 : 0);
+    // The event that ends the listening must follow the returned ones again.
+    return unused == 0
+        ? this
+        : mark(it -> it.listener == id && it.use == Use.ITEM, unused, Use.RETURNED)
+            .mark(it -> it.listener == id && it.use == Use.END, receipts.size(), Use.RETURNED);
+  }
+
+  private ReceivedEvents settleFailed(Use use) {
+    return receipts.isEmpty() ? this : mark(it -> it.use == Use.FAILED, receipts.size(), use);
+  }
+
+  /** Changes at most this many of the selected receipts, beginning with the newest. */
+  private ReceivedEvents mark(Predicate<Receipt> selects, int count, Use use) {
+    List<Receipt> next = new ArrayList<>(receipts);
+    for (int i = next.size() - 1, left = count; i >= 0 && left > 0; i--) {
+      if (selects.test(next.get(i))) {
+        next.set(i, next.get(i).as(use));
+        left--;
+      }
+    }
+    return new ReceivedEvents(forkedAt, next);
+  }
+}

@@ -1,0 +1,80 @@
+package io.signalbox.runtime.run.interpreter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.protocol.event.EventBacklog;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.state.RunEffect;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Checks which earlier events a listen task asks for and takes. */
+class KeptEventsTest {
+  private static final String OWN = "{with: {type: a}, correlate: {c: {from: .type, expect: a}}}";
+  private static final String ONE = "{listen: {to: {one: " + OWN + "}}}";
+
+  private static SimulatedEvents start(String tasks) {
+    return new SimulatedEvents(
+        RunSimulator.of(tasks.replace("ONE", ONE).replace("OWN", OWN)).start("{}"));
+  }
+
+  private static EventBacklog backlog(SimulatedEvents run) {
+    return ((RunEffect.Subscribe) run.play().standing().getLast()).backlog();
+  }
+
+  @Test
+  void onlyAFilterWithAnExpectedValueHasABacklog() {
+    assertThat(backlog(start("- a: ONE")).filters()).hasSize(1);
+    assertThat(backlog(start("- a: " + ONE.replace(", expect: a", ""))).filters()).isEmpty();
+  }
+
+  @Test
+  void aLaterTaskDoesNotTakeTheSameEventAfterACrash() {
+    SimulatedEvents run = start("- a: ONE\n- b: ONE").give("1", "a", "1");
+    run.play().crash();
+
+    assertThat(run.give("1", "a", "1").give("2", "a", "2").output()).hasToString("[2]");
+  }
+
+  @Test
+  void tasksThatListenAtTheSameTimeEachTakeTheEvent() {
+    RunSimulator run = start("- both: {fork: {branches: [{a: ONE}, {b: ONE}]}}").play();
+    for (RunEvent.ListenStarted it : run.facts(RunEvent.ListenStarted.class)) {
+      run.give(new RunInput.Delivered(it.subscription(), SimulatedEvents.event("1", "a", "1")));
+    }
+
+    assertThat(run.status()).isEqualTo(RunStatus.COMPLETED);
+  }
+
+  @Test
+  void aTaskReturnsTheEventsWhoseOwnTasksHaveNotBegun() {
+    SimulatedEvents run =
+        start(
+            """
+            - a:
+                listen: {to: {any: [OWN], until: '${ length == 1 }'}}
+                foreach: {do: [{work: {wait: PT1S}}]}
+            - b: ONE
+            """);
+    run.give("1", "a", "1").give("2", "a", "2").play().pass(Duration.ofSeconds(2));
+
+    assertThat(backlog(run).returned()).containsExactly("https://test 2");
+    assertThat(run.give("1", "a", "1").give("2", "a", "2").output()).hasToString("[2]");
+  }
+
+  @Test
+  void anEventThatFailedItsTaskDoesNotFailItsRetry() {
+    SimulatedEvents run =
+        start("- a: {listen: {to: {one: OWN}}, output: {as: '${ .[0] + 1 }'}}")
+            .give("1", "a", "{}");
+    run.play()
+        .give(
+            new RunInput.Control(RunCommand.Verb.RETRY, "ada", Optional.empty(), Optional.empty()));
+
+    assertThat(run.give("1", "a", "{}").give("2", "a", "2").output()).hasToString("3");
+  }
+}
