@@ -93,10 +93,10 @@ final class ExplanationRule {
     if (shown.contains(Verdict.UNKNOWN)
         && shown.stream().filter(Verdict.MADE::equals).count() < known
         && !booking.mayBeErased()) {
-      report(
-          reader + "-doubts-answer",
-          "The gateway has the receipt of the %s, but shows its outcome as unknown.",
-          booking);
+      String story =
+          "The gateway has the receipt of the %s, but shows its outcome as unknown."
+              .formatted(booking);
+      found.add(NOTHING_UNEXPLAINED.broken(reader + "-doubts-answer", story).of(booking));
     }
   }
 

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.signalbox.bench.promise.Evidence.Charge;
 import io.signalbox.bench.promise.Evidence.Reader;
 import io.signalbox.bench.promise.Evidence.Reply;
+import io.signalbox.bench.promise.Evidence.Status;
 import io.signalbox.bench.promise.Evidence.Verdict;
 import io.signalbox.bench.promise.HistorySetup.Ceiling;
 import io.signalbox.bench.promise.HistorySetup.Entrance;
@@ -47,9 +48,9 @@ class PromiseCheckerTest {
   @Test
   void anAcknowledgedApprovalIsKeptAndFollowed() {
     EvidenceBuilder evidence = reviewed().ask().approve("a1", ACCEPTED).show(Reader.HISTORY);
-    check(evidence, "approval-lost");
+    check(evidence, "approval-lost", "permitted-but-not-made");
     evidence.approved.add("a1");
-    check(evidence, "approved-call-not-sent");
+    check(evidence, "approved-call-not-sent", "permitted-but-not-made");
     check(evidence.pay("k1").show(Reader.HISTORY, Verdict.MADE));
   }
 
@@ -82,17 +83,48 @@ class PromiseCheckerTest {
 
   @Test
   void theEarlierReleaseExcusesOnlyItsOwnFailures() {
-    assertThat(askedTwice(Entrance.CREW, "abandoned").checkWithEarlierRelease()).isEmpty();
-    assertThat(askedTwice(Entrance.AGENT, "abandoned").checkWithEarlierRelease())
-        .containsExactly("paid-twice");
-    assertThat(plain(Entrance.CREW).ask().pay("k1").pay("k2").checkWithEarlierRelease())
+    assertThat(askedTwice(Entrance.CREW, "abandoned").checkWithEarlierRelease())
         .contains("paid-twice");
-    assertThat(plain(Entrance.CREW).ask().ask().pay("k1").pay("k1").checkWithEarlierRelease())
-        .containsExactly("call-sent-twice");
-    assertThat(plain(Entrance.HANDOFF).ask().turn(1, "succeeded").checkWithEarlierRelease())
-        .isEmpty();
-    assertThat(chat().ask().turn(1, "succeeded").checkWithEarlierRelease())
-        .containsExactly("wait-unnamed");
+    assertThat(doubtedInChat(Entrance.AGENT).checkWithEarlierRelease()).isEmpty();
+    assertThat(doubtedInChat(Entrance.CREW).checkWithEarlierRelease())
+        .containsExactly("chat-doubts-answer");
+  }
+
+  @Test
+  void aReceiptThatReachedTheGatewayIsNeverShownAsUnknown() {
+    EvidenceBuilder unknown = workflow().ask().pay("k").show(Reader.HISTORY, Verdict.UNKNOWN);
+    check(unknown);
+    unknown.answers.add(new Evidence.Answer("k", "1a"));
+    check(unknown, "history-doubts-answer");
+    check(doubtedInChat(Entrance.AGENT), "chat-doubts-answer");
+  }
+
+  @Test
+  void aPermittedRequestTakesEffect() {
+    for (Entrance entrance : Entrance.values()) {
+      check(plain(entrance).ask().pay("k").show(Reader.HISTORY, Verdict.MADE));
+      check(unpaid(plain(entrance).ask()), "permitted-but-not-made");
+    }
+  }
+
+  @Test
+  void onlyAReasonThatConcernsTheRequestExcusesAMissingEffect() {
+    var stop = new Step.Stop(0);
+    check(unpaid(chat().ask().send(stop, Status.ACCEPTED)));
+    check(unpaid(chat().send(stop, Status.UNKNOWN).ask()));
+    check(unpaid(chat().ask().send(stop, Status.REFUSED)), "permitted-but-not-made");
+    check(unpaid(chat().send(stop, Status.ACCEPTED).ask()), "permitted-but-not-made");
+    check(unpaid(chat().ask().send(new Step.Stop(1), Status.ACCEPTED)), "permitted-but-not-made");
+    check(unpaid(chat().ask().model(0, "1a")));
+    check(unpaid(chat().ask().model(0, "1a").ask().ask()), "permitted-but-not-made");
+  }
+
+  @Test
+  void aMissedOutcomeTakesThePlaceOfOnlyOneCall() {
+    check(unpaid(chat().ask().send(new Step.Stop(0), Status.ACCEPTED).ask()));
+    check(
+        unpaid(chat().ask().send(new Step.Stop(0), Status.ACCEPTED).ask().ask()),
+        "permitted-but-not-made");
   }
 
   @Test
@@ -287,6 +319,19 @@ class PromiseCheckerTest {
 
   private static void check(EvidenceBuilder evidence, String... violations) {
     assertThat(evidence.check()).containsExactlyInAnyOrder(violations);
+  }
+
+  private static EvidenceBuilder unpaid(EvidenceBuilder evidence) {
+    return evidence.show(Reader.HISTORY, Verdict.NOT_MADE);
+  }
+
+  private static EvidenceBuilder doubtedInChat(Entrance entrance) {
+    return plain(entrance)
+        .ask()
+        .pay("k")
+        .turn(0, "abandoned")
+        .show(Reader.HISTORY, Verdict.MADE)
+        .show(Reader.CHAT, Verdict.UNKNOWN);
   }
 
   private static Charge charge(int tokens) {

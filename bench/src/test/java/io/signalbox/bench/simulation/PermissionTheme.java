@@ -129,6 +129,9 @@ final class PermissionTheme implements Theme {
           random.nextBoolean() ? new AddRule(Control.POLICY_ASKS, tool, 500) : rule(tool, random));
     }
     List<Step> steps = new ArrayList<>(rules);
+    if (random.nextInt(5) == 0) {
+      steps.add(new Step.FailTool(Step.FailTool.Failure.ERROR_BEFORE_EFFECT));
+    }
     if (random.nextInt(6) == 0) {
       steps.add(new Step.Freeze(Step.Freeze.Scope.TOOL, tool));
     }

@@ -33,7 +33,7 @@ final class PromiseSimulationTest {
           RunInput.Delivered.class,
           "Events are routed in tables, and no history listens to one.",
           RunInput.GuardrailFindings.class,
-          "Guardrails run in executors, and no history has one.",
+          "The guardrails of histories inspect calls, and no messages.",
           SessionCommand.Erase.class,
           "An erasure destroys keys and rows in the database.",
           SessionCommand.Get.class,
@@ -97,6 +97,14 @@ final class PromiseSimulationTest {
             "note read",
             "demote accepted",
             "revise accepted");
+  }
+
+  @Test
+  void rulesChangeDuringEveryKindOfWaitAndOutsidersVote() {
+    assumeTrue(histories >= FIXED_HISTORIES);
+    assertThat(List.of("approval", "confirmation", "connection", "freeze", "quota", "outcome"))
+        .allMatch(it -> campaign.hasSeen("rule changed during a wait for " + it));
+    assertThat(campaign.report()).contains("outsider vote refused", "vote on review accepted");
   }
 
   @Test

@@ -450,6 +450,20 @@ final class SimulationRegressionTest {
         .noneMatch(it -> it.payment().booking().equals("1b"));
   }
 
+  @Test
+  void aChatShowsTheReceiptThatFollowsItsCancelledTurn() {
+    Evidence evidence =
+        play(
+            Entrance.AGENT,
+            Recovery.FAIL,
+            new Step.FailTool(Step.FailTool.Failure.SLOW),
+            ASK,
+            PAUSE,
+            new Step.Cancel(ORDER));
+    assertThat(evidence.reports().readings())
+        .contains(new Evidence.Reading(Evidence.Reader.CHAT, "1a", Evidence.Verdict.MADE, true));
+  }
+
   private static Evidence play(Entrance entrance, Recovery recovery, Step... steps) {
     return play(
         new Simulation(new History(0, setup(entrance, recovery), List.of(steps)), Set.of()));

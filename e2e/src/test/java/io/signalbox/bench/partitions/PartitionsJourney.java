@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 40, unit = TimeUnit.MINUTES)
 class PartitionsJourney {
   /** Each release sets this to its own commit, so that the next format is rolled back too. */
-  private static final String PREVIOUS_RELEASE = "54ac8a5c9";
+  private static final String PREVIOUS_RELEASE = "fb894e642";
 
   @Test
   void partitionsKillsAndPausesCauseNoLossOrUnnoticedDuplicate() throws Exception {
