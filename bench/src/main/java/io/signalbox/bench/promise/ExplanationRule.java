@@ -65,9 +65,7 @@ final class ExplanationRule {
     if (open > 0 && evidence.unfinished().isEmpty()) {
       report(name + "-leaves-call-open", "All work has ended, but the %s has no outcome.", booking);
     }
-    if (reader != Reader.AUDIT) {
-      checkKnown(booking, name, readings.stream().map(Reading::verdict).toList());
-    }
+    checkKnown(booking, name, readings.stream().map(Reading::verdict).toList());
     // A call that was under way can reach the service after a person has looked for it there.
     long misreported = BookingEvidence.countBefore(booking.resolvedAsUnpaid(), END);
     long hidden = paid - made - open - count(readings, Verdict.UNKNOWN) - misreported;

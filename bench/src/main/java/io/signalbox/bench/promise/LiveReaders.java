@@ -1,5 +1,6 @@
 package io.signalbox.bench.promise;
 
+import io.signalbox.protocol.ErrorCode;
 import static io.signalbox.bench.promise.ClusterAccess.encode;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -128,9 +129,7 @@ final class LiveReaders {
    * The faults of real nodes are not in the evidence, so the errors that they cause stand for them.
    */
   private static boolean showsOutage(JsonNode event) {
-    return Stream.of("/data/error/status", "/data/outcome/status")
-        .map(it -> event.at(it).asInt())
-        .anyMatch(it -> it >= 500 || it == 408 || it == 429);
+    return Stream.of(event.at("/data/error"), event.at("/data/outcome")).anyMatch(it -> it.path("status").asInt() >= 500 || Set.of(408, 429).contains(it.path("status").asInt()) || it.toString().contains(ErrorCode.UPSTREAM_SESSION_LOST.id()));
   }
 
   private List<JsonNode> readActions(String key) throws IOException {

@@ -39,7 +39,7 @@ class PromiseCheckerTest {
     var started = new Reply(ACCEPTED, "run", "");
     check(
         chat().send(new Step.Ask(ORDER, 1, false), Optional.empty(), started).show(Reader.HISTORY),
-        "run-lost");
+        "run-lost", "permitted-but-not-made");
     EvidenceBuilder stuck = chat().ask();
     stuck.unfinished.add("a run");
     check(stuck, "never-ends");
@@ -289,8 +289,8 @@ class PromiseCheckerTest {
       check(answered().pay("k1").show(reader, Verdict.UNKNOWN));
       check(answered().pay("k1").show(reader), name + "-hides-payment");
       check(answered().pay("k1").show(reader, Verdict.NOT_MADE), name + "-hides-payment");
-      check(answered().show(reader, Verdict.MADE), name + "-invents-payment");
-      check(answered().show(reader, Verdict.OPEN), name + "-leaves-call-open");
+      check(stopped().show(reader, Verdict.MADE), name + "-invents-payment");
+      check(stopped().show(reader, Verdict.OPEN), name + "-leaves-call-open");
     }
     check(mcp().askAndHear(PAID, false), "told-paid");
     EvidenceBuilder broken = chat();
@@ -360,7 +360,9 @@ class PromiseCheckerTest {
     return chat().ask().turn(0, "succeeded");
   }
 
-  private static EvidenceBuilder connected() {
+  private static EvidenceBuilder stopped() { return answered().send(new Step.Stop(0), ACCEPTED); }
+
+private static EvidenceBuilder connected() {
     return guarded(false, Transport.PERSONAL_HTTP, 9).send(new Step.Connect(0), ACCEPTED);
   }
 
