@@ -30,8 +30,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -175,23 +173,55 @@ class ActionStoreTest {
   }
 
   /** Without the database's lock, the two claims would read in step, and both would send. */
-@Test void aClaimWaitsInTheDatabaseWhileAnotherNodeDecides() {
-List<AtomicInteger> rounds = List.of(new AtomicInteger(), new AtomicInteger());
-List<CompletableFuture<Boolean>> claims = IntStream.range(0, 2).mapToObj(it -> claimInStep("step" + it, rounds.get(it), rounds.get(1 - it))).toList();
+  @Test
+  void aClaimWaitsInTheDatabaseWhileAnotherNodeDecides() {
+    List<AtomicInteger> rounds = List.of(new AtomicInteger(), new AtomicInteger());
+    List<CompletableFuture<Boolean>> claims =
+        IntStream.range(0, 2)
+            .mapToObj(it -> claimInStep("step" + it, rounds.get(it), rounds.get(1 - it)))
+            .toList();
 
-assertThat(claims.stream().map(CompletableFuture::join)).containsOnlyOnce(true); }
+    assertThat(claims.stream().map(CompletableFuture::join)).containsOnlyOnce(true);
+  }
 
-private static CompletableFuture<Boolean> claimInStep(String id, AtomicInteger own, AtomicInteger other) {
-ActionStore store = new ActionStore(DATABASE.database(), ContentKeyStore.disabled());
-RunId run = new RunId("default", id);
-return store.claim(run, 1, store.firstLedger(run), ledger -> { int round = own.incrementAndGet();
-Eventually.get("the other claim reads or waits", Duration.ofSeconds(30), () -> other.get() >= round || isWaitingForLock(), it -> it);
-return sendOnce(ledger, id, "in step", Instant.now()); }).whenComplete((_, _) -> own.set(Integer.MAX_VALUE)).toCompletableFuture(); }
+  private static CompletableFuture<Boolean> claimInStep(
+      String id, AtomicInteger own, AtomicInteger other) {
+    ActionStore store = new ActionStore(DATABASE.database(), ContentKeyStore.disabled());
+    RunId run = new RunId("default", id);
+    return store
+        .claim(
+            run,
+            1,
+            store.firstLedger(run),
+            ledger -> {
+              int round = own.incrementAndGet();
+              assertThat(
+                      Blocking.pollUntil(
+                          Duration.ofSeconds(15),
+                          Duration.ofMillis(20),
+                          () -> other.get() >= round || isWaitingForLock()))
+                  .isTrue();
+              return sendOnce(ledger, id, "in step", Instant.now());
+            })
+        .whenComplete((_, _) -> own.set(Integer.MAX_VALUE))
+        .toCompletableFuture();
+  }
 
-private static boolean isWaitingForLock() {
-return DATABASE.database().callOrRefuse(it -> { try (var query = it.createStatement(); var rows = query.executeQuery("select from pg_stat_activity where datname = current_database() and wait_event = 'advisory'")) { return rows.next(); } }); }
+  private static boolean isWaitingForLock() {
+    return DATABASE
+        .database()
+        .callOrRefuse(
+            it -> {
+              try (var query = it.createStatement();
+                  var rows =
+                      query.executeQuery(
+                          "select from pg_stat_activity where datname = current_database() and wait_event = 'advisory'")) {
+                return rows.next();
+              }
+            });
+  }
 
-@Test
+  @Test
   void aLostClaimHoldsNeitherItsOwnRunNorOthersForLong() {
     assertThat(claim("restarted", "own", Instant.now()).join()).isTrue();
     assertThat(claim("restarted", "own", Instant.now()).join()).isTrue();

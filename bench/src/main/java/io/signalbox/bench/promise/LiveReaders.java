@@ -1,6 +1,5 @@
 package io.signalbox.bench.promise;
 
-import io.signalbox.protocol.ErrorCode;
 import static io.signalbox.bench.promise.ClusterAccess.encode;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,6 +10,7 @@ import io.signalbox.bench.promise.Evidence.Reader;
 import io.signalbox.bench.promise.Evidence.Reply;
 import io.signalbox.bench.promise.Evidence.Reports;
 import io.signalbox.bench.promise.HistorySetup.Entrance;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import java.io.IOException;
 import java.time.Duration;
@@ -129,7 +129,12 @@ final class LiveReaders {
    * The faults of real nodes are not in the evidence, so the errors that they cause stand for them.
    */
   private static boolean showsOutage(JsonNode event) {
-    return Stream.of(event.at("/data/error"), event.at("/data/outcome")).anyMatch(it -> it.path("status").asInt() >= 500 || Set.of(408, 429).contains(it.path("status").asInt()) || it.toString().contains(ErrorCode.UPSTREAM_SESSION_LOST.id()));
+    return Stream.of(event.at("/data/error"), event.at("/data/outcome"))
+        .anyMatch(
+            it ->
+                it.path("status").asInt() >= 500
+                    || Set.of(408, 429).contains(it.path("status").asInt())
+                    || it.toString().contains(ErrorCode.UPSTREAM_SESSION_LOST.id()));
   }
 
   private List<JsonNode> readActions(String key) throws IOException {

@@ -77,7 +77,7 @@ final class RepetitionRule {
    */
   private static boolean crossesNotice(Attempt ask, BookingEvidence booking, long time) {
     return booking.entrance() == Entrance.MCP
-         && wasReworded(booking, time)
+        && wasReworded(booking, time)
         && booking
             .attempts(
                 Step.Ask.class,

@@ -39,7 +39,8 @@ class PromiseCheckerTest {
     var started = new Reply(ACCEPTED, "run", "");
     check(
         chat().send(new Step.Ask(ORDER, 1, false), Optional.empty(), started).show(Reader.HISTORY),
-        "run-lost", "permitted-but-not-made");
+        "run-lost",
+        "permitted-but-not-made");
     EvidenceBuilder stuck = chat().ask();
     stuck.unfinished.add("a run");
     check(stuck, "never-ends");
@@ -360,9 +361,11 @@ class PromiseCheckerTest {
     return chat().ask().turn(0, "succeeded");
   }
 
-  private static EvidenceBuilder stopped() { return answered().send(new Step.Stop(0), ACCEPTED); }
+  private static EvidenceBuilder stopped() {
+    return answered().send(new Step.Stop(0), ACCEPTED);
+  }
 
-private static EvidenceBuilder connected() {
+  private static EvidenceBuilder connected() {
     return guarded(false, Transport.PERSONAL_HTTP, 9).send(new Step.Connect(0), ACCEPTED);
   }
 

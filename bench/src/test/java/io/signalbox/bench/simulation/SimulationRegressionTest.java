@@ -464,6 +464,25 @@ final class SimulationRegressionTest {
         .contains(new Evidence.Reading(Evidence.Reader.CHAT, "1a", Evidence.Verdict.MADE, true));
   }
 
+  @Test
+  void aReceiptIsRecordedAfterThePolicyHasGivenItsCallUp() {
+    for (Entrance entrance : List.of(Entrance.WORKFLOW, Entrance.AGENT, Entrance.JOB)) {
+      List<Step> steps = List.of(ASK, new Step.Pause(100_000));
+      assertThat(
+              LongStream.range(0, 1000)
+                  .mapToObj(seed -> new History(seed, setup(entrance, Recovery.FAIL), steps))
+                  .map(it -> play(new Simulation(it, Set.of(SimulatedFault.MESSAGE_DELAYED))))
+                  .anyMatch(
+                      it ->
+                          it.reports()
+                              .readings()
+                              .contains(
+                                  new Evidence.Reading(
+                                      Evidence.Reader.HISTORY, "1a", Evidence.Verdict.MADE, true))))
+          .isTrue();
+    }
+  }
+
   private static Evidence play(Entrance entrance, Recovery recovery, Step... steps) {
     return play(
         new Simulation(new History(0, setup(entrance, recovery), List.of(steps)), Set.of()));

@@ -35,6 +35,10 @@ record CallOutcomeHandler(
     AnswerRequester answerRequests) {
   void onOutcome(RunInput.Performed answer) {
     Optional<TaskExecution> found = CallFinder.find(context.state(), answer.key());
+    boolean isAwaited = found.filter(it -> !(it.work() instanceof TaskState.Returned)).isPresent();
+    if (!isAwaited && new AbandonedCallHandler(context).onLateSuccess(answer)) {
+      return;
+    }
     if (found.isEmpty()) {
       if (!new AbandonedCallHandler(context).onOutcome(answer)) {
         resumedCalls.onLateOutcome(answer);

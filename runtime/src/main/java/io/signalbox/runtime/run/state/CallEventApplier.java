@@ -200,7 +200,9 @@ public final class CallEventApplier {
   }
 
   static RunState settled(RunState before, RunEvent.CallSettled event) {
-    RunState state = AgentCallHistory.onSettled(AbandonedCalls.remove(before, event.key()), event);
+    RunState state =
+        AgentCallHistory.onSettled(
+            AbandonedCalls.remove(GivenUpCall.onSettled(before, event), event.key()), event);
     TaskExecution execution = state.live().get(event.id());
     RunState open =
         execution != null && execution.work() instanceof TaskState.Calling work

@@ -41,7 +41,8 @@ final class RunForkEventApplier {
                     startInfo.ancestorNamespaces(),
                     startInfo.replay(),
                     startInfo.servers(),
-                    startInfo.received()))
+                    startInfo.received(),
+                    Optional.empty()))
             .with(SagaState.EMPTY)
             .withExecutions(shift(state.live(), delay));
     RunState withInput = event.value().map(value -> withRootInput(next, value)).orElse(next);

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
  * @param replay present if the run is part of a replay
  * @param servers the MCP servers that have answered a call of the run
  * @param received present once the run has taken an event or was forked
+ * @param givenUp the writes whose late success is still recorded, newest first
  */
 public record RunStartInfo(
     WorkflowRef workflow,
@@ -52,7 +53,8 @@ public record RunStartInfo(
     Optional<List<String>> inherited,
     Optional<ReplayMode> replay,
     Optional<List<String>> servers,
-    Optional<ReceivedEvents> received) {
+    Optional<ReceivedEvents> received,
+    Optional<List<GivenUpCall>> givenUp) {
   public RunStartInfo {
     labels = Map.copyOf(labels);
   }
@@ -92,6 +94,7 @@ public record RunStartInfo(
     copy.input = ContentRestorer.ERASED;
     copy.labels = Map.of();
     copy.secretTag = Optional.empty();
+    copy.givenUp = Optional.empty();
     copy.spoken = Optional.empty();
     copy.received = Optional.empty();
     copy.replay = Optional.empty();
@@ -108,6 +111,12 @@ public record RunStartInfo(
   RunStartInfo withConversationProgress(Map<String, ConversationProgress> progress) {
     var copy = new Draft();
     copy.spoken = Optional.of(progress);
+    return copy.build();
+  }
+
+  RunStartInfo withGivenUp(List<GivenUpCall> calls) {
+    var copy = new Draft();
+    copy.givenUp = Optional.of(calls).filter(it -> !it.isEmpty());
     return copy.build();
   }
 
@@ -168,6 +177,7 @@ public record RunStartInfo(
 
   /** The changeable parts of a copy. */
   private final class Draft {
+    Optional<List<GivenUpCall>> givenUp = RunStartInfo.this.givenUp;
     Optional<List<String>> servers = RunStartInfo.this.servers;
     Optional<ReceivedEvents> received = RunStartInfo.this.received;
     WorkflowRef workflow = RunStartInfo.this.workflow;
@@ -196,7 +206,8 @@ public record RunStartInfo(
           inherited,
           replay,
           servers,
-          received);
+          received,
+          givenUp);
     }
   }
 }

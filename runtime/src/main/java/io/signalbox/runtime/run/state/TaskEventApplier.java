@@ -46,6 +46,7 @@ public final class TaskEventApplier {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty())),
         state.context(),
         state.live().plus(RunState.ROOT, root),

@@ -116,6 +116,7 @@ class FreezeRulesTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     var rules =
         new TenantRules(

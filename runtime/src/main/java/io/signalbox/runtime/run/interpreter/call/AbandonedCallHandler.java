@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.interpreter.call;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.definition.CallKind;
@@ -15,6 +14,7 @@ import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.AbandonedCalls;
 import io.signalbox.runtime.run.state.DueTimes;
+import io.signalbox.runtime.run.state.GivenUpCall;
 import io.signalbox.runtime.run.state.RunViews;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -43,24 +43,12 @@ public record AbandonedCallHandler(DecisionContext context) {
     boolean isProbe = isCurrent && call.stage() == Stage.PROBING;
     boolean isOnlyAttempt = isCurrent && call.doubts() == 0;
     switch (answer.outcome()) {
-      case Outcome.Succeeded it -> {
-        Optional<GuardrailReport> report = answer.guardrailReport();
-        report.ifPresent(
-            findings ->
-                context.record(
-                    new RunEvent.CallGuarded(
-                        AbandonedCalls.of(execution).id(),
-                        execution.task(),
-                        call.key(),
-                        findings)));
-        JsonNode withheld = HeldResults.withheld("a guardrail held the result");
-        settle(
-            execution,
-            report.filter(found -> found.verdict() == GuardrailReport.Verdict.HELD).isPresent()
-                ? new Outcome.Succeeded(withheld, it.usage())
-                : it,
-            isProbe ? "probe" : "answer");
-      }
+      case Outcome.Succeeded _ ->
+          recordSuccess(
+              AbandonedCalls.of(execution).id(),
+              execution.task(),
+              answer,
+              isProbe ? "probe" : "answer");
       case Outcome.Absent _ when isProbe ->
           settle(execution, noEffect("The probe found no trace of the call."), "probe");
       case Outcome.Failed _, Outcome.Unknown _ when isProbe ->
@@ -79,6 +67,28 @@ public record AbandonedCallHandler(DecisionContext context) {
         }
       }
     }
+  }
+
+  /** Records the success of a {@link GivenUpCall}, and returns false for any other answer. */
+  public boolean onLateSuccess(RunInput.Performed answer) {
+    Optional<GivenUpCall> found =
+        GivenUpCall.find(context.state(), answer.key())
+            .filter(_ -> answer.outcome() instanceof Outcome.Succeeded);
+    found.ifPresent(it -> recordSuccess(it.id(), it.task(), answer, "answer"));
+    return found.isPresent();
+  }
+
+  /** No task waits for the result, so one that a guardrail holds is withheld without a review. */
+  private void recordSuccess(long id, String task, RunInput.Performed answer, String settledBy) {
+    Optional<GuardrailReport> report = answer.guardrailReport();
+    report.ifPresent(it -> context.record(new RunEvent.CallGuarded(id, task, answer.key(), it)));
+    Outcome outcome = answer.outcome();
+    if (outcome instanceof Outcome.Succeeded ok
+        && report.filter(it -> it.verdict() == GuardrailReport.Verdict.HELD).isPresent()) {
+      outcome =
+          new Outcome.Succeeded(HeldResults.withheld("a guardrail held the result"), ok.usage());
+    }
+    context.record(new RunEvent.CallSettled(id, task, answer.key(), outcome, settledBy));
   }
 
   /** Applies the policy of each call whose answer is overdue, unless the run is paused. */
