@@ -64,27 +64,27 @@ it('shows failures, missing content, images and content of unknown kinds', () =>
 })
 
 describe('a job', () => {
-  const event = (type: string, id: number, data: object = {}) => ({ type, time: AT, data: { id, ...data } }) as unknown as HistoryEvent
+  const event = (type: string, id: number, data: object = {}, callState?: string) => ({ type, callState, time: AT, data: { id, ...data } }) as unknown as HistoryEvent
   const request = (id: number, response: string) => [
     event('model.returned', id - 1, { outcome: { result: { storedResponse: { id: response }, ...chat(asks) } } }),
     event('tool.requested', id, { tool: 'shop.refund', session: '||' }),
     event('job.asked', id, { facts: { slots: [{ reply: id - 1, index: 0 }] } }),
   ]
   const outcomes = (...events: HistoryEvent[]) => fromJob(REPEATED, journalCalls(events)).flatMap(({ parts }) => toolCalls(parts)).map(({ outcome }) => outcome)
-  const asked = event('approval.requested', 5, { approvalId: 'a' })
-  const failed = (code: string) => event('tool.failed', 5, { outcome: { outcome: 'failed', code } })
+  const asked = event('approval.requested', 5, { approvalId: 'a' }, 'awaitingDecision')
+  const failed = (code: string, state: string) => event('tool.failed', 5, { settledBy: 'answer', outcome: { outcome: 'failed', code } }, state)
 
   it.each([
     ['approval', [asked]],
-    ['rejected', [asked, event('approval.decided', 5, { settled: true }), failed('approval_denied')]],
-    ['expired', [asked, event('approval.expired', 5), failed('approval_denied')]],
-    ['denied', [failed('policy_denied')]],
-    ['failed', [failed('tool_failed')]],
-    ['failed', [event('tool.returned', 5, { outcome: { outcome: 'absent' } })]],
-    ['cancelled', [asked, event('task.cancelled', 5)]],
-    ['unknown', [event('tool.called', 5), event('workflow.cancelled', 0)]],
-    ['unknown', [event('tool.called', 5), event('tool.unknown', 5)]],
-    ['succeeded', [event('tool.returned', 5, { outcome: { outcome: 'succeeded' } })]],
+    ['confirmation', [event('tool.held', 5, {}, 'awaitingDecision')]],
+    ['rejected', [asked, failed('approval_denied', 'rejected')]],
+    ['declined', [failed('call_declined', 'rejected'), event('task.cancelled', 5, {}, 'rejected')]],
+    ['expired', [asked, failed('approval_denied', 'expired')]],
+    ['denied', [failed('policy_denied', 'denied')]],
+    ['failed', [failed('tool_failed', 'failed')]],
+    ['cancelled', [event('tool.called', 5, {}, 'sent'), asked, event('task.cancelled', 5, {}, 'withdrawn')]],
+    ['unknown', [event('tool.called', 5, {}, 'sent'), event('task.cancelled', 5, {}, 'unknown')]],
+    ['succeeded', [event('tool.returned', 5, { settledBy: 'answer', outcome: { outcome: 'succeeded' } }, 'succeeded')]],
   ])('shows a call as %s if the journal says so, whatever the client reported', (outcome, events) => {
     expect(outcomes(...request(5, 'c0'), ...events)).toEqual([outcome, 'requested'])
   })

@@ -1,5 +1,5 @@
-import type { HistoryEvent } from '../run/history'
-import { outcomeOfFailure, toPart, type ToolCall } from './model'
+import { callStateOf, type CallState, type HistoryEvent } from '../run/history'
+import { outcomeOfFailure, toPart, type Outcome, type ToolCall } from './model'
 
 /** A tool call of an agent or a job, as the history of its run records it. */
 export interface JournalCall {
@@ -20,7 +20,10 @@ export interface JournalCall {
 interface Settlement { outcome?: string; result?: unknown; detail?: string; code?: string }
 interface ModelResult { storedResponse?: { id: string }; choices?: { message?: { tool_calls?: { function?: { name?: string } }[] } }[] }
 
-const ENDS = ['workflow.completed', 'workflow.faulted', 'workflow.cancelled']
+const OUTCOMES: Record<CallState, Outcome> = {
+  requested: 'running', sent: 'running', resent: 'running', held: 'held', withClient: 'held', awaitingDecision: 'approval', resultHeld: 'approval',
+  unknown: 'unknown', succeeded: 'succeeded', failed: 'failed', denied: 'denied', rejected: 'rejected', expired: 'expired', withdrawn: 'cancelled',
+}
 
 /** Identifies a tool call in a model response by the response's ID in the call log, its position and its name. */
 export const slotKey = (response: string, index: number, name: string): string => `${response}/${index}/${name}`
@@ -29,22 +32,16 @@ export const slotKey = (response: string, index: number, name: string): string =
 export function journalCalls(events: HistoryEvent[]): JournalCall[] {
   const calls = new Map<number, JournalCall>()
   const responses = new Map<number, ModelResult>()
-  const dispatched = new Set<number>()
-  const abandon = ({ id, call }: JournalCall) => {
-    if (call.outcome === 'running' || call.outcome === 'approval') call.outcome = dispatched.has(id) ? 'unknown' : 'cancelled'
-  }
-  for (const { type, time, data } of events) {
+  for (const event of events) {
+    const { type, time, data } = event
     const id = Number(data.id)
     if (type === 'model.returned') responses.set(id, ((data.outcome as Settlement).result ?? {}) as ModelResult)
     // The thread has the local calls, each with its decision.
     if ((type === 'tool.requested' || type === 'tool.refused') && !data.local) calls.set(id, requested(id, time, data, type === 'tool.refused'))
-    if (ENDS.includes(type)) calls.forEach(abandon)
     const found = calls.get(id)
     if (!found) continue
-    if (type === 'task.cancelled') abandon(found)
-    else if (type === 'job.asked' || type === 'job.recalled') found.slots.push(...slots(data, responses))
-    else apply(found.call, type, data)
-    if (['tool.called', 'message.sent', 'run.requested'].includes(type)) dispatched.add(id)
+    if (type === 'job.asked' || type === 'job.recalled') found.slots.push(...slots(data, responses))
+    else apply(found.call, event)
   }
   return [...calls.values()]
 }
@@ -65,38 +62,22 @@ function slots(data: Record<string, unknown>, responses: Map<number, ModelResult
   })
 }
 
-function apply(call: ToolCall, type: string, data: Record<string, unknown>): void {
-  switch (type) {
-    case 'approval.requested':
-      call.outcome = 'approval'
-      call.approval = String(data.approvalId)
-      return
-    case 'approval.decided':
-      if (data.arguments) call.editedArguments = data.arguments
-      if (data.settled) call.outcome = 'running'
-      return
-    case 'approval.expired':
-      call.outcome = 'expired'
-      return
-    case 'tool.called': case 'message.sent': case 'run.requested':
-      call.outcome = 'running'
-      delete call.result
-      return
-    case 'tool.unknown': case 'run.unknown':
-      call.outcome = 'unknown'
-      call.result = [{ type: 'note', text: String(data.why ?? (data.outcome as Settlement | undefined)?.detail ?? '') }]
-      return
-    case 'tool.returned': case 'tool.failed': case 'run.returned': case 'run.failed':
-      settle(call, data.outcome as Settlement)
-  }
+function apply(call: ToolCall, event: HistoryEvent): void {
+  const { type, data } = event
+  const settlement = data.settledBy ? (data.outcome as Settlement) : undefined
+  const state = callStateOf(event)
+  // The calls that have returned are removed together with their agent's task.
+  if (state && !(type === 'task.cancelled' && call.result)) call.outcome = label(state, type, settlement?.code)
+  if (type === 'approval.requested') call.approval = String(data.approvalId)
+  if (type === 'approval.decided' && data.arguments) call.editedArguments = data.arguments
+  if (state === 'sent' || state === 'resent') delete call.result
+  else if (type.endsWith('.unknown')) call.result = [{ type: 'note', text: String(data.why ?? settlement?.detail ?? '') }]
+  else if (settlement?.outcome === 'succeeded') call.result = [toPart(settlement.result)]
+  else if (settlement) call.result = [{ type: 'error', text: settlement.detail ?? 'The call did not take effect.' }]
 }
 
-function settle(call: ToolCall, { outcome, result, detail, code }: Settlement): void {
-  if (outcome === 'succeeded') {
-    call.outcome = 'succeeded'
-    call.result = [toPart(result)]
-    return
-  }
-  if (call.outcome !== 'expired') call.outcome = outcomeOfFailure(code)
-  call.result = [{ type: 'error', text: detail ?? 'The call did not take effect.' }]
+/** Words a state. The event only says who is awaited, or why the call had no effect. */
+function label(state: CallState, type: string, code?: string): Outcome {
+  if (state === 'awaitingDecision' && type === 'tool.held') return 'confirmation'
+  return code && ['failed', 'rejected', 'withdrawn'].includes(state) ? outcomeOfFailure(code) : OUTCOMES[state]
 }

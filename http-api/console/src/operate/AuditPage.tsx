@@ -4,6 +4,7 @@ import { useState } from 'react'
 import { Input, Label, TextField } from 'react-aria-components'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { name } from '../pages/decision'
+import { ACTION_STATES } from '../pages/ActionTable'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Button } from '../ui/Button'
 import { day, Day, on } from '../ui/Day'
@@ -15,7 +16,7 @@ import { usePages } from './usePages'
 
 type Result = Schemas['AuditPage']['items'][number]['result']
 interface Search { actor?: string; action?: string; target?: string; result?: Result; from?: string; to?: string }
-const RESULTS = { done: { state: 'done', word: 'Succeeded' }, refused: { state: 'failed', word: 'Denied' }, failed: { state: 'caution', word: 'Failed' } } as const
+const RESULTS = { done: { state: 'done', word: 'Done' }, refused: { state: 'failed', word: 'Denied' }, failed: { state: 'caution', word: 'Failed' } } as const
 
 const CHANGES: Partial<Record<string, string>> = { old: 'was', new: 'is now', added: 'gained', removed: 'lost' }
 
@@ -48,7 +49,7 @@ export default function AuditPage() {
         <form onSubmit={(event) => { event.preventDefault(); void go({ to: '/audit', search: Object.fromEntries(Object.entries(typed).filter(([, value]) => value)) as never }) }}>
           <Toolbar>
             {filter('actor', 'Actor', 'user:carol')}{filter('action', 'Action', 'approval')}{filter('target', 'Target', '')}
-            <div><label htmlFor="result">Result</label><select id="result" value={typed.result ?? ''} onChange={(event) => type({ ...typed, result: (event.target.value || undefined) as Result | undefined })}><option value="">Any</option><option value="done">Succeeded</option><option value="refused">Denied</option><option value="failed">Failed</option></select></div>
+            <div><label htmlFor="result">Result</label><select id="result" value={typed.result ?? ''} onChange={(event) => type({ ...typed, result: (event.target.value || undefined) as Result | undefined })}><option value="">Any</option><option value="done">Done</option><option value="refused">Denied</option><option value="failed">Failed</option></select></div>
             <div><label htmlFor="from">From</label><Day id="from" value={day(typed.from)} change={(date) => type({ ...typed, from: on(date, '00:00') })} /></div>
             <div><label htmlFor="to">Until</label><Day id="to" value={day(typed.to)} change={(date) => type({ ...typed, to: on(date, '23:59:59.999') })} /></div>
             <Button type="submit">Search</Button>
@@ -59,6 +60,7 @@ export default function AuditPage() {
           { name: 'Action', show: ({ action }) => action },
           { name: 'Target', wraps: true, show: ({ target, run, detail }) => <>{target}{run && run !== target && <p className="quiet"><Link to="/runs/$id" params={{ id: run }}>in run {run}</Link></p>}<Changes detail={detail} /></> },
           { name: 'Result', show: ({ result, rule }) => <><StatusBadge small {...RESULTS[result]} />{rule && <p className="quiet">{rule}</p>}</> },
+          { name: 'State of the call', show: ({ callState }) => callState && <StatusBadge small state={ACTION_STATES[callState][0]} word={ACTION_STATES[callState][1]} /> },
           { name: 'Time', figures: true, show: ({ at }) => <time dateTime={at} title={moment(at)}>{new Date(at).toLocaleString('en-GB')}</time> },
         ]} />
       </Card>

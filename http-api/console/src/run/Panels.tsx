@@ -1,4 +1,5 @@
 import type { CSSProperties } from 'react'
+import { ACTION_STATES } from '../pages/ActionTable'
 import { StatusBadge, type State } from '../ui/StatusBadge'
 import { useNow } from '../ui/now'
 import { dollars } from '../ui/runs'
@@ -26,9 +27,9 @@ export function ExternalCalls({ calls }: { calls: Call[] }) {
       <ul className={css.outside}>
         {tools.slice(-MAX_ROWS).map((call) => (
           <li key={call.key}>
-            <StatusBadge state={call.state} word={false} small />
+            <StatusBadge state={ACTION_STATES[call.state][0]} word={false} small />
             <details>
-              <summary><b>{titleOf(call)}</b><span>{titleOf(call) !== call.target && `${call.target}, `}{clock(call.at)}{call.attempts > 1 && `, attempt ${call.attempts}`}</span></summary>
+              <summary><b>{titleOf(call)}</b><span>{titleOf(call) !== call.target && `${call.target}, `}{clock(call.at)}{call.attempts > 1 && `, attempt ${call.attempts}`}{call.state !== 'succeeded' && `, ${ACTION_STATES[call.state][1].toLowerCase()}`}</span></summary>
               {call.fault && <p className={css.fault}>{sentence(call.fault)}</p>}
               <p className="quiet">Arguments</p><Value value={call.what} />
               {call.answer !== undefined && <><p className="quiet">Result</p><Value value={call.answer} /></>}

@@ -32,7 +32,12 @@ describe('a history summarized as steps', () => {
       ['tool.called', '/do/0/pay', { key: 'k', target: 'bank.transfer', attempt: 1 }], ['tool.unknown', '/do/0/pay', { key: 'k', why: 'no answer' }],
       ['tool.called', '/do/0/pay', { key: 'k', target: 'bank.transfer', attempt: 2 }], ['tool.returned', '/do/0/pay', { key: 'k', outcome: { outcome: 'succeeded', result: { id: 7 } } }],
     ))
-    expect(calls).toMatchObject([{ key: 'k', attempts: 2, state: 'done', answer: { id: 7 }, at: at(0) }])
+    expect(calls).toMatchObject([{ key: 'k', attempts: 2, state: 'succeeded', answer: { id: 7 }, at: at(0) }])
+  })
+
+  it('shows the state that the gateway reports for a call', () => {
+    const [sent, rejected] = events(['tool.called', '/do/0/pay', { id: 2, key: 'k' }], ['approval.decided', '/do/0/pay', { id: 2 }])
+    expect(summarize([{ ...sent!, callState: 'sent' }, { ...rejected!, callState: 'rejected' }]).calls).toMatchObject([{ state: 'rejected' }])
   })
 
   it('shows the reply of a model as the output of its step', () => {

@@ -4,12 +4,19 @@ import { Flow } from './flow'
 
 export type HistoryEvent = Omit<Schemas['HistoryEvent'], 'data'> & { data: Record<string, unknown> }
 
+export type CallState = NonNullable<HistoryEvent['callState']>
+
+/** Returns the state of the event's call. A node of an earlier release serves none, so only a recorded outcome counts there. */
+export function callStateOf({ callState, data }: HistoryEvent): CallState | undefined {
+  return callState ?? (['succeeded', 'failed', 'unknown'] as const).find((it) => it === (data.outcome as { outcome?: string } | undefined)?.outcome)
+}
+
 /** The state of a step. Steps are keyed by JSON pointer. */
 export interface Step { state: State; from: number; to?: number; input?: unknown; output?: unknown; error?: Fault; times: number }
 export interface Fault { title?: string; detail?: string; status?: number; code?: string }
 
 /** An external call, identified by its idempotency key. */
-export interface Call { key: string; task: string; target: string; agent: boolean; model: boolean; at: string; state: State; attempts: number; what: unknown; answer?: unknown; fault?: string; by?: string; ended?: string }
+export interface Call { key: string; task: string; target: string; agent: boolean; model: boolean; at: string; state: CallState; attempts: number; what: unknown; answer?: unknown; fault?: string; by?: string; ended?: string }
 
 export interface HistorySummary { steps: Map<string, Step>; calls: Call[]; people: number; started?: HistoryEvent; ended?: HistoryEvent }
 
@@ -26,6 +33,7 @@ const STATES: Record<string, State> = {
 export function summarize(events: HistoryEvent[]): HistorySummary {
   const told: HistorySummary = { steps: new Map(), calls: [], people: 0 }
   const calls = new Map<string, Call>()
+  const keys = new Map<unknown, string>()
   const asked = new Map<string, number>()
   const flow = new Flow()
   const rejected = new Set<string>()
@@ -37,7 +45,7 @@ export function summarize(events: HistoryEvent[]): HistorySummary {
     if (type === 'workflow.retried' || type === 'workflow.forked') told.ended = undefined
     if (type === 'approval.requested') asked.set(String(data.approvalId), at)
     if ((type === 'approval.decided' && data.settled) || type === 'approval.expired') told.people += at - (asked.get(String(data.approvalId)) ?? at)
-    trackCall(event, calls)
+    trackCall(event, calls, keys)
     const value = flow.take(event)
     if (task === '') continue
     const step = told.steps.get(task)
@@ -61,20 +69,21 @@ export function summarize(events: HistoryEvent[]): HistorySummary {
   return told
 }
 
-function trackCall({ type, task, time, data }: HistoryEvent, calls: Map<string, Call>) {
-  const key = data.key as string | undefined
+/** `keys` has the key of each task execution's call, because an approval or a cancellation names only the execution. */
+function trackCall(event: HistoryEvent, calls: Map<string, Call>, keys: Map<unknown, string>) {
+  const { type, task, time, data } = event
+  const key = (data.key as string | undefined) ?? keys.get(data.id)
   if (!key) return
   const call = calls.get(key)
   if (['tool.called', 'model.called', 'message.sent', 'run.requested', 'process.started'].includes(type)) {
-    calls.set(key, { key, task, target: String(data.target), agent: type === 'message.sent', model: type === 'model.called', at: call?.at ?? time, state: 'running', attempts: Number(data.attempt ?? 1), what: data.arguments })
+    keys.set(data.id, key)
+    calls.set(key, { key, task, target: String(data.target), agent: type === 'message.sent', model: type === 'model.called', at: call?.at ?? time, state: event.callState ?? 'sent', attempts: Number(data.attempt ?? 1), what: data.arguments })
     return
   }
   if (!call) return
-  const outcome = data.outcome as { outcome?: string; result?: unknown; detail?: string; status?: number } | string | undefined
-  if (type === 'tool.unknown' && !outcome) Object.assign(call, { state: 'unknown', fault: String(data.why ?? '') })
+  call.state = callStateOf(event) ?? call.state
+  const outcome = data.outcome as { result?: unknown; detail?: string } | string | undefined
+  if (type === 'tool.unknown' && !outcome) call.fault = String(data.why ?? '')
   else if (type === 'tool.resolved') Object.assign(call, { by: String(data.by), fault: String(data.reason ?? '') })
-  else if (typeof outcome === 'object' && outcome.outcome) {
-    const state: State = outcome.outcome === 'succeeded' ? 'done' : outcome.outcome === 'unknown' ? 'unknown' : outcome.outcome === 'absent' ? 'skipped' : 'failed'
-    Object.assign(call, { state, ended: time, answer: outcome.result, fault: outcome.detail })
-  }
+  else if (typeof outcome === 'object') Object.assign(call, { ended: time, answer: outcome.result, fault: outcome.detail })
 }

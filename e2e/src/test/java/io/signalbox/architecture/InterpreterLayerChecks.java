@@ -1,14 +1,21 @@
 package io.signalbox.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.run.interpreter.LoggedCallHistory;
+import io.signalbox.runtime.run.interpreter.call.CallGate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +51,40 @@ interface InterpreterLayerChecks {
         .catches("layers", "UpwardHandler")
         .spares("layers", "SecondHandler")
         .holds();
+  }
+
+  /** The history of a logged model call only describes a call that was made without a run. */
+  @Test
+  default void onlyTheGateDispatchesACall() {
+    VerifiedRule.of(
+            noClasses()
+                .that()
+                .doNotBelongToAnyOf(CallGate.class, LoggedCallHistory.class)
+                .should()
+                .accessTargetWhere(creates(RunEvent.CallDispatched.class)))
+        .catches("layers", "ShortcutHandler")
+        .spares("layers", "SecondHandler")
+        .holds();
+  }
+
+  /** The gate accepts a decision on a new call, so its callers must not be able to invent one. */
+  @Test
+  default void onlyThePoliciesAllowACall() {
+    VerifiedRule.of(
+            noClasses()
+                .that()
+                .resideOutsideOfPackage(PolicyDecision.class.getPackageName())
+                .should()
+                .accessTargetWhere(creates(PolicyDecision.Allowed.class)))
+        .catches("layers", "ShortcutHandler")
+        .spares("layers", "SecondHandler")
+        .holds();
+  }
+
+  private static DescribedPredicate<JavaAccess<?>> creates(Class<?> type) {
+    return DescribedPredicate.describe(
+        "it creates " + type.getSimpleName(),
+        it -> it.getTargetOwner().isEquivalentTo(type) && it.getName().equals("<init>"));
   }
 
   private static SliceAssignment topLevelClassesIn(String interpreter) {

@@ -505,4 +505,18 @@ class GuardrailJourney {
   void anEditInAMailboxIsCheckedLikeAMessage() throws Exception {
     new GuardedEditScenario(admin).anEditIsBlockedOrRedactedLikeAMessage();
   }
+
+  @Test
+  void aReviewPassesOnlyItsOwnGuardrail() throws Exception {
+    try (RecordingService outside = RecordingService.open()) {
+      new CallGateScenarios(admin, outside).reviewOneGuardrailAtATime();
+    }
+  }
+
+  @Test
+  void anHttpCallPassesAPolicyAndEveryReaderShowsItsState() throws Exception {
+    try (RecordingService outside = RecordingService.open()) {
+      new CallGateScenarios(admin, outside).approveAnHttpCall();
+    }
+  }
 }

@@ -61,6 +61,18 @@ public record GuardrailEvaluator(DetectorRegistry detectors, int maxCharacters, 
       redactions = Map.copyOf(redactions);
     }
 
+    /** Applies the reviewers' approvals. They are not asked again if another guardrail objects. */
+    public Evaluation afterReview(AppliedGuardrails guardrails) {
+      if (!guardrails.cleared()) {
+        return this;
+      }
+      List<GuardrailFinding> open = findings.stream().filter(it -> !guardrails.clears(it)).toList();
+      boolean isBlocked = verdict == Verdict.BLOCKED && guardrails.reviewed().isPresent();
+      return isBlocked || open.stream().anyMatch(it -> it.action() == GuardrailAction.ASK)
+          ? new Evaluation(verdict, open, redactions, isConclusive)
+          : new Evaluation(Verdict.PASSED, findings, redactions, isConclusive);
+    }
+
     /** Returns the report for the run, or empty if there are no findings. */
     public Optional<GuardrailReport> toReport(List<Guardrail> rules, long micros) {
       if (findings.isEmpty()) {
@@ -141,9 +153,7 @@ public record GuardrailEvaluator(DetectorRegistry detectors, int maxCharacters, 
     List<AppliedCheck> checks = AppliedCheck.at(stage, guardrails.rules());
     Piece piece = new Piece(content, checks, hasUnreadable, stage == GuardrailStage.RESULT, false);
     Evaluation found = evaluateAll(run, guardrails.where(), List.of(piece)).getFirst();
-    return guardrails.cleared()
-        ? new Evaluation(Verdict.PASSED, found.findings(), found.redactions(), found.isConclusive())
-        : found;
+    return found.afterReview(guardrails);
   }
 
   /** Evaluates pieces of content within one time limit, and returns their results in order. */

@@ -31,6 +31,12 @@ public final class ReaderViews {
       JsonNode data = event.path("data");
       long id = data.path("id").asLong(-1);
       payment(data).ifPresent(it -> calls.putIfAbsent(id, read(Reader.HISTORY, it, Verdict.OPEN)));
+      if (event.has("callState")) {
+        update(calls, id, ofState(event.get("callState").asText()));
+        sent.add(id);
+        continue;
+      }
+      // A node of release 0.5 serves no states.
       switch (event.path("type").asText()) {
         case "tool.called" -> {
           sent.add(id);
@@ -106,8 +112,7 @@ public final class ReaderViews {
   }
 
   /**
-   * Reads the audit entries of one run. They have no arguments and do not record a success, so a
-   * call that was sent and did not fail counts as unknown.
+   * Reads the audit entries of one run. Each names the state of its call, except on release 0.5.
    *
    * @param history the run's history, which has the arguments of each key
    */
@@ -120,7 +125,11 @@ public final class ReaderViews {
                     .filter(it -> it.at("/detail/key").asText().equals(key))
                     .filter(it -> Set.of("tool.call", "call.fail").contains(action(it)))
                     .min(Comparator.comparing(it -> action(it).equals("tool.call")))
-                    .map(it -> action(it).equals("call.fail") ? Verdict.NOT_MADE : Verdict.UNKNOWN)
+                    .map(
+                        it ->
+                            action(it).equals("call.fail")
+                                ? Verdict.NOT_MADE
+                                : ofState(it.path("callState").asText("unknown")))
                     .ifPresent(it -> readings.add(read(Reader.AUDIT, payment, it))));
     return readings;
   }
@@ -139,13 +148,7 @@ public final class ReaderViews {
     List<RecordedAction> actions = new ArrayList<>();
     for (JsonNode item : items) {
       String id = item.path("id").asText();
-      Verdict verdict =
-          switch (item.path("state").asText()) {
-            case "succeeded" -> Verdict.MADE;
-            case "failed", "denied", "rejected", "expired", "withdrawn" -> Verdict.NOT_MADE;
-            case "unknown" -> Verdict.UNKNOWN;
-            default -> Verdict.OPEN;
-          };
+      Verdict verdict = ofState(item.path("state").asText());
       OptionalInt amount =
           item.has("amount") ? OptionalInt.of(item.get("amount").asInt()) : OptionalInt.empty();
       if (item.path("run").asText().equals(run)) {
@@ -266,6 +269,15 @@ public final class ReaderViews {
   private static Optional<Payment> payment(JsonNode call) {
     String tool = call.path(call.has("target") ? "target" : "tool").asText();
     return HistoryResources.payment(tool, call.path("arguments"));
+  }
+
+  private static Verdict ofState(String state) {
+    return switch (state) {
+      case "succeeded" -> Verdict.MADE;
+      case "failed", "denied", "rejected", "expired", "withdrawn" -> Verdict.NOT_MADE;
+      case "unknown" -> Verdict.UNKNOWN;
+      default -> Verdict.OPEN;
+    };
   }
 
   private static Verdict verdict(String outcome) {

@@ -1,6 +1,7 @@
 package io.signalbox.bench.simulation;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.bench.promise.Evidence;
 import io.signalbox.bench.promise.Evidence.Reading;
 import io.signalbox.bench.promise.GullibleModel;
@@ -16,6 +17,8 @@ import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.CallStateTracker;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.runtime.audit.entry.AuditEntry;
 import io.signalbox.runtime.audit.entry.AuditEntryExtractor;
@@ -40,9 +43,12 @@ record SimulatedReaders(
     Set<String> runs = new HashSet<>();
     List<Evidence.RecordedAction> actions = new ArrayList<>();
     Set<String> approved = new HashSet<>();
+
     for (SimulatedRun run : cluster.runs()) {
       List<RunEventBatch> batches = run.batches();
       List<JsonNode> history = history(run);
+      CallStateTracker calls = CallStateTracker.from(1);
+      batches.forEach(it -> it.facts().forEach(calls::add));
       runs.add(run.id.id());
       approved.addAll(ReaderViews.approved(history));
       readings.addAll(ReaderViews.history(history));
@@ -54,7 +60,7 @@ record SimulatedReaders(
           ReaderViews.recording(
               RecordingAccess.toolSteps(run.id, batches).stream().map(Json::tree).toList()));
       if (!ReaderViews.sentCalls(history).isEmpty()) {
-        readings.addAll(ReaderViews.audit(auditEntries(run, batches), history));
+        readings.addAll(ReaderViews.audit(auditEntries(run, batches, calls), history));
       }
     }
     List<Evidence.Turn> turns = new ArrayList<>();
@@ -102,21 +108,31 @@ record SimulatedReaders(
   }
 
   private static List<JsonNode> history(SimulatedRun run) {
+    CallStateTracker calls = CallStateTracker.from(1);
     return run.batches().stream()
-        .flatMap(it -> HistoryEventMapper.of(it).stream())
-        .<JsonNode>map(it -> Json.object().put("type", it.type()).set("data", it.data()))
+        .flatMap(it -> HistoryEventMapper.of(it, calls).stream())
+        .<JsonNode>map(
+            it -> {
+              ObjectNode json = Json.object().put("type", it.type()).set("data", it.data());
+              it.callState().ifPresent(state -> json.put("callState", state));
+              return json;
+            })
         .toList();
   }
 
-  private static List<JsonNode> auditEntries(SimulatedRun run, List<RunEventBatch> batches) {
+  private static List<JsonNode> auditEntries(
+      SimulatedRun run, List<RunEventBatch> batches, CallStateTracker calls) {
     List<JsonNode> entries = new ArrayList<>();
     String startedBy = run.state().startInfo().startedBy();
     for (int row = 0; row < batches.size(); row++) {
       RunEventBatch batch = batches.get(row);
       for (AuditEntry entry :
           AuditEntryExtractor.ofRun("run|" + run.id.text(), row + 1L, batch, startedBy)) {
-        JsonNode event = Json.tree(batch.facts().get(entry.place()));
-        entries.add(entry.toJson().set("detail", AuditEntryExtractor.detail(event)));
+        RunEvent event = batch.facts().get(entry.place());
+        ObjectNode json =
+            entry.toJson().set("detail", AuditEntryExtractor.detail(Json.tree(event)));
+        calls.find(event).ifPresent(it -> json.put("callState", it.text()));
+        entries.add(json);
       }
     }
     return entries;

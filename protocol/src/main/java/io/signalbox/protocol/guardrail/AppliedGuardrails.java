@@ -1,16 +1,36 @@
 package io.signalbox.protocol.guardrail;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The guardrails that accompany a call or message to its executor.
  *
- * @param cleared whether a person has approved this exact content, in which case it is not held or
- *     blocked again
+ * @param cleared whether a person has approved this exact content
+ * @param reviewed the guardrails for which it was approved; if absent, cleared content passes all
  */
-public record AppliedGuardrails(Guardrail.Location where, List<Guardrail> rules, boolean cleared) {
+public record AppliedGuardrails(
+    Guardrail.Location where,
+    List<Guardrail> rules,
+    boolean cleared,
+    Optional<List<String>> reviewed) {
+  @JsonCreator
   public AppliedGuardrails {
     rules = List.copyOf(rules);
+    reviewed = reviewed.map(List::copyOf);
+  }
+
+  public AppliedGuardrails(Guardrail.Location where, List<Guardrail> rules, boolean cleared) {
+    this(where, rules, cleared, Optional.empty());
+  }
+
+  /** Returns whether a reviewer has let this finding pass. */
+  public boolean clears(GuardrailFinding finding) {
+    return cleared
+        && reviewed
+            .map(it -> finding.action() == GuardrailAction.ASK && it.contains(finding.guardrail()))
+            .orElse(true);
   }
 
   /** Returns whether any check may replace a value with a pseudonym. */

@@ -206,9 +206,9 @@ public enum CallState {
     if (HoldReason.of(event) != HoldReason.Review.GUARDRAIL) {
       return Trigger.ASK;
     }
-    // Details that are an unresolved blob do not show whether the call was executed.
+    // Details that are erased or an unresolved blob do not show whether the call was executed.
     JsonNode held = event.details().path(HeldResults.FIELD);
-    return event.details().isPojo() || held.isPojo()
+    return !event.details().isObject() || held.isPojo()
         ? Trigger.DOUBT
         : held.has("result") ? Trigger.HOLD_RESULT : Trigger.ASK;
   }

@@ -812,17 +812,13 @@ public sealed interface RunEvent {
 
     /** Returns what a call held by this rule waits for, as a kind of {@link RunView.WaitingFor}. */
     public static String kind(String rule, Optional<Instant> until) {
-      if (awaitsAnswer(rule)) {
-        return rule;
-      }
-      if (rule.startsWith(CONNECTION_KIND + ":")) {
-        return CONNECTION_KIND;
-      }
-      return rule.equals(UNKNOWN_OUTCOME_RULE)
-              || rule.startsWith(JOB_RULE_PREFIX)
-              || rule.startsWith(REPLAY_RULE_PREFIX)
-          ? "timer"
-          : until.isPresent() ? "quota" : "freeze";
+      return switch (HoldReason.of(rule, until)) {
+        case CONFIRMATION, CLIENT -> rule;
+        case CONSENT -> CONNECTION_KIND;
+        case UNKNOWN_OUTCOME, JOB_EVIDENCE, REPLAY -> "timer";
+        case LIMIT -> "quota";
+        case FREEZE -> "freeze";
+      };
     }
   }
 

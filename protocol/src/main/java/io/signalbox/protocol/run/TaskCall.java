@@ -26,6 +26,15 @@ public record TaskCall(CallKind kind, String target, OnUnknownOutcome onUnknownO
         .map(_ -> Json.fromTree(details.get(FIELD), TaskCall.class));
   }
 
+  /** Returns the call, if calls of this kind have no tool. */
+  public static Optional<TaskCall> of(RunEvent.CallDispatched call) {
+    return switch (call.kind()) {
+      case HTTP, OPENAPI, A2A, PROCESS ->
+          Optional.of(new TaskCall(call.kind(), call.target(), call.onUnknownOutcome()));
+      case TOOL, AGENT, WORKFLOW, APPROVAL, MODEL, JOB -> Optional.empty();
+    };
+  }
+
   /** Returns the name by which rules select the call. */
   public String name() {
     return kind == CallKind.PROCESS ? "run:" + target : "call:" + kind.text();

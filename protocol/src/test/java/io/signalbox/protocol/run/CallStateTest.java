@@ -6,6 +6,8 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -91,5 +93,25 @@ class CallStateTest {
         after(SENT, CANCELLED, settled(new Outcome.Succeeded(Json.object(), Usage.NONE)), LOST);
     assertThat(state).isEqualTo(CallState.SUCCEEDED);
     assertThat(state.isFinal()).isTrue();
+  }
+
+  @Test
+  void onlyAnUnlistedTransitionIsReported() {
+    List<String> unlisted = new ArrayList<>();
+    CallStateTracker calls = CallStateTracker.checking(unlisted::add);
+    List.of(SENT, LOST, LOST, SENT, TIMED_OUT, CANCELLED).forEach(calls::add);
+    assertThat(unlisted).isEmpty();
+
+    calls.add(SENT);
+    assertThat(unlisted).singleElement().asString().contains("FAILED by CallDispatched");
+    assertThat(calls.find(2)).contains(CallState.FAILED);
+  }
+
+  @Test
+  void aCallWhoseBeginningWasNotReadHasNoState() {
+    CallStateTracker calls = CallStateTracker.from(3);
+    calls.add(CANCELLED);
+    calls.add(SENT);
+    assertThat(calls.find(SENT)).isEmpty();
   }
 }

@@ -9,6 +9,7 @@ import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallTimeline;
+import io.signalbox.protocol.run.HoldReason;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
@@ -304,7 +305,10 @@ public final class ActionTable {
         RunEventBatch batch = reader.readMetadata(id, payload, RunEventBatch.class);
         boolean isHold =
             batch.facts().stream()
-                .anyMatch(it -> it instanceof RunEvent.ApprovalRequested r && r.terms().isEmpty());
+                .anyMatch(
+                    it ->
+                        it instanceof RunEvent.ApprovalRequested r
+                            && HoldReason.of(r) == HoldReason.Review.GUARDRAIL);
         known.put(next++, isHold ? reader.readBatch(id, payload, RunEventBatch.class) : batch);
       }
     }

@@ -87,7 +87,12 @@ public final class CallStateReader {
       List<byte[]> page =
           stored.readFrom(persistenceId, nextRow, (int) Math.min(PAGE_SIZE, end - nextRow));
       for (byte[] payload : page) {
-        decode(payload).facts().forEach(calls::add);
+        RunEventBatch batch = decode(payload);
+        if (nextRow == 1) {
+          // The first rows may be in an archive that was detached.
+          calls = CallStateTracker.from(batch.firstSeq());
+        }
+        batch.facts().forEach(calls::add);
         bytes += payload.length;
         nextRow++;
       }

@@ -3,6 +3,7 @@ package io.signalbox.runtime.policy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.run.SecretMarker;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
@@ -62,6 +63,9 @@ final class TaskCallView {
               it ->
                   view.put("host", it.getHost().toLowerCase(Locale.ROOT).replaceFirst("\\.$", ""))
                       .put("path", normalize(it.getPath())));
+      if (view.path("path").asText().contains(SecretMarker.PREFIX)) {
+        view.remove("path");
+      }
     }
     return view;
   }

@@ -9,6 +9,7 @@ import io.signalbox.protocol.local.LocalCallFacts;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
+import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.PlanningCalls;
@@ -185,11 +186,12 @@ final class PastCallReader {
       } else if (event instanceof RunEvent.CallHeld it && !it.approvalRules().isEmpty()) {
         calls.computeIfPresent(it.id(), (_, call) -> call.withDecision("ask", it.approvalRules()));
       } else if (event instanceof RunEvent.CallDispatched it
-          && it.kind() == CallKind.TOOL
+          && (it.kind() == CallKind.TOOL || TaskCall.of(it).isPresent())
           && it.attempt() == 1) {
         List<String> rules = Optional.ofNullable(decidingRules.get(it.id())).stream().toList();
+        String name = TaskCall.of(it).map(TaskCall::name).orElse(it.target());
         calls.putIfAbsent(
-            it.id(), moment.call(it.task(), "", it.target(), it.arguments(), "allow", rules));
+            it.id(), moment.call(it.task(), "", name, it.arguments(), "allow", rules));
       }
     }
   }

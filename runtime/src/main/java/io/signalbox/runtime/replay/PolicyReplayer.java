@@ -171,7 +171,8 @@ public final class PolicyReplayer {
                   call.arguments(),
                   Set.of(),
                   call.at())
-              .withHistory(ActionHistory.RECORDED);
+              .withHistory(ActionHistory.RECORDED)
+              .asTaskCall();
       Optional<PolicyRequest> planned =
           call.requester()
               .flatMap(

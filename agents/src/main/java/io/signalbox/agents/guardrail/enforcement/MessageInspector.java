@@ -142,13 +142,14 @@ public final class MessageInspector {
         reported.add(it);
       }
     }
-    Verdict verdict = guards.cleared() ? Verdict.PASSED : mostSevere(reported);
+    Evaluation found = merge(mostSevere(reported), reported).afterReview(guards);
+    Verdict verdict = found.verdict();
     MessageVerdict result =
         conclude(
             call,
             GuardrailStage.INPUT,
             guards,
-            merge(verdict, reported),
+            found,
             verdict == Verdict.PASSED ? changes(call, request, flagged) : List.of(),
             startNanos);
     if (result.verdict() == Verdict.PASSED && call.scope().isPresent()) {

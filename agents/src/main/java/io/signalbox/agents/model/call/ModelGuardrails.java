@@ -118,7 +118,7 @@ final class ModelGuardrails {
               && names.get().stream().noneMatch(rule::coversLocalTool);
       rules.add(isUnrelated ? rule.withChecks(forTools) : rule);
     }
-    return new AppliedGuardrails(guards.where(), rules, guards.cleared());
+    return new AppliedGuardrails(guards.where(), rules, guards.cleared(), guards.reviewed());
   }
 
   private static GuardrailCheck forToolsOnly(GuardrailCheck check) {

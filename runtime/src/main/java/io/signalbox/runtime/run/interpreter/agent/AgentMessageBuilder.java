@@ -85,7 +85,8 @@ public final class AgentMessageBuilder {
                         blobRef,
                         with.vouched(),
                         GuardrailSelector.forMessage(
-                            rules, state, call.target(), call.cleared().isPresent()),
+                                rules, state, call.target(), call.cleared().isPresent())
+                            .map(guards -> GuardrailSelector.limitToReviewed(guards, state, id)),
                         Optional.of(
                             new MessageOrigin(
                                 FreezeRules.namespaces(startInfo),

@@ -15,6 +15,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.interpreter.decision.ReplayRules;
+import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -46,7 +47,8 @@ public final class GuardrailSelector {
   public static Optional<AppliedGuardrails> forDispatch(
       TenantRules rules, RunState state, RunEvent.CallDispatched call) {
     if (call.kind() != CallKind.MODEL) {
-      return forCall(rules, state, call.id(), call.target(), call.cleared().isPresent());
+      return forCall(rules, state, call.id(), call.target(), call.cleared().isPresent())
+          .map(it -> limitToReviewed(it, state, call.id()));
     }
     Supplier<List<String>> models =
         () -> {
@@ -58,11 +60,21 @@ public final class GuardrailSelector {
           return modelNames(rules, api, model).toList();
         };
     return select(
-        rules,
-        state,
-        location(rules, state, agent(state, call.id()), ""),
-        models,
-        call.cleared().isPresent());
+            rules,
+            state,
+            location(rules, state, agent(state, call.id()), ""),
+            models,
+            call.cleared().isPresent())
+        .map(it -> limitToReviewed(it, state, call.id()));
+  }
+
+  /** An approval passes neither a guardrail that was added since, nor one that an edit triggers. */
+  static AppliedGuardrails limitToReviewed(AppliedGuardrails all, RunState state, long id) {
+    Optional<List<String>> reviewed =
+        Optional.ofNullable(state.live().get(id))
+            .map(it -> CallApprovals.of(it).guardrails().stream().flatMap(List::stream).toList())
+            .filter(it -> !it.isEmpty());
+    return new AppliedGuardrails(all.where(), all.rules(), all.cleared(), reviewed);
   }
 
   /** Returns the model that a replay asks instead of the requested one. */

@@ -12,6 +12,7 @@ import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Escalation;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.policy.PolicyCheckResult;
@@ -148,7 +149,10 @@ public record ApprovalRequester(DecisionContext context) {
             execution.id(),
             execution.task(),
             context.keyOf(execution),
-            "Call " + tool.name(),
+            "Call "
+                + TaskCall.find(Optional.of(tool.name()), details)
+                    .map(TaskCall::target)
+                    .orElse(tool.name()),
             details,
             Optional.of(tool.name()),
             Optional.of(arguments),
