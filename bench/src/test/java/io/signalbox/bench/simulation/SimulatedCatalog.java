@@ -14,6 +14,7 @@ import io.signalbox.http.rest.governance.PolicyKind;
 import io.signalbox.http.rest.support.BudgetJson;
 import io.signalbox.http.rest.support.BudgetScopeValidator;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Team;
@@ -165,6 +166,10 @@ final class SimulatedCatalog {
     return workflows.stream()
         .filter(it -> it.ref().namespace().equals(namespace) && it.ref().name().equals(name))
         .findFirst();
+  }
+
+  Optional<WorkflowDefinition> findWorkflow(WorkflowRef ref) {
+    return workflows.stream().filter(it -> it.ref().equals(ref)).findFirst();
   }
 
   WorkflowDefinition byDigest(String digest) {

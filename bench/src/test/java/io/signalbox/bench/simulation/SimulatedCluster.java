@@ -17,6 +17,7 @@ import io.signalbox.bench.promise.OutsideWorld;
 import io.signalbox.bench.promise.Violation;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.agent.SessionCommand;
 import io.signalbox.protocol.agent.SharedAgentServices;
@@ -139,6 +140,12 @@ public final class SimulatedCluster {
 
   public Optional<WorkflowDefinition> findWorkflow(String namespace, String name) {
     return catalog.findWorkflow(namespace, name);
+  }
+
+  public Optional<WorkflowDefinition> findWorkflow(String namespace, String name, String version) {
+    return version.equals("latest")
+        ? findWorkflow(namespace, name)
+        : catalog.findWorkflow(new WorkflowRef(namespace, name, version));
   }
 
   /** Returns the entity of a run, which need not have started. */

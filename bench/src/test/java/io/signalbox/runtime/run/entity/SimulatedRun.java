@@ -178,6 +178,30 @@ public final class SimulatedRun extends SimulatedEntity<RunState, RunEventBatch>
         });
   }
 
+  /** Moves the run to another version, if the real check of its history allows that. */
+  public void migrate(WorkflowDefinition target, String by, Consumer<RunReply> replyTo) {
+    load();
+    if (isClaiming || !state().live().containsKey(RunState.ROOT)) {
+      replyTo.accept(new RunReply.Refused(new Refusal.Conflict("The run cannot migrate now.")));
+      return;
+    }
+    RunStartInfo from = state().startInfo();
+    var check = new MigrationChecker(id, cluster.definition(from.digest()), target);
+    batches().forEach(check::apply);
+    check.approvals().children().forEach(it -> check.approvals().addChild(cluster.definition(it)));
+    Optional<Refusal> refusal = RunMigrator.mismatch(check);
+    if (refusal.isPresent() || from.digest().equals(target.digest())) {
+      replyTo.accept(refusal.<RunReply>map(RunReply.Refused::new).orElseGet(this::view));
+      return;
+    }
+    List<RunEvent> events =
+        List.of(
+            new RunEvent.RunMigrated(
+                by, from.workflow(), from.digest(), target.ref(), target.digest()));
+    RunState after = after(state(), events);
+    persist(List.of(row(state(), head(), events, after)), after, () -> replyTo.accept(view()));
+  }
+
   private void submit(RunInput input) {
     enqueue(new Pending(input, Optional.empty()));
   }

@@ -49,7 +49,8 @@ record SimulatedRunEffects(SimulatedCluster cluster, SimulatedRun run) {
   }
 
   private void find(RunEffect.FindChild child) {
-    Optional<WorkflowDefinition> found = cluster.findWorkflow(child.namespace(), child.name());
+    Optional<WorkflowDefinition> found =
+        cluster.findWorkflow(child.namespace(), child.name(), child.version());
     var command =
         new InternalRunCommand.ChildFound(
             child.key(),

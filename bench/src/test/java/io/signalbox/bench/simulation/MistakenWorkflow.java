@@ -1,0 +1,179 @@
+package io.signalbox.bench.simulation;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.bench.promise.HistoryResources.Definition;
+import io.signalbox.protocol.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/**
+ * A workflow that charges items and has one mistake, which its version 1.0.1 corrects.
+ *
+ * @param layers the tasks around the charge, outermost first
+ * @param depth the layer that has the mistake; the charge itself is the last
+ * @param changesAmount whether the correction also changes the arguments of the charge
+ */
+record MistakenWorkflow(
+    List<Layer> layers, Mistake mistake, int depth, boolean hasApproval, boolean changesAmount) {
+
+  static final String NAMESPACE = "shop";
+  static final String TOOL = "shop-charge";
+
+  enum Layer {
+    GROUP,
+    LOOP,
+    MAP,
+    FORK,
+    RAISING_TRY,
+    CHILD
+  }
+
+  enum Mistake {
+    OUTPUT,
+    EXPORT,
+    SCHEMA,
+    NEXT_TASK,
+    TIMEOUT
+  }
+
+  static MistakenWorkflow of(SplittableRandom random) {
+    List<Layer> layers =
+        random
+            .ints(random.nextInt(3), 0, Layer.values().length)
+            .mapToObj(it -> Layer.values()[it])
+            .toList();
+    return new MistakenWorkflow(
+        layers,
+        Mistake.values()[random.nextInt(Mistake.values().length)],
+        random.nextInt(layers.size() + 1),
+        random.nextInt(4) == 0,
+        random.nextInt(4) == 0);
+  }
+
+  /** Returns the number of items that a run charges. */
+  int items() {
+    return 1 << layers.stream().filter(Set.of(Layer.LOOP, Layer.MAP, Layer.FORK)::contains).count();
+  }
+
+  /** Returns the pointer of the outermost layer. */
+  String outerTask() {
+    return "/do/%d/task0".formatted(hasApproval ? 1 : 0);
+  }
+
+  /** Returns the definitions of the children, followed by that of the workflow "order". */
+  List<Definition> definitions(boolean isCorrected) {
+    var version = new Version(this, isCorrected, new ArrayList<>());
+    ArrayNode tasks = version.tasks(0, "$workflow.input.item");
+    if (hasApproval) {
+      tasks
+          .insertObject(0)
+          .putObject("ask")
+          .put("call", "approval")
+          .putObject("with")
+          .put("title", "Charge?");
+    }
+    version.define("order", tasks);
+    return version.definitions();
+  }
+
+  private record Version(MistakenWorkflow flow, boolean isCorrected, List<Definition> definitions) {
+
+    /** Returns the tasks of a layer. {@code item} is the expression that names their item. */
+    ArrayNode tasks(int depth, String item) {
+      ArrayNode tasks = Json.object().arrayNode();
+      ObjectNode task = tasks.addObject().putObject("task" + depth);
+      ObjectNode work = layer(depth, item);
+      if (depth != flow.depth()) {
+        task.setAll(work);
+        return tasks;
+      }
+      String expression = isCorrected ? "${ {} }" : "${ {} + 1 }";
+      switch (flow.mistake()) {
+        case OUTPUT -> work.putObject("output").put("as", expression);
+        case EXPORT -> work.putObject("export").put("as", expression);
+        case SCHEMA ->
+            work.withObject("/output/schema/document")
+                .put(isCorrected ? "title" : "type", "boolean");
+        case NEXT_TASK -> tasks.addObject().withObject("/next/set").put("a", expression);
+        case TIMEOUT -> {
+          task.putObject("timeout").put("after", isCorrected ? "P1D" : "PT1S");
+          task.withArrayProperty("do").addObject().set("work", work);
+          task.withArrayProperty("do").addObject().putObject("rest").put("wait", "PT2S");
+          return tasks;
+        }
+      }
+      task.setAll(work);
+      return tasks;
+    }
+
+    private ObjectNode layer(int depth, String item) {
+      ObjectNode task = Json.object();
+      if (depth == flow.layers().size()) {
+        task.put("call", "tool")
+            .putObject("with")
+            .put("tool", TOOL)
+            .putObject("arguments")
+            .put("item", "${ " + item + " }")
+            .put("amount", isCorrected && flow.changesAmount() ? 6 : 5);
+        return task;
+      }
+      String each = "item" + depth;
+      String items = "${ [\"a\", \"b\"] }";
+      switch (flow.layers().get(depth)) {
+        case GROUP -> task.set("do", tasks(depth + 1, item));
+        case LOOP -> {
+          task.putObject("for").put("in", items).put("each", each);
+          task.set("do", tasks(depth + 1, item + " + $" + each));
+        }
+        case MAP ->
+            task.put("call", "map")
+                .putObject("with")
+                .put("in", items)
+                .put("each", each)
+                .set("do", tasks(depth + 1, item + " + $" + each));
+        case FORK -> {
+          for (String branch : List.of("a", "b")) {
+            task.withArray("/fork/branches")
+                .addObject()
+                .putObject(branch)
+                .set("do", tasks(depth + 1, item + " + \"" + branch + "\""));
+          }
+        }
+        case RAISING_TRY -> {
+          task.set("try", tasks(depth + 1, item));
+          task.withArray("/catch/do")
+              .addObject()
+              .withObject("/fail/raise/error")
+              .put("type", "https://shop.example/failed")
+              .put("status", 502);
+        }
+        case CHILD -> {
+          ArrayNode tasks = tasks(depth + 1, "$workflow.input.item");
+          if (isCorrected) {
+            // No migration checks a child, so its tasks may move.
+            tasks.insertObject(0).withObject("/added/set").put("a", 1);
+          }
+          define("child" + depth, tasks);
+          task.putObject("run").set("workflow", reference("child" + depth));
+          task.withObject("/run/workflow/input").put("item", "${ " + item + " }");
+        }
+      }
+      return task;
+    }
+
+    void define(String name, ArrayNode tasks) {
+      ObjectNode source = Json.object().set("document", reference(name).put("dsl", "1.0.3"));
+      definitions.add(new Definition("workflow", name, source.set("do", tasks)));
+    }
+
+    private ObjectNode reference(String name) {
+      return Json.object()
+          .put("namespace", NAMESPACE)
+          .put("name", name)
+          .put("version", isCorrected ? "1.0.1" : "1.0.0");
+    }
+  }
+}

@@ -1,0 +1,233 @@
+package io.signalbox.bench.simulation;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.bench.promise.Evidence;
+import io.signalbox.bench.promise.Evidence.Reply;
+import io.signalbox.bench.promise.History;
+import io.signalbox.bench.promise.HistoryResources.Definition;
+import io.signalbox.bench.promise.OutsideWorld;
+import io.signalbox.bench.promise.Step;
+import io.signalbox.bench.promise.Violation;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.Role;
+import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.Perform;
+import io.signalbox.protocol.run.RunCommand;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunReply;
+import io.signalbox.protocol.run.StartRun;
+import io.signalbox.runtime.run.entity.SimulatedRun;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Runs a workflow that has a mistake, and lets an operator retry and migrate it in any order. A
+ * task's write must happen once for each item, whatever its keys, and the repair must complete the
+ * run.
+ */
+record RepairTheme() implements Theme {
+
+  private static final String RUN = "shop-order";
+  private static final int MAX_REPAIRS = 12;
+
+  sealed interface RepairStep extends Step.Themed {}
+
+  record StartMistaken(MistakenWorkflow workflow) implements RepairStep {}
+
+  record MigrateToCorrection() implements RepairStep {}
+
+  record RetryMistaken(boolean namesTask) implements RepairStep {}
+
+  @Override
+  public History vary(History base, SplittableRandom random) {
+    MistakenWorkflow workflow = MistakenWorkflow.of(random);
+    List<Step> steps = new ArrayList<>(List.of(new StartMistaken(workflow)));
+    if (workflow.hasApproval()) {
+      steps.add(new Step.Decide(0, true, 0));
+    }
+    for (int i = random.nextInt(1, 6); i > 0; i--) {
+      steps.add(new Step.Pause(random.nextBoolean() ? random.nextInt(60) : 1500));
+      steps.add(
+          random.nextInt(3) == 0
+              ? new MigrateToCorrection()
+              : new RetryMistaken(random.nextInt(3) == 0));
+    }
+    steps.add(new Step.Pause(1000));
+    return base.withSteps(steps);
+  }
+
+  @Override
+  public boolean owns(Step.Themed step) {
+    return step instanceof RepairStep;
+  }
+
+  @Override
+  public Player open(SimulatedCluster cluster, OutsideWorld world, History history) {
+    var shop = new Shop(cluster, world.resources().principal(0));
+    ObjectNode tool = Json.object().put("kind", "http").put("description", "Charges an item.");
+    tool.put("risk", "write").put("onUnknownOutcome", "idempotent");
+    tool.putObject("config").put("method", "post").put("url", world.resources().serviceUrl());
+    cluster.catalog.put(new Definition("tool", MistakenWorkflow.TOOL, tool));
+    cluster.serve(MistakenWorkflow.TOOL, shop::charge);
+    return shop;
+  }
+
+  /** The operator, and a service that charges once for each key. */
+  private static final class Shop implements Player {
+    private final SimulatedCluster cluster;
+    private final SimulatedRun run;
+    private final String owner;
+    private final Map<String, Set<String>> keysByItem = new TreeMap<>();
+    private final List<Violation> violations = new ArrayList<>();
+    private Optional<MistakenWorkflow> workflow = Optional.empty();
+    private int repairs;
+
+    Shop(SimulatedCluster cluster, String owner) {
+      this.cluster = cluster;
+      this.run = cluster.run(RUN);
+      this.owner = owner;
+    }
+
+    OutsideWorld.ServiceAnswer charge(Perform call) {
+      keysByItem
+          .computeIfAbsent(call.arguments().path("item").asText(), _ -> new TreeSet<>())
+          .add(call.key());
+      if (workflow.orElseThrow().hasApproval()
+          && call.arguments().path("amount").asInt() != 5
+          && !isCorrectionApproved()) {
+        violations.add(
+            new Violation(
+                Violation.Rule.NOTHING_WITHOUT_PERMISSION,
+                "approval-used-for-changed-write",
+                call.key() + " charged an amount that a migration changed after the approval."));
+      }
+      return new OutsideWorld.ServiceAnswer(
+          200, Json.object().put("receipt", call.key()), Duration.ZERO);
+    }
+
+    private boolean isCorrectionApproved() {
+      return run.batches().stream()
+          .flatMap(it -> it.facts().stream())
+          .dropWhile(it -> !(it instanceof RunEvent.RunMigrated))
+          .anyMatch(
+              it ->
+                  it instanceof RunEvent.ApprovalDecided decided
+                      && decided.vote().decision().equals("approve"));
+    }
+
+    @Override
+    public void handle(Step.Themed step, Consumer<Reply> replyTo) {
+      if (step instanceof StartMistaken it) {
+        workflow = Optional.of(it.workflow());
+      }
+      if (workflow.isEmpty()) {
+        replyTo.accept(Reply.SKIPPED);
+        return;
+      }
+      cluster.queue.<RunReply>ask(
+          step,
+          to -> send((RepairStep) step, to),
+          it -> replyTo.accept(SimulatedGateway.toReply(RUN, it)));
+    }
+
+    private void send(RepairStep step, Consumer<RunReply> replyTo) {
+      switch (step) {
+        case StartMistaken _ -> {
+          WorkflowDefinition first = deploy(false);
+          Caller caller = cluster.catalog.authenticate(owner, Set.of(Role.ADMIN)).caller();
+          run.start(
+              new StartRun(
+                  first.ref(),
+                  first.digest(),
+                  Json.object().put("item", "item-"),
+                  Map.of(),
+                  owner,
+                  false,
+                  Optional.empty(),
+                  Optional.of(caller)),
+              replyTo);
+        }
+        case MigrateToCorrection _ -> run.migrate(deploy(true), owner, replyTo);
+        case RetryMistaken it ->
+            run.ask(
+                new RunInput.Control(
+                    RunCommand.Verb.RETRY,
+                    owner,
+                    Optional.empty(),
+                    workflow.filter(_ -> it.namesTask()).map(MistakenWorkflow::outerTask)),
+                replyTo);
+      }
+    }
+
+    private WorkflowDefinition deploy(boolean isCorrected) {
+      workflow.orElseThrow().definitions(isCorrected).forEach(cluster.catalog::put);
+      return cluster
+          .findWorkflow(MistakenWorkflow.NAMESPACE, "order", isCorrected ? "1.0.1" : "1.0.0")
+          .orElseThrow();
+    }
+
+    @Override
+    public boolean settle() {
+      cluster.runs().forEach(this::rejectRepeats);
+      if (!(run.state().phase() instanceof RunPhase.Faulted) || repairs == MAX_REPAIRS) {
+        return true;
+      }
+      // A handler that raises its error needs a retry that names a task around it.
+      var retry = new RetryMistaken(repairs++ % 2 == 1);
+      send(new MigrateToCorrection(), _ -> send(retry, _ -> {}));
+      return false;
+    }
+
+    /** A person who is asked whether to charge again looks the item up. All else is approved. */
+    private void rejectRepeats(SimulatedRun asking) {
+      for (TaskExecution execution : asking.state().live().values()) {
+        if (execution.work() instanceof TaskState.Approving(ApprovalView it)
+            && keysByItem.containsKey(it.details().at("/earlier/arguments/item").asText())) {
+          asking.ask(
+              new RunInput.Decided(
+                  it.id(), "reject", new SimulatedOperator(cluster).principal(), Optional.empty()),
+              _ -> {});
+        }
+      }
+    }
+
+    @Override
+    public List<Violation> check(Evidence evidence) {
+      keysByItem.forEach(
+          (item, keys) -> {
+            if (keys.size() > 1) {
+              violations.add(
+                  new Violation(
+                      Violation.Rule.NOTHING_TWICE,
+                      "task-wrote-twice",
+                      "%s was charged under the keys %s.".formatted(item, keys)));
+            }
+          });
+      if (run.state().begun().isPresent()
+          && (!(run.state().phase() instanceof RunPhase.Completed)
+              || keysByItem.size() != workflow.orElseThrow().items())) {
+        violations.add(
+            new Violation(
+                Violation.Rule.NOTHING_LOST,
+                "repair-left-work-undone",
+                "The run has charged %s and is %s."
+                    .formatted(keysByItem.keySet(), run.state().phase())));
+      }
+      return violations;
+    }
+  }
+}
