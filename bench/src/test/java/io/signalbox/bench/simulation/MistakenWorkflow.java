@@ -73,7 +73,9 @@ record MistakenWorkflow(
           .putObject("ask")
           .put("call", "approval")
           .putObject("with")
-          .put("title", "Charge?");
+          .put("title", "Charge?")
+          .putArray("approvers")
+          .add("role:admin");
     }
     version.define("order", tasks);
     return version.definitions();

@@ -242,6 +242,7 @@ public record RunStarter(
         call.request().getAttribute(ApiCall.SPAN),
         Optional.empty(),
         Optional.empty(),
+        false,
         List.of());
   }
 

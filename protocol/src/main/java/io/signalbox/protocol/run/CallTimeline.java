@@ -94,7 +94,8 @@ public final class CallTimeline {
           case RunEvent.CallProbed it -> it.id();
           case RunEvent.CallResolved it -> it.id();
           case RunEvent.CallReplayed it -> it.id();
-          case RunEvent.CallSettled it -> it.id();
+          // A result that a retry uses again is no second call.
+          case RunEvent.CallSettled it when !it.settledBy().equals(KeptCall.SETTLED_BY) -> it.id();
           case RunEvent.TaskCompleted it -> it.id();
           case RunEvent.TaskFaulted it -> it.id();
           case RunEvent.TaskCancelled it -> it.id();
@@ -147,9 +148,14 @@ public final class CallTimeline {
       events.add(it);
       state = next;
       approval = approvalAfter(it.event());
-      if (request.isEmpty()) {
-        request = CallTimeline.request(it.event()).map(r -> new Recorded<>(r, it.seq(), it.at()));
-      }
+      // The question of a repair precedes the call that it permits.
+      CallTimeline.request(it.event())
+          .filter(
+              r ->
+                  request.isEmpty()
+                      || (request.get().event().kind() == CallKind.APPROVAL
+                          && r.kind() != CallKind.APPROVAL))
+          .ifPresent(r -> request = Optional.of(new Recorded<>(r, it.seq(), it.at())));
     }
 
     private Optional<RecordedApproval> approvalAfter(RunEvent event) {

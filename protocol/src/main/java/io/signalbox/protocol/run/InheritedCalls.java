@@ -15,11 +15,17 @@ import java.util.Optional;
  * @param run the id of the replaced child
  * @param tools the tools that it called, as they were when last called
  * @param calls its calls, oldest first
+ * @param kept the writes of its own tasks, if an operator has retried its parent; format level 9
  */
-public record InheritedCalls(String run, List<ToolDefinition> tools, List<Call> calls) {
+public record InheritedCalls(
+    String run, List<ToolDefinition> tools, List<Call> calls, Optional<List<KeptCall>> kept) {
   public InheritedCalls {
     tools = List.copyOf(tools);
     calls = List.copyOf(calls);
+  }
+
+  public InheritedCalls keeping(List<KeptCall> writes) {
+    return new InheritedCalls(run, tools, calls, Optional.of(writes));
   }
 
   /**

@@ -181,9 +181,18 @@ public sealed interface RunEvent {
    *
    * @param deadlines the new deadlines of the continuing task executions, by id; absent in old
    *     journals, where deadlines did not change
+   * @param plan absent before format level 9, where restarted tasks made their calls again
    */
-  record RunRetried(String by, Optional<String> task, Optional<Map<Long, Instant>> deadlines)
+  record RunRetried(
+      String by,
+      Optional<String> task,
+      Optional<Map<Long, Instant>> deadlines,
+      Optional<RetryPlan> plan)
       implements RunEvent {
+    public RunRetried(String by, Optional<String> task, Optional<Map<Long, Instant>> deadlines) {
+      this(by, task, deadlines, Optional.empty());
+    }
+
     @JsonCreator
     public RunRetried {
       deadlines = deadlines.map(Map::copyOf);
@@ -302,7 +311,24 @@ public sealed interface RunEvent {
     public TaskCompleted {}
   }
 
-  record TaskFaulted(long id, String task, WorkflowError error) implements RunEvent {}
+  /**
+   * The task failed.
+   *
+   * @param compensable present if its work was done and only its output failed, so that its
+   *     compensation is registered from now on; format level 9
+   */
+  record TaskFaulted(long id, String task, WorkflowError error, Optional<DoneWork> compensable)
+      implements RunEvent {
+    @JsonCreator
+    public TaskFaulted {}
+
+    public TaskFaulted(long id, String task, WorkflowError error) {
+      this(id, task, error, Optional.empty());
+    }
+
+    /** The output as far as it was transformed, and the variables for the compensation. */
+    public record DoneWork(JsonNode output, JsonNode variables) {}
+  }
 
   /**
    * The task and its subtasks were cancelled, because it lost a race or the run or an enclosing
@@ -681,9 +707,18 @@ public sealed interface RunEvent {
   /** A compensation failed permanently. The remaining compensations still run. */
   record CompensationFaulted(long id, String task, WorkflowError error) implements RunEvent {}
 
-  /** The run continues with another version of its workflow that is compatible with its history. */
+  /**
+   * The run continues with another version of its workflow that is compatible with its history.
+   *
+   * @param renewals all approvals that must be given again from now on; format level 9
+   */
   record RunMigrated(
-      String by, WorkflowRef from, String fromDigest, WorkflowRef workflow, String digest)
+      String by,
+      WorkflowRef from,
+      String fromDigest,
+      WorkflowRef workflow,
+      String digest,
+      Optional<List<ApprovalRenewal>> renewals)
       implements RunEvent {}
 
   /**

@@ -26,6 +26,7 @@ import java.util.Optional;
  * @param replaces the children of earlier attempts of the parent's task, newest first
  * @param replay present if the run is part of a replay
  * @param causedBy the people behind the event or the schedule that starts the run
+ * @param keepsWrites whether the run takes over the writes of the replaced child's own tasks too
  */
 public record StartRun(
     WorkflowRef workflow,
@@ -40,6 +41,7 @@ public record StartRun(
     Optional<SpanId> trace,
     Optional<List<String>> replaces,
     Optional<ReplayMode> replay,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean keepsWrites,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<CausingPerson> causedBy) {
   @JsonCreator
   public StartRun {
@@ -49,8 +51,9 @@ public record StartRun(
   }
 
   /** Returns a copy that starts with the calls of the newest of these runs that has started. */
-  public StartRun replacing(List<String> runs) {
+  public StartRun replacing(List<String> runs, boolean withWrites) {
     var copy = new Draft();
+    copy.keepsWrites = withWrites;
     copy.replaces = Optional.of(runs);
     return copy.build();
   }
@@ -93,8 +96,20 @@ public record StartRun(
   /** Returns a copy with the given parent span. */
   public StartRun withParentSpan(Optional<SpanId> span) {
     return new StartRun(
-        workflow, digest, input, labels, startedBy, hidden, parent, caller, catalog, span, replaces,
-        replay, causedBy);
+        workflow,
+        digest,
+        input,
+        labels,
+        startedBy,
+        hidden,
+        parent,
+        caller,
+        catalog,
+        span,
+        replaces,
+        replay,
+        keepsWrites,
+        causedBy);
   }
 
   /**
@@ -123,6 +138,7 @@ public record StartRun(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        false,
         List.of());
   }
 
@@ -144,12 +160,25 @@ public record StartRun(
     Optional<Long> catalog = StartRun.this.catalog;
     Optional<List<String>> replaces = StartRun.this.replaces;
     Optional<ReplayMode> replay = StartRun.this.replay;
+    boolean keepsWrites = StartRun.this.keepsWrites;
     List<CausingPerson> causedBy = StartRun.this.causedBy;
 
     StartRun build() {
       return new StartRun(
-          workflow, digest, input, labels, startedBy, hidden, parent, caller, catalog, trace,
-          replaces, replay, causedBy);
+          workflow,
+          digest,
+          input,
+          labels,
+          startedBy,
+          hidden,
+          parent,
+          caller,
+          catalog,
+          trace,
+          replaces,
+          replay,
+          keepsWrites,
+          causedBy);
     }
   }
 }

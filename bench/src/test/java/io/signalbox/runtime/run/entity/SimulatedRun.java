@@ -9,7 +9,6 @@ import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.ForkRun;
 import io.signalbox.protocol.run.InheritedCalls;
-import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
@@ -19,6 +18,7 @@ import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.action.ActionLedger;
 import io.signalbox.runtime.run.effect.RunEffectDeriver;
 import io.signalbox.runtime.run.interpreter.MigrationChecker;
+import io.signalbox.runtime.run.interpreter.RetryPlanner;
 import io.signalbox.runtime.run.interpreter.RunInputValidator;
 import io.signalbox.runtime.run.interpreter.RunInterpreter;
 import io.signalbox.runtime.run.interpreter.decision.RunBounds;
@@ -110,7 +110,7 @@ public final class SimulatedRun extends SimulatedEntity<RunState, RunEventBatch>
   /** Decides a caller's input, and replies once its row is stored. */
   public void ask(RunInput input, Consumer<RunReply> replyTo) {
     load();
-    enqueue(new Pending(input, Optional.of(replyTo)));
+    enqueue(new Pending(RetryPlanner.withPlan(input, batches()), Optional.of(replyTo)));
   }
 
   /** Starts the run. One that replaces a child run first waits for the end of that child. */
@@ -120,7 +120,7 @@ public final class SimulatedRun extends SimulatedEntity<RunState, RunEventBatch>
     for (String replaced : order.replaces().filter(_ -> rows().isEmpty()).orElse(List.of())) {
       var replay = new ReplacedChildReader.ChildReplay();
       cluster.run(replaced).batches().forEach(replay::apply);
-      var found = replay.toPredecessor(replaced, order.parent().flatMap(ParentRun::root));
+      var found = replay.toPredecessor(replaced, order);
       if (found.filter(it -> !it.ended()).isPresent()) {
         replyTo.accept(new RunReply.Refused(new Refusal.TooBusy("Not ended.", Duration.ZERO)));
         return;
@@ -188,16 +188,13 @@ public final class SimulatedRun extends SimulatedEntity<RunState, RunEventBatch>
     RunStartInfo from = state().startInfo();
     var check = new MigrationChecker(id, cluster.definition(from.digest()), target);
     batches().forEach(check::apply);
-    check.approvals().children().forEach(it -> check.approvals().addChild(cluster.definition(it)));
-    Optional<Refusal> refusal = RunMigrator.mismatch(check);
+    check.approvals().children().forEach(it -> check.addChild(cluster.definition(it)));
+    Optional<Refusal> refusal = RunMigrator.mismatch(check, check.difference());
     if (refusal.isPresent() || from.digest().equals(target.digest())) {
       replyTo.accept(refusal.<RunReply>map(RunReply.Refused::new).orElseGet(this::view));
       return;
     }
-    List<RunEvent> events =
-        List.of(
-            new RunEvent.RunMigrated(
-                by, from.workflow(), from.digest(), target.ref(), target.digest()));
+    List<RunEvent> events = List.of(check.toEvent(by));
     RunState after = after(state(), events);
     persist(List.of(row(state(), head(), events, after)), after, () -> replyTo.accept(view()));
   }

@@ -106,7 +106,7 @@ final class ChildRunEffects {
                     Optional.of(parent),
                     JobCallCaller.of(execution).or(startInfo::caller))
                 .withParentSpan(Optional.of(startInfo.span(run)))
-                .replacing(replaced),
+                .replacing(replaced, !ChildRunCall.repairedRuns(work.arguments()).isEmpty()),
             retry,
             startInfo.digest()));
   }

@@ -15,6 +15,7 @@ import io.signalbox.protocol.run.RunReply;
 import io.signalbox.runtime.catalog.DefinitionCache;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.run.interpreter.MigrationChecker;
+import io.signalbox.runtime.run.interpreter.decision.PlannedRetry;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunEffect;
 import java.time.Duration;
@@ -117,6 +118,10 @@ sealed interface InternalRunCommand extends RunCommand {
   /** The result of looking up a child workflow in the catalog. */
   record ChildFound(
       String key, Optional<DefinitionCache.ResolvedVersion> workflow, boolean hasAgents)
+      implements InternalRunCommand {}
+
+  /** The journal was read for a retry. */
+  record RetryPlanned(RunCommand.Control command, PlannedRetry planned)
       implements InternalRunCommand {}
 
   /** The child run that this run replaces was read. */

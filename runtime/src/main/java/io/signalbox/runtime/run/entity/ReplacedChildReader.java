@@ -7,6 +7,8 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.StartRun;
+import io.signalbox.runtime.run.interpreter.WriteHistory;
+import io.signalbox.runtime.run.state.AbandonedCalls;
 import io.signalbox.runtime.run.state.ReplacedChildRuns;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunStartInfo;
@@ -34,10 +36,10 @@ record ReplacedChildReader(RunId run, RunDependencies dependencies) {
   record Predecessor(boolean ended, Optional<InheritedCalls> calls) {}
 
   CompletionStage<Predecessor> read(StartRun order) {
-    return read(order.replaces().orElse(List.of()), order.parent().flatMap(ParentRun::root), 1);
+    return read(order.replaces().orElse(List.of()), order, 1);
   }
 
-  private CompletionStage<Predecessor> read(List<String> ids, Optional<String> root, int reads) {
+  private CompletionStage<Predecessor> read(List<String> ids, StartRun order, int reads) {
     if (ids.isEmpty()) {
       return CompletableFuture.completedStage(new Predecessor(true, Optional.empty()));
     }
@@ -47,22 +49,24 @@ record ReplacedChildReader(RunId run, RunDependencies dependencies) {
         .read(new RunId(run.tenant(), ids.getFirst()), 1, replay::apply)
         .thenCompose(
             _ -> {
-              Optional<Predecessor> found = replay.toPredecessor(ids.getFirst(), root);
+              Optional<Predecessor> found = replay.toPredecessor(ids.getFirst(), order);
               if (found.isEmpty()) {
-                return read(ids.subList(1, ids.size()), root, reads);
+                return read(ids.subList(1, ids.size()), order, reads);
               }
               return !found.get().ended() && reads < MAX_READS
                   ? CompletableFuture.runAsync(
                           () -> {},
                           CompletableFuture.delayedExecutor(
                               READ_DELAY_MILLIS, TimeUnit.MILLISECONDS))
-                      .thenCompose(_ -> read(ids, root, reads + 1))
+                      .thenCompose(_ -> read(ids, order, reads + 1))
                   : CompletableFuture.completedStage(found.get());
             });
   }
 
   /** Replays a journal and keeps the last state before the end of the run removed its calls. */
   static final class ChildReplay {
+    private final WriteHistory writes = new WriteHistory();
+    private boolean isRemoved;
     private RunState state = RunState.UNSTARTED;
     private RunState last = RunState.UNSTARTED;
 
@@ -71,20 +75,40 @@ record ReplacedChildReader(RunId run, RunDependencies dependencies) {
 
     boolean apply(RunEventBatch batch) {
       if (batch.firstSeq() != state.nextSeq() && state.begun().isEmpty()) {
+        isRemoved = true;
         return false; // The first rows were in an archive that was removed.
       }
       for (RunEvent event : batch.facts()) {
         hasWorked |=
             event instanceof RunEvent.TaskStarted
                 || (event instanceof RunEvent.RunStarted it && it.inherited().isPresent());
-        state = state.after(event, batch.at());
+        writes.apply(event, batch.at());
+        state = writes.state();
         last = state.live().containsKey(RunState.ROOT) ? state : last;
       }
       return true;
     }
 
-    /** Is empty if the child never started, was deleted, or its id belongs to an unrelated run. */
-    Optional<Predecessor> toPredecessor(String id, Optional<String> root) {
+    /** Is empty if the child never started, or if its id belongs to an unrelated run. */
+    Optional<Predecessor> toPredecessor(String id, StartRun order) {
+      Optional<Predecessor> found = withAgentCalls(id, order.parent().flatMap(ParentRun::root));
+      boolean isGone = isRemoved || state.phase() instanceof RunPhase.Deleted;
+      if (!order.keepsWrites() || (found.isEmpty() && !isGone)) {
+        return found;
+      }
+      // The answer to a write that is still in flight spares a person a question.
+      boolean ended =
+          found.map(Predecessor::ended).orElse(true) && AbandonedCalls.inFlight(state).isEmpty();
+      InheritedCalls calls =
+          found
+              .flatMap(Predecessor::calls)
+              .orElseGet(() -> ReplacedChildRuns.export(id, RunState.UNSTARTED));
+      return Optional.of(
+          new Predecessor(
+              ended, Optional.of(calls.keeping(writes.forSuccessor(id, order.digest())))));
+    }
+
+    private Optional<Predecessor> withAgentCalls(String id, Optional<String> root) {
       if (!state.begun().flatMap(RunStartInfo::parent).flatMap(ParentRun::root).equals(root)
           || (!hasWorked && RunViews.status(state) == RunStatus.CANCELLED)) {
         return Optional.empty();

@@ -20,10 +20,12 @@ import io.signalbox.protocol.support.cluster.RecoveryGuard;
 import io.signalbox.protocol.trace.Traces;
 import io.signalbox.runtime.run.effect.LoadedInputMessages;
 import io.signalbox.runtime.run.effect.RunEffectDeriver;
+import io.signalbox.runtime.run.interpreter.RetryPlanner;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.ConversationProgress;
 import io.signalbox.runtime.run.state.ListenEventApplier;
 import io.signalbox.runtime.run.state.RunEffect;
+import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
 import java.security.SecureRandom;
@@ -312,6 +314,13 @@ public final class RunEntity
       case RunCommand.Control request
           when entity.responder.isReadInProgress() && state.begun().isEmpty() ->
           refuseAsBusy(request.replyTo(), "The run is starting. Retry shortly.", 1);
+      case RunCommand.Control request
+          when request.verb() == Verb.RETRY && state.phase() instanceof RunPhase.Faulted ->
+          planRetry(request);
+      case InternalRunCommand.RetryPlanned(var request, var planned) -> {
+        entity.responder.onReadEnded(request.replyTo());
+        yield submit(persisted, toInput(request).with(planned), request.replyTo());
+      }
       case RunCommand.Control request -> submit(persisted, toInput(request), request.replyTo());
       case RunCommand.Resolve request -> submit(persisted, toInput(request), request.replyTo());
       case RunCommand.Answer request -> submit(persisted, toInput(request), request.replyTo());
@@ -461,6 +470,18 @@ public final class RunEntity
         .warn("Run {} could not read a journal or a definition.", run, failed.cause());
     return refuseAsBusy(
         failed.replyTo(), "The run's journal or definition is unavailable. Retry shortly.", 2);
+  }
+
+  /** The state has only active work, so a retry finds the completed writes in the journal. */
+  private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> planRetry(
+      RunCommand.Control request) {
+    var planner = new RetryPlanner(request.task());
+    return entity.read(
+        request.replyTo(),
+        dependencies
+            .journal()
+            .read(run, 1, planner::apply)
+            .thenApply(_ -> new InternalRunCommand.RetryPlanned(request, planner.plan())));
   }
 
   private RunMigrator migrator() {

@@ -234,7 +234,7 @@ record RunForker(
                     prefix,
                     Optional.of(replay.definition()),
                     replay.approvals().granted(),
-                    RunMigrator.mismatch(replay)));
+                    RunMigrator.mismatch(replay, replay.differenceForFork())));
   }
 
   private static Optional<Refusal> refusal(

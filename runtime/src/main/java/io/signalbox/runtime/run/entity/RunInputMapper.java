@@ -6,7 +6,7 @@ import io.signalbox.runtime.run.interpreter.decision.RunInput;
 
 /** Translates the commands of a run's entity into the inputs of the interpreter. */
 final class RunInputMapper {
-  static RunInput toInput(RunCommand.Control request) {
+  static RunInput.Control toInput(RunCommand.Control request) {
     return new RunInput.Control(
         request.verb(), request.by(), request.reason(), request.task(), request.unstarted());
   }

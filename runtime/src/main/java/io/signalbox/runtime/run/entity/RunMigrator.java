@@ -67,7 +67,7 @@ record RunMigrator(
           ? refuse(request.replyTo(), cannotCatchUp())
           : entity.read(request.replyTo(), continueCheck(checked));
     }
-    Optional<Refusal> mismatch = mismatch(replay);
+    Optional<Refusal> mismatch = mismatch(replay, replay.difference());
     if (mismatch.isPresent()) {
       return refuse(request.replyTo(), mismatch.get());
     }
@@ -82,16 +82,21 @@ record RunMigrator(
                   "owner-account")
               .withCode(ErrorCode.PERMISSION_DENIED));
     }
+    RunEvent.RunMigrated event = replay.toEvent(request.by());
+    if (!event.fromDigest().equals(startInfo.digest())) {
+      return begin(state, request); // Another migration has overtaken this one.
+    }
+    if (event.renewals().isPresent() && dependencies.interpreter().formatLevel().getAsInt() < 9) {
+      return refuse(
+          request.replyTo(),
+          new Refusal.Conflict(
+                  "This migration must request an approval again, which needs format level 9. Ask the gateway's operator to run `signalbox upgrade finalize`.")
+              .withCode(ErrorCode.UPGRADE_NOT_FINALIZED));
+    }
     if (request.dryRun() || startInfo.digest().equals(request.digest())) {
       return EFFECTS.reply(request.replyTo(), entity.responder.viewReply(state));
     }
-    RunEvent event =
-        new RunEvent.RunMigrated(
-            request.by(),
-            startInfo.workflow(),
-            startInfo.digest(),
-            request.workflow(),
-            request.digest());
+
     Instant now = dependencies.clock().instant();
     RunEventBatch batch =
         entity.batchProcessor.newBatch(persisted, List.of(event), state.after(event, now), now);
@@ -198,27 +203,26 @@ record RunMigrator(
       added =
           added
               .thenCompose(_ -> dependencies.definitions().byDigest(run.tenant(), digest))
-              .thenAccept(replay.approvals()::addChild);
+              .thenAccept(replay::addChild);
     }
     return added.thenApply(_ -> replay);
   }
 
   /** Returns a refusal if a completed check found a difference. */
-  static Optional<Refusal> mismatch(MigrationChecker replay) {
+  static Optional<Refusal> mismatch(
+      MigrationChecker replay, Optional<MigrationChecker.Difference> found) {
     String version = replay.definition().ref().version();
-    return replay
-        .difference()
-        .map(
-            difference ->
-                new Refusal.Conflict(
-                        "The run's history is incompatible with version %s: at %s it was: %s; now: %s"
-                            .formatted(
-                                version, difference.pointer(), difference.was(), difference.now()),
-                        List.of(
-                            new ValidationError(
-                                difference.pointer(),
-                                "was: " + difference.was() + "; now: " + difference.now())))
-                    .withCode(ErrorCode.MIGRATION_INCOMPATIBLE));
+    return found.map(
+        difference ->
+            new Refusal.Conflict(
+                    "The run's history is incompatible with version %s: at %s it was: %s; now: %s"
+                        .formatted(
+                            version, difference.pointer(), difference.was(), difference.now()),
+                    List.of(
+                        new ValidationError(
+                            difference.pointer(),
+                            "was: " + difference.was() + "; now: " + difference.now())))
+                .withCode(ErrorCode.MIGRATION_INCOMPATIBLE));
   }
 
   private static Refusal cannotCatchUp() {

@@ -6,6 +6,7 @@ import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.run.state.RepairState;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -43,10 +44,14 @@ public final class ApprovalHistory {
         .min(Comparator.naturalOrder());
   }
 
+  static boolean isOfApprovalTask(RunEvent.ApprovalRequested request) {
+    return request.tool().isEmpty()
+        && !request.requestedBy().startsWith("run:")
+        && RepairState.ruleOf(request.terms()).isEmpty();
+  }
+
   public void apply(RunEvent event) {
-    if (event instanceof RunEvent.ApprovalRequested it
-        && it.tool().isEmpty()
-        && !it.requestedBy().startsWith("run:")) {
+    if (event instanceof RunEvent.ApprovalRequested it && isOfApprovalTask(it)) {
       requested.add(it.task());
     } else if (event instanceof RunEvent.ApprovalDecided it
         && requested.contains(it.task())

@@ -14,7 +14,9 @@ import io.signalbox.protocol.conversation.ConversationId;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.FlowDirective;
 import io.signalbox.protocol.definition.WorkflowTask;
+import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.protocol.run.KeptCall;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
@@ -31,6 +33,7 @@ import io.signalbox.runtime.run.interpreter.call.CallSender;
 import io.signalbox.runtime.run.interpreter.call.ChildRunHandler;
 import io.signalbox.runtime.run.interpreter.call.HttpCallHandler;
 import io.signalbox.runtime.run.interpreter.call.ModelCallHandler;
+import io.signalbox.runtime.run.interpreter.call.RepairHandler;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunCallers;
 import io.signalbox.runtime.run.interpreter.decision.WorkflowErrors;
@@ -74,15 +77,8 @@ record LeafTaskHandler(
         case WorkflowTask.Raise task -> raise(execution, task, variables);
         case WorkflowTask.Wait task ->
             startWait(execution, context.duration(task.duration(), execution.input(), variables));
-        case WorkflowTask.Emit task ->
-            context.record(
-                new RunEvent.EventEmitted(
-                    execution.id(),
-                    execution.task(),
-                    RunCallers.publish(
-                        context,
-                        CloudEventBuilder.build(
-                            context.run(), execution, task, variables, context.now()))));
+        case WorkflowTask.Emit task -> emit(execution, task, variables);
+        case WorkflowTask.Listen _ when repairs().reusesAnswer(execution, KeptCall.LISTEN) -> {}
         case WorkflowTask.Listen _ when context.isReplay() -> replays.refuseToListen(execution);
         case WorkflowTask.Listen task -> listeners.begin(execution, task, variables);
         case WorkflowTask.Call task -> beginCall(execution, task, variables);
@@ -100,6 +96,21 @@ record LeafTaskHandler(
       }
     } catch (ExpressionException | IllegalArgumentException e) {
       completer.fail(execution, e);
+    }
+  }
+
+  private RepairHandler repairs() {
+    return new RepairHandler(context);
+  }
+
+  private void emit(
+      TaskExecution execution, WorkflowTask.Emit task, Map<String, JsonNode> variables) {
+    CloudEvent event =
+        RunCallers.publish(
+            context,
+            CloudEventBuilder.build(context.run(), execution, task, variables, context.now()));
+    if (!repairs().interceptsEmit(execution, event)) {
+      context.record(new RunEvent.EventEmitted(execution.id(), execution.task(), event));
     }
   }
 
@@ -170,7 +181,7 @@ record LeafTaskHandler(
   private void beginApproval(TaskExecution execution, JsonNode with) {
     if (context.isReplay()) {
       replays.dispatchApprovalTask(execution, with);
-    } else {
+    } else if (!repairs().reusesAnswer(execution, KeptCall.APPROVAL)) {
       approvalRequests.requestForTask(execution, with);
     }
   }
@@ -288,6 +299,9 @@ record LeafTaskHandler(
   }
 
   private void beginToolCall(TaskExecution execution, String name, JsonNode arguments) {
+    if (repairs().prepare(execution, CallKind.TOOL, name, arguments).isEmpty()) {
+      return;
+    }
     PolicyDecision decision =
         RunCallers.reaches(context, execution, context.rules().reach().idOfTool(name))
             ? policies.decide(execution, "", name, arguments)

@@ -36,6 +36,7 @@ public final class MigrationChecker {
   private final WorkflowDefinition now;
   private final ControlFlowEvaluator controlFlow;
   private final ApprovalHistory approvals = new ApprovalHistory();
+  private final RenewalPlanner renewals;
   private RunState state = RunState.UNSTARTED;
   private boolean hasBlobs;
   private Optional<Difference> found = Optional.empty();
@@ -57,6 +58,7 @@ public final class MigrationChecker {
   public MigrationChecker(RunId run, WorkflowDefinition was, WorkflowDefinition now) {
     this.was = was;
     this.now = now;
+    this.renewals = new RenewalPlanner(was, now);
     this.controlFlow = new ControlFlowEvaluator(run, now);
   }
 
@@ -83,6 +85,7 @@ public final class MigrationChecker {
 
   public void apply(RunEventBatch batch) {
     batch.facts().forEach(approvals::apply);
+    batch.facts().forEach(renewals::apply);
     hasBlobs |= batch.claims().isPresent();
     for (RunEvent event : batch.facts()) {
       if (found.isEmpty()) {
@@ -99,7 +102,29 @@ public final class MigrationChecker {
 
   /** Returns the first difference after all batches were applied. */
   public Optional<Difference> difference() {
+    return found.or(this::checkActiveForks).or(() -> renewals.findObstacle(state));
+  }
+
+  /** Returns the first difference for a fork, which takes no approval over to other tasks. */
+  public Optional<Difference> differenceForFork() {
     return found.or(this::checkActiveForks).or(this::checkApprovals);
+  }
+
+  /** Adds the definition of a child that {@link ApprovalHistory#children} names. */
+  public void addChild(WorkflowDefinition child) {
+    approvals.addChild(child);
+    renewals.addChild(child);
+  }
+
+  /** Returns the event that migrates a run which has no {@link #difference}. */
+  public RunEvent.RunMigrated toEvent(String by) {
+    return new RunEvent.RunMigrated(
+        by,
+        was.ref(),
+        was.digest(),
+        now.ref(),
+        now.digest(),
+        Optional.of(renewals.plan(state)).filter(it -> !it.isEmpty()));
   }
 
   private Optional<Difference> checkApprovals() {

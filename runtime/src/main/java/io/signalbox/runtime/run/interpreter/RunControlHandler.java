@@ -16,6 +16,7 @@ import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.ExpressionVariables;
 import io.signalbox.runtime.run.interpreter.decision.FreezeRules;
+import io.signalbox.runtime.run.interpreter.decision.PlannedRetry;
 import io.signalbox.runtime.run.interpreter.decision.RunCallers;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.interpreter.decision.SecretBindings;
@@ -66,13 +67,6 @@ record RunControlHandler(
                           : "."))
               .withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
-    if (control.verb() == Verb.RETRY
-        && control.task().isPresent()
-        && !wasUnfinished(context.state(), control.task().get())) {
-      return Optional.of(
-          new Refusal.Conflict("Task " + control.task().get() + " is not where the run failed.")
-              .withCode(ErrorCode.RUN_STATE_CONFLICT));
-    }
     Optional<String> conflict =
         control.verb() == Verb.RETRY && ActionScopes.isJob(context.state().startInfo())
             ? Optional.of(
@@ -82,13 +76,14 @@ record RunControlHandler(
       return Optional.of(
           new Refusal.Conflict(conflict.get()).withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
-    Optional<Refusal> invalidInput =
+    Optional<Refusal> refusedRetry =
         control.verb() == Verb.RETRY
             ? RunInputValidator.checkInput(
-                context.definition(), context.state().startInfo().input())
+                    context.definition(), context.state().startInfo().input())
+                .or(() -> checkPlan(control))
             : Optional.empty();
-    if (invalidInput.isPresent()) {
-      return invalidInput;
+    if (refusedRetry.isPresent()) {
+      return refusedRetry;
     }
     switch (control.verb()) {
       case SUSPEND ->
@@ -98,10 +93,7 @@ record RunControlHandler(
           context.record(
               new RunEvent.RunResumed(control.by(), context.state().phase().pausedSince()));
       case CANCEL -> cancel(control);
-      case RETRY ->
-          context.record(
-              new RunEvent.RunRetried(
-                  control.by(), control.task(), Optional.of(restartedDeadlines())));
+      case RETRY -> retry(control, (PlannedRetry.Ready) control.planned().orElseThrow());
       case DELETE ->
           context.record(
               new RunEvent.RunDeleted(
@@ -131,11 +123,42 @@ record RunControlHandler(
         && !(state.phase() instanceof RunPhase.Deleted);
   }
 
-  /** Returns whether the task had started but not finished when the run faulted. */
-  private static boolean wasUnfinished(RunState state, String task) {
-    return state.live().values().stream()
-        .flatMap(execution -> execution.work().stepCursor().stream())
-        .anyMatch(control -> !control.settled() && control.current().equals(Optional.of(task)));
+  /** Returns the reason why the retry cannot follow its plan, if it cannot. */
+  private Optional<Refusal> checkPlan(RunInput.Control control) {
+    PlannedRetry planned = control.planned().orElse(null);
+    if (planned instanceof PlannedRetry.Refused it) {
+      return Optional.of(it.refusal());
+    }
+    if (!(planned instanceof PlannedRetry.Ready ready)
+        || !ready.faultedAt().equals(RunViews.endTime(context.state().phase()))) {
+      return Optional.of(
+          new Refusal.TooBusy(
+              "The run has changed while its history was read. Retry shortly.",
+              Duration.ofSeconds(1)));
+    }
+    if (!ready.isRequired() || context.formatAtLeast(9)) {
+      return Optional.empty();
+    }
+    String reason =
+        "This retry must keep completed writes or go back to an earlier task, which needs format level 9. Ask the gateway's operator to run `signalbox upgrade finalize`.";
+    // After a conflict, a parent would start another child. It waits for a busy one.
+    return Optional.of(
+        control.by().startsWith("run:")
+            ? new Refusal.TooBusy(reason, Duration.ofMinutes(1))
+            : new Refusal.Conflict(reason).withCode(ErrorCode.UPGRADE_NOT_FINALIZED));
+  }
+
+  private void retry(RunInput.Control control, PlannedRetry.Ready planned) {
+    planned
+        .restarted()
+        .forEach(
+            id -> canceller.cancel(context.state().get(id), "the retry starts at an earlier task"));
+    context.record(
+        new RunEvent.RunRetried(
+            control.by(),
+            control.task(),
+            Optional.of(restartedDeadlines()),
+            Optional.of(planned.plan()).filter(_ -> context.formatAtLeast(9))));
   }
 
   /** Returns the reason that a compensating or compensated run refuses the command, if it does. */

@@ -8,6 +8,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
 import io.signalbox.runtime.run.interpreter.call.CallSettler;
+import io.signalbox.runtime.run.interpreter.call.RepairHandler;
 import io.signalbox.runtime.run.interpreter.call.UnknownOutcomeHandler;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.WorkflowErrors;
@@ -20,6 +21,7 @@ import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
 import io.signalbox.runtime.run.interpreter.task.TaskErrorHandler;
 import io.signalbox.runtime.run.interpreter.tool.JobHandler;
 import io.signalbox.runtime.run.state.MessageHop;
+import io.signalbox.runtime.run.state.RepairState;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -81,6 +83,9 @@ record TaskScheduler(
       case TaskState.Undo work -> composites.sequence(execution, work.cursor());
       case TaskState.Extending work -> composites.advance(execution, work);
       case TaskState.Fresh _ when execution.asked().isEmpty() -> leaves.begin(execution);
+      case TaskState.Approving(ApprovalView it)
+          when RepairState.ruleOf(it.terms()).isPresent() && !it.status().equals("open") ->
+          new RepairHandler(context).onDenied(execution, it, completer);
       case TaskState.Approving work -> approvals.onDecided(execution, work.approval());
       case TaskState.Held work -> heldCalls.releaseIfPossible(execution, work);
       case TaskState.Consuming work -> listeners.advance(execution, work);

@@ -5,7 +5,9 @@ import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.runtime.run.state.TaskState.Stage;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +31,15 @@ public final class AbandonedCalls {
   /** Returns the state of an execution that {@link #all} or {@link #find} has returned. */
   public static TaskState.Abandoned of(TaskExecution execution) {
     return (TaskState.Abandoned) execution.work();
+  }
+
+  /** Returns the keys of the abandoned calls whose answer or probe is still awaited. */
+  public static Set<String> inFlight(RunState state) {
+    return all(state)
+        .map(it -> of(it).call())
+        .filter(it -> it.stage() == Stage.SENT || it.stage() == Stage.PROBING)
+        .map(TaskState.Calling::key)
+        .collect(Collectors.toSet());
   }
 
   /** Starts to keep the call of a task execution that is about to end. */

@@ -223,12 +223,12 @@ public final class AgentCallHistory {
   }
 
   /** Returns the execution and its ancestors, innermost first. */
-  private static Stream<TaskExecution> lineage(RunState state, TaskExecution execution) {
+  public static Stream<TaskExecution> lineage(RunState state, TaskExecution execution) {
     return Stream.iterate(execution, Objects::nonNull, it -> state.live().get(it.parent()));
   }
 
   /** Returns the path of the workflow's task. It begins with the path of each enclosing task. */
-  private static String path(RunState state, TaskExecution execution) {
+  public static String path(RunState state, TaskExecution execution) {
     StringBuilder path = new StringBuilder();
     String iteration = "";
     for (TaskExecution at :

@@ -7,6 +7,7 @@ import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.run.RunEvent;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The arguments of a call that runs another workflow.
@@ -21,6 +22,8 @@ public record ChildRunCall(
     boolean returnsNothing,
     Optional<String> run,
     String digest) {
+
+  private static final String REPAIRS = "repairs";
 
   /** Reads the arguments. Erased ones give a call that is not pinned. */
   public static ChildRunCall read(JsonNode arguments) {
@@ -52,5 +55,33 @@ public record ChildRunCall(
   /** Returns the child run that the parent waits for. */
   Optional<String> awaitedRun() {
     return run.filter(_ -> awaited);
+  }
+
+  /**
+   * Returns the arguments of a child that takes over the writes of these earlier ones.
+   *
+   * @param call the key of their call, if the new child has the same input
+   */
+  public static JsonNode replacing(JsonNode arguments, List<String> runs, Optional<String> call) {
+    ObjectNode copy = Json.object().setAll((ObjectNode) arguments);
+    ObjectNode repairs = copy.putObject(REPAIRS);
+    runs.stream().limit(ReplacedChildRuns.MAX_RUNS).forEach(repairs.putArray("runs")::add);
+    call.ifPresent(it -> repairs.put("call", it));
+    return copy;
+  }
+
+  /** Returns the children whose writes this call's child takes over, newest first. */
+  public static List<String> repairedRuns(JsonNode arguments) {
+    return arguments.path(REPAIRS).path("runs").valueStream().map(JsonNode::asText).toList();
+  }
+
+  /** Returns the call's own child, if it is pinned, and then its {@link #repairedRuns}. */
+  public static List<String> allRuns(JsonNode arguments) {
+    return Stream.concat(read(arguments).run().stream(), repairedRuns(arguments).stream()).toList();
+  }
+
+  /** Returns the key of the earlier call for which this one stands. */
+  public static Optional<String> takenOverCall(JsonNode arguments) {
+    return Optional.ofNullable(arguments.path(REPAIRS).get("call")).map(JsonNode::asText);
   }
 }

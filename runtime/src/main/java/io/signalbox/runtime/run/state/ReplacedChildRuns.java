@@ -30,7 +30,7 @@ public final class ReplacedChildRuns {
   private static final String RUNS = "runs";
 
   /** Older ids are kept because a child may be cancelled before it has started. */
-  private static final int MAX_RUNS = 16;
+  static final int MAX_RUNS = 16;
 
   private ReplacedChildRuns() {}
 
@@ -38,8 +38,12 @@ public final class ReplacedChildRuns {
 
   /** Returns the ids of the children that this task's child replaces, newest first. */
   public static List<String> of(RunState state, TaskExecution execution, String key) {
-    return AgentCallHistory.isEmpty(state)
-        ? List.of()
+    List<String> repaired =
+        execution.work() instanceof TaskState.Calling it
+            ? ChildRunCall.repairedRuns(it.arguments())
+            : List.of();
+    return !repaired.isEmpty() || AgentCallHistory.isEmpty(state)
+        ? repaired
         : AgentCallHistory.ofAllAttempts(state, execution).stream()
             .filter(it -> hasKey(it, key))
             .flatMap(it -> runs(it).skip(1))
@@ -113,7 +117,8 @@ public final class ReplacedChildRuns {
     return new InheritedCalls(
         run,
         last.tools().values().stream().filter(it -> called.contains(it.name())).toList(),
-        calls);
+        calls,
+        Optional.empty());
   }
 
   private static InheritedCalls.Call export(String path, RetainedAgentCall call) {
@@ -149,7 +154,7 @@ public final class ReplacedChildRuns {
 
   /** Adds the calls as those of an earlier attempt. Negative ids order them before all others. */
   static RunState inherit(RunState started, InheritedCalls inherited) {
-    RunState state = started;
+    RunState state = RepairState.keep(started, inherited.kept().orElse(List.of()));
     for (ToolDefinition tool : inherited.tools()) {
       state = state.withTool(tool);
     }

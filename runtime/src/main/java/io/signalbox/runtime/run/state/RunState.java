@@ -118,9 +118,11 @@ public record RunState(
           JobEventApplier.resetIdleTimer(
               TaskDeadlines.shift(withPhase(new RunPhase.Running()), resumed.since(), at), at);
       case RunEvent.RunRetried retried -> {
+        RunState planned = retried.plan().map(it -> RepairState.onRetried(this, it)).orElse(this);
         RunState resumed =
             AgentCallHistory.onRetried(
-                UnsettledCall.onRunRetried(withPhase(new RunPhase.Running())), ROOT);
+                UnsettledCall.onRunRetried(planned.withPhase(new RunPhase.Running()), retried),
+                ROOT);
         yield retried.deadlines().map(it -> TaskDeadlines.replace(resumed, it, at)).orElse(resumed);
       }
       case RunEvent.RunFrozen frozen ->
@@ -144,8 +146,10 @@ public record RunState(
       case RunEvent.TaskSkipped skipped ->
           TaskEventApplier.completeStep(
               this, skipped.parent(), skipped.task(), Optional.empty(), skipped.then());
-      case RunEvent.TaskCompleted completed -> TaskEventApplier.complete(this, completed);
-      case RunEvent.TaskFaulted faulted -> ChildRunEventApplier.abandon(this, faulted.id());
+      case RunEvent.TaskCompleted completed ->
+          TaskEventApplier.complete(RepairState.onCompleted(this, completed.id()), completed);
+      case RunEvent.TaskFaulted faulted ->
+          ChildRunEventApplier.abandon(SagaEventApplier.onFaulted(this, faulted), faulted.id());
       case RunEvent.TaskCancelled cancelled -> ChildRunEventApplier.abandon(this, cancelled.id());
       case RunEvent.IterationStarted started -> TaskEventApplier.iterate(this, started);
       case RunEvent.ErrorCaught caught -> TaskEventApplier.caught(this, caught);
@@ -184,13 +188,15 @@ public record RunState(
                       refused.session(), refused.callId(), refused.tool(), refused.arguments()),
                   new TaskState.Returned(
                       CallEventApplier.refusal(refused.why(), refused.task(), refused.rule()))));
-      case RunEvent.CallDispatched dispatched -> CallEventApplier.dispatched(this, dispatched);
+      case RunEvent.CallDispatched dispatched ->
+          CallEventApplier.dispatched(RepairState.onDispatched(this, dispatched), dispatched);
       case RunEvent.CallAnswered _ -> this;
       case RunEvent.CallHeld held -> CallEventApplier.held(this, held);
       case RunEvent.CallUnknown unknown -> CallEventApplier.unknown(this, unknown, at);
       case RunEvent.CallProbed probed -> CallEventApplier.probed(this, probed);
       case RunEvent.CallSettled settled ->
-          JobEventApplier.resetIdleTimer(CallEventApplier.settled(this, settled), at);
+          JobEventApplier.resetIdleTimer(
+              CallEventApplier.settled(RepairState.onSettled(this, settled), settled), at);
       case RunEvent.JobAsked requested -> JobEventApplier.asked(this, requested, at);
       case RunEvent.JobRecalled recalled -> JobEventApplier.recalled(this, recalled, at);
       case RunEvent.CallResolved resolved -> CallEventApplier.resolved(this, resolved.id());
@@ -207,7 +213,8 @@ public record RunState(
               this,
               escalated.id(),
               approval -> ApprovalEventApplier.escalated(approval, escalated));
-      case RunEvent.ApprovalDecided decided -> CallEventApplier.decided(this, decided);
+      case RunEvent.ApprovalDecided decided ->
+          RepairState.onDecided(CallEventApplier.decided(this, decided), decided.id());
       case RunEvent.ApprovalExpired expired ->
           CallEventApplier.updateApproval(
               this, expired.id(), approval -> ApprovalEventApplier.withStatus(approval, "expired"));
@@ -233,7 +240,11 @@ public record RunState(
           SagaEventApplier.complete(this, completed.id());
       case RunEvent.CompensationFaulted faulted -> SagaEventApplier.fail(this, faulted);
       case RunEvent.RunMigrated migrated ->
-          with(startInfo().migrated(migrated.workflow(), migrated.digest()));
+          migrated
+              .renewals()
+              .map(it -> RepairState.onMigrated(this, it))
+              .orElse(this)
+              .with(startInfo().migrated(migrated.workflow(), migrated.digest()));
       case RunEvent.RunForked forked ->
           AgentCallHistory.onForked(RunForkEventApplier.fork(this, forked, at), forked);
       case RunEvent.ChildPinned pinned -> ChildRunEventApplier.pinned(this, pinned);

@@ -17,6 +17,13 @@ public final class SagaEventApplier {
 
   private SagaEventApplier() {}
 
+  static RunState onFaulted(RunState state, RunEvent.TaskFaulted event) {
+    return event
+        .compensable()
+        .map(it -> register(state, state.get(event.id()), it.output(), it.variables()))
+        .orElse(state);
+  }
+
   /** Registers a completed task for compensation. */
   static RunState register(
       RunState state, TaskExecution execution, JsonNode output, JsonNode variables) {
@@ -46,14 +53,15 @@ public final class SagaEventApplier {
     TaskExecution root = state.get(RunState.ROOT);
     TaskExecution undoing =
         TaskExecution.create(
-            RunState.ROOT,
-            0,
-            "",
-            root.input(),
-            root.startedAt(),
-            Optional.empty(),
-            Optional.empty(),
-            new TaskState.Undoing(0, 0));
+                RunState.ROOT,
+                0,
+                "",
+                root.input(),
+                root.startedAt(),
+                Optional.empty(),
+                Optional.empty(),
+                new TaskState.Undoing(0, 0))
+            .withRepair(root.repair());
     PMap<Long, TaskExecution> live = HashTreePMap.empty();
     for (TaskExecution execution : state.live().values()) {
       if (execution.work() instanceof TaskState.Undo) {

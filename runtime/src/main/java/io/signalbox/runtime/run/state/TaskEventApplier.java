@@ -94,6 +94,7 @@ public final class TaskEventApplier {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return moveCursor(state.add(started), event.parent(), event.task());
   }

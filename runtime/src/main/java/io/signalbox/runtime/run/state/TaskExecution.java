@@ -28,6 +28,7 @@ import org.pcollections.TreePSet;
  * @param unsettled the open calls of abandoned subtasks, by the position of those tasks
  * @param agentCalls on the root, the calls that {@link AgentCallHistory} keeps
  * @param approvals read it through {@link CallApprovals#of}
+ * @param repair on the root, what retries and migrations have left for later tasks
  */
 public record TaskExecution(
     long id,
@@ -43,7 +44,8 @@ public record TaskExecution(
     Optional<List<String>> extensions,
     Optional<Map<String, UnsettledCall>> unsettled,
     Optional<Map<String, List<RetainedAgentCall>>> agentCalls,
-    Optional<CallApprovals> approvals) {
+    Optional<CallApprovals> approvals,
+    Optional<RepairState> repair) {
   public TaskExecution {
     children = persistent(children);
     extensions = extensions.map(List::copyOf);
@@ -71,6 +73,7 @@ public record TaskExecution(
         Collections.emptySortedSet(),
         asked,
         work,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
@@ -166,6 +169,12 @@ public record TaskExecution(
     return copy.build();
   }
 
+  TaskExecution withRepair(Optional<RepairState> next) {
+    var copy = new Draft();
+    copy.repair = next;
+    return copy.build();
+  }
+
   public TaskExecution with(TaskState next) {
     var copy = new Draft();
     copy.work = next;
@@ -222,6 +231,7 @@ public record TaskExecution(
     Optional<Map<String, UnsettledCall>> unsettled = TaskExecution.this.unsettled;
     Optional<Map<String, List<RetainedAgentCall>>> agentCalls = TaskExecution.this.agentCalls;
     Optional<CallApprovals> approvals = TaskExecution.this.approvals;
+    Optional<RepairState> repair = TaskExecution.this.repair;
 
     TaskExecution build() {
       return new TaskExecution(
@@ -238,7 +248,8 @@ public record TaskExecution(
           extensions,
           unsettled,
           agentCalls,
-          approvals);
+          approvals,
+          repair);
     }
   }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -231,14 +232,17 @@ public record UnsettledCall(
 
   /**
    * A person who retries a run is assumed to have checked, so calls that would need a resolution
-   * are sent again.
+   * are sent again. Nobody can have checked a call that is still in flight. Before format level 9,
+   * it was sent again too.
    */
-  static RunState onRunRetried(RunState state) {
+  static RunState onRunRetried(RunState state, RunEvent.RunRetried event) {
+    Set<String> inFlight = event.plan().isPresent() ? AbandonedCalls.inFlight(state) : Set.of();
     return updateAll(
         state,
         _ -> true,
         it ->
             it.call().onUnknownOutcome() == OnUnknownOutcome.ASK
+                    && !inFlight.contains(it.call().key())
                 ? new UnsettledCall(
                     it.id(),
                     it.task(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.run.state.RunState;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class MigratedTest {
@@ -18,7 +19,8 @@ class MigratedTest {
             play.state.startInfo().workflow(),
             play.state.startInfo().digest(),
             other,
-            "sha256:2");
+            "sha256:2",
+            Optional.empty());
     RunState after = play.state.after(migrated, play.now);
     TransitionCoverage.EVER.happened(migrated, play.state, after);
     assertThat(after.startInfo().workflow()).isEqualTo(other);

@@ -285,7 +285,7 @@ public final class RunSimulator {
   RunSimulator give(RunInput stimulus) {
     TenantRules rules = rules();
     boolean unfinished = true;
-    RunInput next = stimulus;
+    RunInput next = RetryPlanner.withPlan(stimulus, turns);
     for (int i = 0; unfinished && i < turnsPerInput; i++) {
       var decision = interpreter.decide(RUN, definition, rules, state, next, now);
       TransitionCoverage.EVER.decided(next, state, decision);

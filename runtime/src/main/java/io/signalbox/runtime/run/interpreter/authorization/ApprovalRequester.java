@@ -8,6 +8,7 @@ import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.approval.ApprovalPolicy;
+import io.signalbox.protocol.approval.ApprovalPreview;
 import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.ApprovalView.Escalation;
@@ -24,12 +25,31 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Requests the approval of a task or a tool call, and determines who is asked. */
 public record ApprovalRequester(DecisionContext context) {
   /** Starts a {@code call: approval} task. */
   public void requestForTask(TaskExecution execution, JsonNode with) {
+    request(
+        execution,
+        with,
+        "workflow-definition",
+        it -> new ApprovalPreviewer(context).addTo(it, execution));
+  }
+
+  /** Asks whether the task of a repaired run may write, with the arguments of an approval task. */
+  public void requestForRepair(
+      TaskExecution execution, JsonNode with, String rule, ApprovalPreview preview) {
+    request(execution, with, rule, preview::storeIn);
+  }
+
+  private void request(
+      TaskExecution execution,
+      JsonNode with,
+      String rule,
+      UnaryOperator<ApprovalTerms> addPreview) {
 
     // A question grants no permission, so the principal that started the run may answer it.
     boolean isQuestion = with.path("question").asBoolean(false);
@@ -61,18 +81,16 @@ public record ApprovalRequester(DecisionContext context) {
             steps,
             texts(with.path("notify")),
             Optional.of(
-                new ApprovalPreviewer(context)
-                    .addTo(
-                        new ApprovalTerms(
-                            List.of("workflow-definition"),
-                            List.of(),
-                            with.path("reasonRequired").asBoolean(isQuestion),
-                            isQuestion
-                                ? texts(with.path("neverBy"))
-                                : excludedApprovers(texts(with.path("neverBy"))),
-                            with.path("delegable").asBoolean(true),
-                            Optional.empty()),
-                        execution))));
+                addPreview.apply(
+                    new ApprovalTerms(
+                        List.of(rule),
+                        List.of(),
+                        with.path("reasonRequired").asBoolean(isQuestion),
+                        isQuestion
+                            ? texts(with.path("neverBy"))
+                            : excludedApprovers(texts(with.path("neverBy"))),
+                        with.path("delegable").asBoolean(true),
+                        Optional.empty())))));
   }
 
   /**

@@ -28,11 +28,15 @@ public record CallSender(
       String target,
       JsonNode arguments,
       OnUnknownOutcome policy) {
-    send(
-        execution,
-        OutgoingCall.of(
-            kind, target, arguments, context.isReplay() ? OnUnknownOutcome.IDEMPOTENT : policy),
-        CallGate.Preparation.NONE);
+    OnUnknownOutcome effective = context.isReplay() ? OnUnknownOutcome.IDEMPOTENT : policy;
+    new RepairHandler(context)
+        .prepare(execution, kind, target, arguments)
+        .ifPresent(
+            it ->
+                send(
+                    execution,
+                    OutgoingCall.of(kind, target, it, effective),
+                    CallGate.Preparation.NONE));
   }
 
   /** Sends a new call or one whose wait has ended, if it is permitted. */

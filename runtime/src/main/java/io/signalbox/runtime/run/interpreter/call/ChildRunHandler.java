@@ -130,6 +130,11 @@ public record ChildRunHandler(
   public void onOutcome(TaskExecution execution, TaskState.Calling call, Outcome outcome) {
     if (outcome instanceof Outcome.Absent) {
       JsonNode arguments = ChildRunCall.unpinned(call.arguments());
+      if (context.formatAtLeast(9) && execution.asked().isEmpty()) {
+        arguments =
+            ChildRunCall.replacing(
+                arguments, ChildRunCall.allRuns(call.arguments()), Optional.empty());
+      }
       calls
           .gate()
           .resend(execution, call.withArguments(arguments), "its child run cannot continue");

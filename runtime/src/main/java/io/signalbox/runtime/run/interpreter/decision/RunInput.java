@@ -51,8 +51,23 @@ public sealed interface RunInput {
       String by,
       Optional<String> reason,
       Optional<String> task,
-      Optional<StartRun> unstarted)
+      Optional<StartRun> unstarted,
+      Optional<PlannedRetry> planned)
       implements RunInput {
+    /** Returns a retry with what the run's journal says about it. */
+    public Control with(PlannedRetry retry) {
+      return new Control(verb, by, reason, task, unstarted, Optional.of(retry));
+    }
+
+    public Control(
+        Verb verb,
+        String by,
+        Optional<String> reason,
+        Optional<String> task,
+        Optional<StartRun> unstarted) {
+      this(verb, by, reason, task, unstarted, Optional.empty());
+    }
+
     public Control(Verb verb, String by, Optional<String> reason, Optional<String> task) {
       this(verb, by, reason, task, Optional.empty());
     }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.action.ActionCorrection;
 import io.signalbox.protocol.definition.WorkflowStep;
+import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
@@ -44,6 +45,22 @@ public record CompensationHandler(DecisionContext context, TaskCanceller cancell
     ObjectNode bound = Json.object();
     variables.forEach(bound::set);
     return Optional.of(bound);
+  }
+
+  /**
+   * Returns the work of a task whose output has failed, if it must be undone with the other tasks.
+   * A run that has nothing else to undo keeps the work, so that a retry can use it.
+   */
+  Optional<RunEvent.TaskFaulted.DoneWork> doneWork(
+      WorkflowStep step, TaskExecution execution, JsonNode output) {
+    return compensable(step, execution)
+        .filter(_ -> context.formatAtLeast(9))
+        .filter(
+            _ ->
+                isRequired()
+                    || context.definition().steps().values().stream()
+                        .anyMatch(it -> it.task() instanceof WorkflowTask.Compensate))
+        .map(it -> new RunEvent.TaskFaulted.DoneWork(output, it));
   }
 
   /** Returns whether the run must compensate before it ends, or has a compensation in progress. */

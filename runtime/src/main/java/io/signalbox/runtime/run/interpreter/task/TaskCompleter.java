@@ -68,14 +68,15 @@ public record TaskCompleter(
     Map<String, JsonNode> variables =
         ExpressionVariables.withOutput(
             context.run(), context.definition(), context.state(), execution, raw);
+    JsonNode output = raw;
     try {
       Optional<JsonNode> shaped =
           step.outputAs().map(as -> Expressions.evaluateFilter(as, raw, variables));
-      JsonNode output = shaped.orElse(raw);
+      output = shaped.orElse(raw);
       context.validateSchema(execution.task(), "output", output);
       variables.put("output", output);
       Optional<JsonNode> exported =
-          step.exportAs().map(as -> Expressions.evaluateFilter(as, output, variables));
+          step.exportAs().map(as -> Expressions.evaluateFilter(as, shaped.orElse(raw), variables));
       context.validateSchema(
           execution.task(), "export", exported.orElse(context.state().context()));
       Optional<JsonNode> stored = alreadyStored ? shaped : Optional.of(output);
@@ -86,7 +87,13 @@ public record TaskCompleter(
               execution.id(), execution.task(), stored, exported, then, compensable));
       continueParent(execution.parent(), then.orElse(step.then()), output);
     } catch (ExpressionException | IllegalArgumentException e) {
-      fail(execution, e);
+      faults
+          .raise(
+              execution,
+              WorkflowErrors.of(e, execution.task()),
+              Optional.empty(),
+              compensations.doneWork(step, execution, output))
+          .ifPresent(this::completeTry);
     }
   }
 

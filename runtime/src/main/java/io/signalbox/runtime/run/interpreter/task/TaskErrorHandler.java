@@ -43,10 +43,19 @@ public record TaskErrorHandler(
    */
   Optional<TaskExecution> raise(
       TaskExecution failed, WorkflowError error, Optional<Duration> retryAfter) {
+    return raise(failed, error, retryAfter, Optional.empty());
+  }
+
+  /** Fails a task execution whose work may have to be compensated nevertheless. */
+  Optional<TaskExecution> raise(
+      TaskExecution failed,
+      WorkflowError error,
+      Optional<Duration> retryAfter,
+      Optional<RunEvent.TaskFaulted.DoneWork> done) {
     canceller.cancelBelow(failed.id(), "the enclosing task failed");
     if (failed.id() != RunState.ROOT) {
       canceller.recordUnknownOutcome(failed, "the task failed");
-      context.record(new RunEvent.TaskFaulted(failed.id(), failed.task(), error));
+      context.record(new RunEvent.TaskFaulted(failed.id(), failed.task(), error, done));
     }
     return propagate(failed.parent(), error, retryAfter);
   }

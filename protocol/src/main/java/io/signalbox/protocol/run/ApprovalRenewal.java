@@ -1,0 +1,18 @@
+package io.signalbox.protocol.run;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+
+/**
+ * An approval that must be given again, because a migration has changed writes that it covered.
+ * Format level 9.
+ *
+ * @param rule the rule of the new request, which is unique among a run's renewals
+ * @param request the arguments of the approval task, which say who decides
+ * @param tasks the changed tasks, none of which writes before its change is approved
+ */
+public record ApprovalRenewal(String rule, JsonNode request, List<String> tasks) {
+  public ApprovalRenewal {
+    tasks = tasks.stream().distinct().sorted().toList();
+  }
+}

@@ -1,0 +1,80 @@
+package io.signalbox.protocol.run;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.definition.CallKind;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A write, a child run or an answer from an earlier attempt of a workflow's task. Format level 9.
+ *
+ * @param scope the path of the restarted work, with whose completion the call is forgotten
+ * @param path the position of its task, including the indexes of enclosing iterations
+ * @param target the kind of call, followed by the name of a tool, an agent or a workflow
+ * @param arguments the arguments as the task requested them, before any approver's edit
+ * @param result absent if the call may have taken effect, but has no result that can be used
+ * @param runs for an awaited child, its id and those of the children that it replaced
+ */
+public record KeptCall(
+    String key,
+    String scope,
+    String path,
+    String task,
+    String target,
+    JsonNode arguments,
+    Optional<JsonNode> result,
+    List<String> runs) {
+  public static final String EMIT = "emit";
+  public static final String LISTEN = "listen";
+  public static final String APPROVAL = "approval";
+
+  /** The target that stands for all calls of a replaced child whose history is incomplete. */
+  public static final String UNKNOWN = "unknown";
+
+  /** The {@code settledBy} value of a call that got an earlier result instead of being sent. */
+  public static final String SETTLED_BY = "retry";
+
+  public KeptCall {
+    runs = List.copyOf(runs);
+  }
+
+  /** Returns the part of a call's target that a correction of its task leaves unchanged. */
+  public static String targetOf(CallKind kind, String target) {
+    return switch (kind) {
+      case TOOL, AGENT -> kind.text() + " " + target;
+      case WORKFLOW -> kind.text() + " " + target.replaceFirst(":[^:]*$", "");
+      case HTTP, OPENAPI, A2A, PROCESS, APPROVAL, MODEL, JOB -> kind.text();
+    };
+  }
+
+  /** Returns the stand-in for the calls of a run whose history cannot be read in full. */
+  public static KeptCall unknown(String run) {
+    return new KeptCall(run, "", "", "", UNKNOWN, Json.object(), Optional.empty(), List.of());
+  }
+
+  public boolean calls(CallKind kind) {
+    return target.startsWith(kind.text());
+  }
+
+  /** Returns whether the task only received an event or an approval. */
+  public boolean onlyReceived() {
+    return target.equals(LISTEN) || target.equals(APPROVAL);
+  }
+
+  public KeptCall within(String other) {
+    return new KeptCall(key, other, path, task, target, arguments, result, runs);
+  }
+
+  public KeptCall at(String otherPath, String otherTask) {
+    return new KeptCall(key, scope, otherPath, otherTask, target, arguments, result, runs);
+  }
+
+  public KeptCall withResult(Optional<JsonNode> other) {
+    return new KeptCall(key, scope, path, task, target, arguments, other, runs);
+  }
+
+  public KeptCall withRuns(List<String> others) {
+    return new KeptCall(key, scope, path, task, target, arguments, result, others);
+  }
+}

@@ -1,0 +1,378 @@
+package io.signalbox.runtime.run.interpreter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.blob.JsonSizeEstimator;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.CallState;
+import io.signalbox.protocol.run.KeptCall;
+import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
+import io.signalbox.runtime.run.interpreter.hold.ApprovalHandler;
+import io.signalbox.runtime.run.state.AgentCallHistory;
+import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.CallSideEffects;
+import io.signalbox.runtime.run.state.ChildRunCall;
+import io.signalbox.runtime.run.state.ListenEventApplier;
+import io.signalbox.runtime.run.state.RepairState;
+import io.signalbox.runtime.run.state.RetainedAgentCall;
+import io.signalbox.runtime.run.state.RunPhase;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.RunViews;
+import io.signalbox.runtime.run.state.TaskExecution;
+import io.signalbox.runtime.run.state.TaskState;
+import io.signalbox.runtime.run.state.UnsettledCall;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The writes, child runs and answers of a workflow's tasks, folded from the run's events. It has
+ * only those that still stand: a compensation removes a write, and the workflow's own retry
+ * replaces it. Not thread-safe.
+ */
+public final class WriteHistory {
+  /**
+   * The oldest calls are forgotten beyond this size, and work that includes them cannot restart.
+   */
+  static final long MAX_BYTES = 32L << 20;
+
+  private static final int BYTES_PER_CALL = 200;
+
+  private final Map<String, Entry> byKey = new LinkedHashMap<>();
+  private final Map<String, Entry> latestByPath = new HashMap<>();
+  private final Map<Long, Entry> byExecution = new HashMap<>();
+  private final Map<Long, JsonNode> requestedArguments = new HashMap<>();
+  private final Map<Long, Long> retriedAt = new HashMap<>();
+  private RunState state = RunState.UNSTARTED;
+  private RepairState unused = RepairState.of(state);
+  private long bytes;
+  private long forgottenUntil;
+  private long migratedAt;
+
+  /** One call, and how far its task has come. */
+  private static final class Entry {
+    /** The call's task execution, followed by the enclosing ones. */
+    final List<Long> lineage;
+
+    /** The listen task that handled an event with this call, or else the root. */
+    final long listener;
+
+    KeptCall call;
+    boolean isKept;
+    boolean isCompleted;
+    long bytes;
+
+    Entry(KeptCall call, List<Long> lineage, long listener) {
+      this.call = call;
+      this.lineage = lineage;
+      this.listener = listener;
+    }
+
+    long id() {
+      return lineage.getFirst();
+    }
+  }
+
+  /** Returns the run's state after the events so far. */
+  public RunState state() {
+    return state;
+  }
+
+  /** Adds the run's next event. */
+  public void apply(RunEvent event, Instant at) {
+    RunState before = state;
+    state = state.after(event, at);
+    if (state.live().containsKey(RunState.ROOT)) {
+      unused = RepairState.of(state);
+    }
+    // Only the agents of a crew write, and the run's state keeps their calls.
+    if (state.begun().isPresent() && !RunViews.isCrew(state)) {
+      apply(event, before);
+    }
+  }
+
+  private void apply(RunEvent event, RunState before) {
+    switch (event) {
+      case RunEvent.TaskStarted it ->
+          UnsettledCall.find(state, state.get(it.id()))
+              .map(open -> byKey.get(open.call().key()))
+              .ifPresent(earlier -> add(it.id(), earlier.call, earlier.isKept));
+      case RunEvent.CallHeld it -> requestedArguments.putIfAbsent(it.id(), it.arguments());
+      case RunEvent.ApprovalRequested it -> onApprovalRequested(it);
+      case RunEvent.ApprovalDecided it
+          when state.get(it.id()).work() instanceof TaskState.Approving(ApprovalView approval)
+              && approval.tool().isEmpty()
+              && approval.status().equals("approved") ->
+          addAnswer(
+              it.id(),
+              KeptCall.APPROVAL,
+              approval.id(),
+              ApprovalHandler.taskOutput(approval.decisions(), false, it.vote().at()));
+      case RunEvent.EventReceived it
+          when state.get(it.id()).work() instanceof TaskState.Consuming work
+              && work.closed()
+              && !work.listening().each() ->
+          addAnswer(it.id(), KeptCall.LISTEN, work.subscription(), ListenEventApplier.output(work));
+      case RunEvent.EventEmitted it ->
+          add(
+              it.id(),
+              call(it.event().id() + "@" + it.id(), KeptCall.EMIT, it.event().toJson())
+                  .withResult(Optional.of(it.event().toJson())),
+              true);
+      case RunEvent.CallDispatched it -> onDispatched(it);
+      case RunEvent.ChildPinned it -> find(it.key()).ifPresent(entry -> onPinned(entry, it));
+      case RunEvent.CallUnknown it
+          when it.abandonsCall()
+              && CallEventApplier.currentCall(state, it.id())
+                  .filter(CallSideEffects::hasSideEffects)
+                  .isPresent() ->
+          find(it.key()).ifPresent(entry -> entry.isKept = true);
+      case RunEvent.CallSettled it when it.settledBy().equals(KeptCall.SETTLED_BY) ->
+          RepairState.of(before)
+              .find(AgentCallHistory.path(before, before.get(it.id())), it.key())
+              .ifPresent(call -> add(it.id(), call, true));
+      case RunEvent.CallSettled it ->
+          find(it.key())
+              .or(() -> Optional.ofNullable(byExecution.get(it.id())))
+              .ifPresent(entry -> onSettled(entry, it.outcome()));
+      case RunEvent.TaskCompleted it -> end(it.id()).ifPresent(entry -> entry.isCompleted = true);
+      case RunEvent.TaskFaulted it -> end(it.id());
+      case RunEvent.TaskCancelled it -> end(it.id()).ifPresent(entry -> entry.isCompleted = true);
+      case RunEvent.RetryScheduled it -> retriedAt.put(it.id(), state.nextSeq());
+      case RunEvent.RunMigrated _ -> migratedAt = before.nextSeq();
+      // Until its compensation has completed, only a person can tell whether a write stands.
+      case RunEvent.CompensationStarted it ->
+          within(it.of())
+              .forEach(
+                  entry ->
+                      entry.call = entry.call.withResult(Optional.empty()).withRuns(List.of()));
+      case RunEvent.CompensationCompleted it
+          when before.get(it.id()).work() instanceof TaskState.Undo undo ->
+          within(undo.entry().id()).forEach(this::remove);
+      default -> {} // No other event makes, settles or undoes a call.
+    }
+  }
+
+  private void onApprovalRequested(RunEvent.ApprovalRequested event) {
+    event.arguments().ifPresent(it -> requestedArguments.putIfAbsent(event.id(), it));
+    Entry sent = byExecution.get(event.id());
+    // A guardrail holds the result, which no task may see before it is approved.
+    if (sent != null
+        && !sent.call.calls(CallKind.AGENT)
+        && CallState.SENT.after(event).mayHaveTakenEffect()) {
+      sent.isKept = true;
+    }
+  }
+
+  private void onDispatched(RunEvent.CallDispatched event) {
+    TaskExecution execution = state.get(event.id());
+    boolean isChild = event.kind() == CallKind.WORKFLOW;
+    // Arguments that are stored as a blob do not show the method.
+    boolean writes =
+        event.kind() == CallKind.HTTP
+            ? !event.target().matches("(?s)(GET|HEAD|OPTIONS) .*")
+            : isChild || CallSideEffects.writes((TaskState.Calling) execution.work());
+    if (execution.asked().isPresent()) {
+      Optional.ofNullable(byExecution.get(AgentMessageTree.rootTask(state, execution).id()))
+          .ifPresent(agent -> agent.isKept |= writes);
+      return;
+    }
+    if (!writes && event.kind() != CallKind.AGENT) {
+      return;
+    }
+    JsonNode arguments =
+        event.kind() == CallKind.TOOL
+            ? requestedArguments.computeIfAbsent(event.id(), _ -> event.arguments())
+            : event.arguments();
+    KeptCall call = call(event.key(), KeptCall.targetOf(event.kind(), event.target()), arguments);
+    if (isChild) {
+      ChildRunCall.takenOverCall(arguments).flatMap(this::find).ifPresent(this::remove);
+      List<String> runs = ChildRunCall.allRuns(arguments);
+      add(event.id(), call.withRuns(runs), !runs.isEmpty());
+    } else if (event.kind() == CallKind.PROCESS && !arguments.path("await").asBoolean(true)) {
+      add(event.id(), call.withResult(Optional.of(execution.input())), true);
+    } else {
+      add(
+          event.id(),
+          call,
+          AgentCallHistory.of(state, execution).stream()
+              .anyMatch(RetainedAgentCall::mayHaveTakenEffect));
+    }
+  }
+
+  private void onPinned(Entry entry, RunEvent.ChildPinned event) {
+    TaskExecution execution = state.get(event.id());
+    JsonNode arguments = ((TaskState.Calling) execution.work()).arguments();
+    entry.isKept = true;
+    entry.call =
+        ChildRunCall.read(arguments).awaited()
+            ? entry.call.withRuns(ChildRunCall.allRuns(arguments))
+            : entry.call;
+  }
+
+  private void onSettled(Entry entry, Outcome outcome) {
+    if (entry.call.result().isPresent()) {
+      return;
+    }
+    if (outcome instanceof Outcome.Succeeded it) {
+      entry.call = entry.call.withResult(Optional.of(it.result()));
+      count(entry, it.result());
+    }
+    // An agent or a child may have written whatever its own outcome is.
+    if (!isDelegated(entry.call)) {
+      entry.isKept = outcome instanceof Outcome.Succeeded;
+    }
+  }
+
+  private static boolean isDelegated(KeptCall call) {
+    return call.calls(CallKind.AGENT) || !call.runs().isEmpty();
+  }
+
+  private void addAnswer(long id, String target, String key, JsonNode result) {
+    add(
+        id,
+        call(key, target, RepairState.dataOf(state, state.get(id), target))
+            .withResult(Optional.of(result)),
+        true);
+  }
+
+  private static KeptCall call(String key, String target, JsonNode arguments) {
+    return new KeptCall(key, "", "", "", target, arguments, Optional.empty(), List.of());
+  }
+
+  /** Records that the call now belongs to this task execution. */
+  private void add(long id, KeptCall call, boolean isKept) {
+    TaskExecution execution = state.get(id);
+    List<TaskExecution> lineage = AgentCallHistory.lineage(state, execution).toList();
+    if (lineage.stream().anyMatch(it -> it.work() instanceof TaskState.Undo)) {
+      return;
+    }
+    find(call.key()).ifPresent(this::remove);
+    var entry =
+        new Entry(
+            call.at(AgentCallHistory.path(state, execution), execution.task()),
+            lineage.stream().map(TaskExecution::id).toList(),
+            lineage.stream()
+                .skip(1)
+                .filter(it -> it.work() instanceof TaskState.Consuming)
+                .map(TaskExecution::id)
+                .findFirst()
+                .orElse(RunState.ROOT));
+    entry.isKept = isKept;
+    byKey.put(call.key(), entry);
+    byExecution.put(id, entry);
+    count(entry, call.arguments());
+    call.result().ifPresent(it -> count(entry, it));
+  }
+
+  private void count(Entry entry, JsonNode value) {
+    long size = BYTES_PER_CALL + JsonSizeEstimator.estimate(value, MAX_BYTES);
+    entry.bytes += size;
+    bytes += size;
+    while (bytes > MAX_BYTES && !byKey.isEmpty()) {
+      Entry oldest = byKey.values().iterator().next();
+      forgottenUntil = Math.max(forgottenUntil, oldest.id());
+      remove(oldest);
+    }
+  }
+
+  /** Ends a task execution. Its call replaces the one that an earlier attempt of a try made. */
+  private Optional<Entry> end(long id) {
+    requestedArguments.remove(id);
+    retriedAt.remove(id);
+    Entry entry = byExecution.remove(id);
+    Entry earlier =
+        entry != null && entry.isKept ? latestByPath.put(entry.call.path(), entry) : null;
+    if (earlier != null
+        && earlier.lineage.stream().anyMatch(it -> retriedAt.getOrDefault(it, 0L) > earlier.id())) {
+      remove(earlier);
+    }
+    return Optional.ofNullable(entry);
+  }
+
+  private void remove(Entry entry) {
+    bytes -= byKey.remove(entry.call.key(), entry) ? entry.bytes : 0;
+    latestByPath.remove(entry.call.path(), entry);
+  }
+
+  private Optional<Entry> find(String key) {
+    return Optional.ofNullable(byKey.get(key));
+  }
+
+  private List<Entry> within(long execution) {
+    return byKey.values().stream().filter(it -> it.lineage.contains(execution)).toList();
+  }
+
+  // Reading
+
+  /** Returns whether every call from this history number on is known. */
+  boolean isKnownSince(long seq) {
+    return seq > forgottenUntil;
+  }
+
+  boolean hasMigratedSince(long seq) {
+    return migratedAt > seq;
+  }
+
+  /** Returns the calls that the tasks below this path have made from this history number on. */
+  Stream<KeptCall> since(long seq, String scope) {
+    return entries(seq, scope).map(it -> usable(it).within(scope));
+  }
+
+  /** Returns those of them that a restart reaches. An event is never handled a second time. */
+  Stream<KeptCall> reachedSince(long seq, String scope) {
+    return entries(seq, scope)
+        .filter(it -> it.listener == RunState.ROOT || it.listener < seq)
+        .map(it -> usable(it).within(scope));
+  }
+
+  private Stream<Entry> entries(long seq, String scope) {
+    return byKey.values().stream()
+        .filter(it -> it.isKept && it.id() >= seq && it.call.path().startsWith(scope));
+  }
+
+  /**
+   * An agent, a child or a sender can give a better answer without repeating a write. An answer on
+   * which its task has failed is therefore used again only by a corrected workflow.
+   */
+  private KeptCall usable(Entry entry) {
+    boolean canImprove = isDelegated(entry.call) || entry.call.onlyReceived();
+    return canImprove && !entry.isCompleted && !hasMigratedSince(entry.id())
+        ? entry.call.withResult(Optional.empty())
+        : entry.call;
+  }
+
+  /** Adds the calls that earlier retries have kept and that no task has taken over since. */
+  List<KeptCall> withUnused(Stream<KeptCall> calls) {
+    Map<String, KeptCall> all = new LinkedHashMap<>();
+    Stream.concat(
+            calls,
+            unused.all().filter(it -> find(it.key()).map(entry -> entry.isKept).orElse(true)))
+        .forEach(
+            call ->
+                all.merge(
+                    call.key(),
+                    call,
+                    (fresh, old) ->
+                        fresh.scope().startsWith(old.scope()) ? fresh.within(old.scope()) : fresh));
+    return List.copyOf(all.values());
+  }
+
+  /** Returns the calls for the child that replaces this run. Another version asks for approvals. */
+  public List<KeptCall> forSuccessor(String run, String digest) {
+    if (state.begun().isEmpty() || state.phase() instanceof RunPhase.Erased || forgottenUntil > 0) {
+      return List.of(KeptCall.unknown(run));
+    }
+    boolean isSameVersion = migratedAt == 0 && state.startInfo().digest().equals(digest);
+    return withUnused(reachedSince(0, "")).stream()
+        .filter(it -> isSameVersion || !it.target().equals(KeptCall.APPROVAL))
+        .map(it -> it.within(""))
+        .toList();
+  }
+}

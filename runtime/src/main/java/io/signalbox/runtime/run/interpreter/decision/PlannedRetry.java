@@ -1,0 +1,25 @@
+package io.signalbox.runtime.run.interpreter.decision;
+
+import io.signalbox.protocol.Refusal;
+import io.signalbox.protocol.run.RetryPlan;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** What the journal of a faulted run says about a retry. */
+public sealed interface PlannedRetry {
+
+  /** The retry cannot start at its task. */
+  record Refused(Refusal refusal) implements PlannedRetry {}
+
+  /**
+   * The retry can start.
+   *
+   * @param faultedAt the time of the fault for which the plan was made
+   * @param restarted the task executions that end first, innermost first
+   * @param isRequired whether a retry without the plan could repeat a write or start elsewhere
+   */
+  record Ready(
+      Optional<Instant> faultedAt, RetryPlan plan, List<Long> restarted, boolean isRequired)
+      implements PlannedRetry {}
+}
