@@ -173,6 +173,9 @@ final class HttpAuditor {
       if (body.path("restoredVersion").isTextual()) {
         note = note.with("restoredVersion", body.path("restoredVersion").textValue());
       }
+      if (body.path("dryRun").booleanValue()) {
+        note = note.with("dryRun", "true");
+      }
       note = note.with("status", Integer.toString(json.status()));
       JsonNode made = body.path(body.path("id").isTextual() ? "id" : "name");
       return made.isTextual() ? note.with("made", made.textValue()) : note;

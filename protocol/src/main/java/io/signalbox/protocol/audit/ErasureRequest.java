@@ -12,9 +12,11 @@ import java.util.Optional;
  * @param labels selects the runs that have all of these labels; an empty map selects none
  * @param value selects the runs in which a guardrail found this value
  * @param endUser selects the runs, sessions and memories of this end user
+ * @param person selects the own runs, threads, sessions and memories of this principal
  * @param sessions the sessions to erase
  * @param threads the ids or names of threads to erase together with their runs
  * @param by the responsible principal
+ * @param dryRun whether the selection is only listed
  */
 public record ErasureRequest(
     String tenant,
@@ -22,10 +24,12 @@ public record ErasureRequest(
     Map<String, String> labels,
     Optional<String> value,
     Optional<EndUser> endUser,
+    Optional<String> person,
     List<SessionId> sessions,
     List<String> threads,
     String reason,
-    String by) {
+    String by,
+    boolean dryRun) {
   public ErasureRequest {
     runs = List.copyOf(runs);
     labels = Map.copyOf(labels);

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
-import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.audit.ErasureRequest;
@@ -55,6 +55,10 @@ import org.slf4j.LoggerFactory;
 public final class ContentEraser {
   private static final int MAX_RUNS = 100;
   private static final int MAX_MEMORIES = 1_000;
+  private static final int MAX_PREVIEWED = 1_000;
+  private static final int MAX_KEPT = 10_000;
+  private static final String SELECT_THREADS =
+      "select replace(cast(id as text), '-', '') as id from model_thread where tenant = ? and caller = any (?) order by created_at limit ?";
 
   private static final String SELECT_BY_LABELS =
       "select id from run_view where tenant = ? and labels @> cast(? as jsonb)"
@@ -97,58 +101,141 @@ public final class ContentEraser {
     result.putArray("refused");
     CallLogBarrier.await(database);
     boolean usesViews =
-        !request.labels().isEmpty() || request.value().isPresent() || request.endUser().isPresent();
-    boolean mayMissRuns = usesViews && !confirmer.awaitViews();
-    Optional<EndUserContent> endUser =
-        request
-            .endUser()
-            .map(
-                user ->
-                    database.callOrRefuse(it -> EndUserContent.find(it, request.tenant(), user)));
-    List<RunId> found = database.callOrRefuse(it -> findRuns(it, request, endUser));
-    result.put("more", mayMissRuns || found.size() > MAX_RUNS);
+        request.dryRun()
+            || !request.labels().isEmpty()
+            || request.value().isPresent()
+            || request.endUser().isPresent()
+            || request.person().isPresent();
+    result.put("more", usesViews && !confirmer.awaitViews());
+    Selection selected = database.callOrRefuse(it -> select(it, request, result));
+    if (request.dryRun()) {
+      preview(request, selected, result);
+      return result;
+    }
     // A long thread takes minutes, and each of its steps has its own timeout.
-    request
+    selected
         .threads()
         .forEach(it -> threads.erase(request.tenant(), it, requester(request), result));
-    found.stream().limit(MAX_RUNS).forEach(it -> runs.erase(it, requester(request), result));
+    selected.runs().forEach(it -> runs.erase(it, requester(request), result));
     request.sessions().forEach(it -> runs.eraseSession(it, requester(request), result));
-    endUser.ifPresent(it -> eraseWithoutRuns(it, requester(request), result));
+    selected.subjects().forEach(it -> eraseWithoutRuns(it, request, result));
     eraseCasesWithoutRuns(request, result);
     extensions.erase(request, result);
     confirmer.confirm(request.tenant(), result);
     return result;
   }
 
-  /** Sessions are deleted instead of erased, because a returning customer uses the same names. */
-  private void eraseWithoutRuns(
-      EndUserContent endUser, JournalRemover.Requester requester, ObjectNode result) {
-    if (!endUser.isKnown()) {
-      refuse(
-          result,
-          "endUser",
-          endUser.name(),
-          "Nothing is stored on behalf of the end user %s. A model call that names a customer only in its field user has no end user, so erase it by value, run or thread."
-              .formatted(endUser.name()));
+  /** What one request erases. A dry run lists the same. */
+  private record Selection(List<String> threads, List<RunId> runs, List<SubjectContent> subjects) {}
+
+  private Selection select(Connection connection, ErasureRequest request, ObjectNode result)
+      throws SQLException {
+    String tenant = request.tenant();
+    int max = maxItems(request);
+    List<SubjectContent> subjects = new ArrayList<>();
+    List<String> threadIds = new ArrayList<>(request.threads());
+    if (request.endUser().isPresent()) {
+      String name = request.endUser().get().name();
+      subjects.add(SubjectContent.find(connection, tenant, request.endUser().get()));
+      if (!subjects.getLast().isKnown()) {
+        refuse(
+            result,
+            "endUser",
+            name,
+            "Nothing is stored on behalf of the end user %s. A model call that names a customer only in its field user has no end user, so erase it by value, run or thread."
+                .formatted(name));
+      }
     }
+    if (request.person().isPresent()) {
+      String name = request.person().get();
+      List<String> spellings =
+          SignInNames.find(connection, tenant, name).principals().stream()
+              .filter(it -> Owner.isSame(it, name))
+              .toList();
+      subjects.add(SubjectContent.ofPerson(connection, tenant, spellings));
+      threadIds.addAll(
+          first(
+              max,
+              Sql.query(
+                  connection,
+                  SELECT_THREADS,
+                  row -> row.getString("id"),
+                  tenant,
+                  spellings,
+                  max + 1),
+              result));
+      if (spellings.isEmpty()) {
+        refuse(
+            result,
+            "person",
+            name,
+            "There is no person " + name + ". Check the spelling with GET /v1/people.");
+      }
+    }
+    return new Selection(
+        threadIds, first(max, findRuns(connection, request, subjects, result), result), subjects);
+  }
+
+  private static int maxItems(ErasureRequest request) {
+    return request.dryRun() ? MAX_PREVIEWED : MAX_RUNS;
+  }
+
+  /** Returns the first items, and notes in the result whether there are more. */
+  private static <T> List<T> first(int max, List<T> items, ObjectNode result) {
+    if (items.size() > max) {
+      result.put("more", true);
+    }
+    return items.stream().limit(max).toList();
+  }
+
+  /** The hooks of extensions are not asked, because they may act outside the database. */
+  private void preview(ErasureRequest request, Selection selected, ObjectNode result) {
+    database.callOrRefuse(
+        connection -> {
+          var preview = new ErasurePreview(connection, keys, result);
+          for (RunId run : selected.runs()) {
+            preview.addRun(run);
+          }
+          for (String thread : selected.threads()) {
+            preview.addThread(
+                request.tenant(),
+                thread,
+                Math.max(1, MAX_PREVIEWED - result.path("erased").size()));
+          }
+          request.sessions().forEach(preview::addSession);
+          for (SubjectContent subject : selected.subjects()) {
+            first(MAX_PREVIEWED, subject.sessions(connection, MAX_PREVIEWED + 1), result)
+                .forEach(preview::addSession);
+          }
+          return true;
+        });
+    selected.subjects().forEach(it -> eraseMemories(it, request, result));
+    eraseCasesWithoutRuns(request, result);
+  }
+
+  /** Sessions are deleted instead of erased, because a returning customer uses the same names. */
+  private void eraseWithoutRuns(SubjectContent subject, ErasureRequest request, ObjectNode result) {
     if (!confirmer.awaitViews()) {
       result.put("more", true);
       return;
     }
-    List<SessionId> sessions = database.callOrRefuse(it -> endUser.sessions(it, MAX_RUNS + 1));
-    sessions.stream().limit(MAX_RUNS).forEach(it -> runs.deleteSession(it, requester, result));
-    List<EndUserContent.StoredMemory> memories =
-        extensions.hasMemory()
-            ? database.callOrRefuse(it -> endUser.memories(it, MAX_MEMORIES + 1))
-            : List.of();
-    memories.stream().limit(MAX_MEMORIES).forEach(it -> eraseMemory(it, result));
-    if (sessions.size() > MAX_RUNS || memories.size() > MAX_MEMORIES) {
-      result.put("more", true);
+    first(MAX_RUNS, database.callOrRefuse(it -> subject.sessions(it, MAX_RUNS + 1)), result)
+        .forEach(it -> runs.deleteSession(it, requester(request), result));
+    eraseMemories(subject, request, result);
+  }
+
+  private void eraseMemories(SubjectContent subject, ErasureRequest request, ObjectNode result) {
+    if (extensions.hasMemory()) {
+      first(
+              MAX_MEMORIES,
+              database.callOrRefuse(it -> subject.memories(it, MAX_MEMORIES + 1)),
+              result)
+          .forEach(it -> eraseMemory(it, request.dryRun(), result));
     }
   }
 
-  private void eraseMemory(EndUserContent.StoredMemory memory, ObjectNode result) {
-    if (memory.hold().isEmpty()) {
+  private void eraseMemory(SubjectContent.StoredMemory memory, boolean dryRun, ObjectNode result) {
+    if (!dryRun && memory.hold().isEmpty()) {
       var _ = extensions.memories().forget(memory.scope(), Optional.of(memory.id()));
     }
     ObjectNode entry = result.withArray(memory.hold().isEmpty() ? "erased" : "refused").addObject();
@@ -160,7 +247,11 @@ public final class ContentEraser {
    * Finds the cases that no selected run leads to, such as those whose runs retention has deleted.
    */
   private void eraseCasesWithoutRuns(ErasureRequest request, ObjectNode result) {
-    SuiteErasure cases = new SuiteErasure(database, request.tenant(), requester(request));
+    SuiteErasure cases =
+        new SuiteErasure(
+            request.dryRun() ? database.withoutCommits() : database,
+            request.tenant(),
+            requester(request));
     if (!request.labels().isEmpty()) {
       cases.erase(it -> it.eraseByLabels(request.labels()), result);
     }
@@ -175,14 +266,15 @@ public final class ContentEraser {
     result.withArray("refused").addObject().put(kind, name).put("why", reason);
   }
 
-  /**
-   * Finds the runs that the request selects, up to {@link #MAX_RUNS} plus one if there are more.
-   */
+  /** Finds the runs that the request selects, up to its limit plus one if there are more. */
   private List<RunId> findRuns(
-      Connection connection, ErasureRequest request, Optional<EndUserContent> endUser)
+      Connection connection,
+      ErasureRequest request,
+      List<SubjectContent> subjects,
+      ObjectNode result)
       throws SQLException {
     String tenant = request.tenant();
-    int limit = MAX_RUNS + 1;
+    int limit = maxItems(request) + 1;
     Set<String> found = new LinkedHashSet<>(request.runs());
     if (!request.labels().isEmpty()) {
       String labels = Json.tree(request.labels()).toString();
@@ -190,13 +282,19 @@ public final class ContentEraser {
           Sql.query(
               connection, SELECT_BY_LABELS, row -> row.getString("id"), tenant, labels, limit));
     }
-    if (endUser.isPresent()) {
-      found.addAll(endUser.get().runs(connection, limit));
+    for (SubjectContent subject : subjects) {
+      found.addAll(subject.runs(connection, limit));
     }
     if (request.value().isPresent()) {
       String value = request.value().get();
-      found.addAll(findByValue(connection, tenant, value, limit));
-      found.addAll(new ThreadPseudonyms(keys, connection).findRuns(tenant, value, limit));
+      SignInNames names = SignInNames.find(connection, tenant, value);
+      // The runs that are kept must not use up the limit, or a repeated request would never get
+      // further.
+      int wanted = names.principals().isEmpty() ? limit : limit + MAX_KEPT;
+      Set<String> holders = findByValue(connection, tenant, value, wanted);
+      holders.addAll(new ThreadPseudonyms(keys, connection).findRuns(tenant, value, wanted));
+      holders.removeAll(found);
+      found.addAll(names.withoutApproved(connection, holders, result));
     }
     return found.stream().limit(limit).map(id -> new RunId(tenant, id)).toList();
   }

@@ -64,6 +64,16 @@ record RunContentEraser(
 
   private Optional<String> begin(Connection connection, RunId run, Requester requester)
       throws SQLException {
+    Optional<String> obstacle = findObstacle(connection, keys, run);
+    if (obstacle.isEmpty()) {
+      RunCleanupTable.addErasure(connection, run, requester);
+    }
+    return obstacle;
+  }
+
+  /** Returns why the run cannot be erased, whatever its state. */
+  static Optional<String> findObstacle(Connection connection, ContentKeyStore keys, RunId run)
+      throws SQLException {
     Optional<String> hold = LegalHoldTable.findCovering(connection, run.tenant(), run.id());
     if (hold.isPresent()) {
       return Optional.of("The legal hold " + hold.get() + " keeps this run.");
@@ -75,7 +85,6 @@ record RunContentEraser(
       return Optional.of(
           "There is no such run, or it began without a content key and can only be deleted.");
     }
-    RunCleanupTable.addErasure(connection, run, requester);
     return Optional.empty();
   }
 
@@ -186,7 +195,7 @@ record RunContentEraser(
     return refusal.isEmpty();
   }
 
-  private static String name(SessionId session) {
+  static String name(SessionId session) {
     return session.agent() + "/" + session.session();
   }
 }

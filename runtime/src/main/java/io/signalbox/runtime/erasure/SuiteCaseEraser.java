@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -103,10 +105,9 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
     if (value.isBlank()) {
       return List.of();
     }
-    Pattern word =
-        Pattern.compile(
-            "(?:(?<![\\p{L}\\p{N}])|(?<=\\\\[nrt]))" + Pattern.quote(value) + "(?![\\p{L}\\p{N}])",
-            Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
+    Pattern pattern = wholeWord(value);
+    UnaryOperator<String> withoutNames = SignInNames.find(connection, tenant, value).remover();
+    Predicate<String> word = it -> pattern.matcher(withoutNames.apply(it)).find();
     List<String> found = new ArrayList<>();
     for (String id :
         findIds("select id from suite_case where tenant = ? and status = 'ready'", tenant)) {
@@ -116,6 +117,12 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
     }
     lock(connection, tenant);
     return erase(found);
+  }
+
+  static Pattern wholeWord(String value) {
+    return Pattern.compile(
+        "(?:(?<![\\p{L}\\p{N}])|(?<=\\\\[nrt]))" + Pattern.quote(value) + "(?![\\p{L}\\p{N}])",
+        Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
   }
 
   private boolean isHeld(String id, RunHold hold) throws SQLException {
@@ -143,17 +150,17 @@ public record SuiteCaseEraser(Connection connection, String tenant, String by, S
   }
 
   /** The names of members count only within data, because all cases share the others. */
-  private static boolean contains(JsonNode node, Pattern word, boolean isData) {
+  private static boolean contains(JsonNode node, Predicate<String> word, boolean isData) {
     if (node.isObject()) {
       return node.propertyStream()
           .anyMatch(
               it ->
-                  (isData && word.matcher(it.getKey()).find())
+                  (isData && word.test(it.getKey()))
                       || contains(it.getValue(), word, isData || DATA.contains(it.getKey())));
     }
     return node.isArray()
         ? node.valueStream().anyMatch(it -> contains(it, word, isData))
-        : word.matcher(node.asText()).find();
+        : word.test(node.asText());
   }
 
   /** Deletes cases. The tenant's suites must be locked. */

@@ -18,6 +18,7 @@ import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.protocol.memory.MemoryService;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.runtime.audit.LegalHoldTable;
+import io.signalbox.runtime.erasure.SignInNames;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.thread.CallLogBarrier;
 import java.time.Duration;
@@ -183,6 +184,7 @@ public final class IncidentSearch implements ValueEraser {
     private final String tenant;
     private final boolean isTooShort;
     private final PassageMatcher matcher;
+    private final SignInNames names;
     private final SearchCandidates candidates;
     private final ThreadExposureFinder threadFinder;
     private final SessionExposureFinder sessionFinder;
@@ -207,7 +209,8 @@ public final class IncidentSearch implements ValueEraser {
       this.tenant = tenant;
       this.position = position;
       this.isTooShort = PassageMatcher.normalize(value).length() < PassageMatcher.MIN_LENGTH;
-      this.matcher = PassageMatcher.forErasure(value);
+      this.names = stores.database().callOrRefuse(it -> SignInNames.find(it, tenant, value));
+      this.matcher = PassageMatcher.forErasure(value, names.remover());
       this.candidates = new SearchCandidates(stores.database(), searcher);
       this.threadFinder = new ThreadExposureFinder(stores, tenant, matcher);
       this.sessionFinder = new SessionExposureFinder(stores, tenant, matcher);
@@ -252,21 +255,27 @@ public final class IncidentSearch implements ValueEraser {
     /** Erases what the search has found, and adds that and the gaps to the result. */
     JsonNode erase(
         ErasureRequest request, Function<ErasureRequest, JsonNode> archive, ObjectNode result) {
+      ObjectNode spared = Json.object();
       var found =
           new ErasureRequest(
               tenant,
-              runs,
+              stores.database().callOrRefuse(it -> names.withoutApproved(it, runs, spared)),
               Map.of(),
+              Optional.empty(),
               Optional.empty(),
               Optional.empty(),
               sessions,
               threads,
               request.reason(),
-              request.by());
+              request.by(),
+              request.dryRun());
+      merge(spared, result);
       merge(archive.apply(found), result);
       for (var scope : memories.entrySet()) {
         for (long id : scope.getValue()) {
-          var _ = memoryService.forget(scope.getKey(), Optional.of(id));
+          if (!request.dryRun()) {
+            var _ = memoryService.forget(scope.getKey(), Optional.of(id));
+          }
           result
               .withArray("erased")
               .addObject()
@@ -338,7 +347,8 @@ public final class IncidentSearch implements ValueEraser {
       String key = "run|" + new RunId(tenant, run).text();
       if (!runs.contains(run)
           && !stores.database().callOrRefuse(it -> stores.keys().isErased(it, key)).orElse(false)
-          && runFinder.holds(run, this::addGap)) {
+          && (stores.database().callOrRefuse(it -> names.own(it, run))
+              || runFinder.holds(run, this::addGap))) {
         runs.add(run);
       }
     }

@@ -43,6 +43,7 @@ final class PassageMatcher {
   private final List<Variant> variants;
   private final List<String> others;
   private final boolean isForErasure;
+  private final UnaryOperator<String> withoutNames;
 
   /** The passage without prefixes. Only a text that has its longest word is worth comparing. */
   private record Variant(String folded, String longestWord) {
@@ -59,15 +60,17 @@ final class PassageMatcher {
 
   /** Creates a matcher for texts that contain all of these passages. */
   PassageMatcher(List<String> passages) {
-    this(passages, false);
+    this(passages, false, UnaryOperator.identity());
   }
 
   /** Creates a matcher that also searches credentials, and finds a value only as a whole word. */
-  static PassageMatcher forErasure(String value) {
-    return new PassageMatcher(List.of(value), true);
+  static PassageMatcher forErasure(String value, UnaryOperator<String> withoutNames) {
+    return new PassageMatcher(List.of(value), true, withoutNames);
   }
 
-  private PassageMatcher(List<String> passages, boolean isForErasure) {
+  private PassageMatcher(
+      List<String> passages, boolean isForErasure, UnaryOperator<String> withoutNames) {
+    this.withoutNames = withoutNames;
     this.isForErasure = isForErasure;
     String plain = unescape(passages.getFirst());
     this.exact = fold(plain);
@@ -105,7 +108,7 @@ final class PassageMatcher {
    * part.
    */
   Optional<String> find(String text) {
-    Optional<String> found = excerpt(text, others);
+    Optional<String> found = excerpt(withoutNames.apply(text), others);
     if (found.isEmpty() || isForErasure) {
       return found;
     }

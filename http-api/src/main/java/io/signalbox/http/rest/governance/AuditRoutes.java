@@ -19,6 +19,7 @@ import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunCredentialMask;
 import io.signalbox.http.runs.RunReadings;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.audit.CallRetention;
 import io.signalbox.protocol.audit.ErasureRequest;
@@ -190,14 +191,26 @@ public record AuditRoutes(
     if (team.isPresent() && endUser.isEmpty()) {
       fields.addError("team", "needs an endUser");
     }
+    Optional<String> person = fields.text("person").map(Owner::person);
+    // An ignored parameter would let a trial erase.
+    boolean dryRun =
+        fields.flag("dryRun", false)
+            || call.request()
+                .getUri()
+                .query()
+                .get("dryRun")
+                .filter(it -> !it.equals("false"))
+                .isPresent();
     if (runs.isEmpty()
+        && person.isEmpty()
         && endUser.isEmpty()
         && labels.isEmpty()
         && value.isEmpty()
         && session.isEmpty()
         && thread.isEmpty()) {
       fields.addError(
-          "runs", "at least one of runs, labels, value, endUser, session and thread is required");
+          "runs",
+          "at least one of runs, labels, value, endUser, person, session and thread is required");
     }
     String reason = fields.requiredText("reason");
     Optional<String> cursor = fields.text("cursor");
@@ -212,15 +225,23 @@ public record AuditRoutes(
             labels,
             value,
             endUser,
+            person,
             session.stream().toList(),
             thread.stream().toList(),
             reason,
-            call.caller().id());
+            call.caller().id(),
+            dryRun);
     // Each step of an erasure has its own timeout, and all of them together may take minutes.
     JsonNode result =
         value.isPresent()
             ? values.erase(request, cursor, it -> archive.erase(it).toCompletableFuture().join())
             : join(archive.erase(request));
+    if (dryRun) {
+      ObjectNode preview = result.deepCopy();
+      preview.put("dryRun", true).set("selected", preview.get("erased"));
+      preview.putArray("erased");
+      return ApiResponse.ok(preview);
+    }
     if (result.path("erased").isEmpty()
         && result.path("deleted").isEmpty()
         && !result.path("refused").isEmpty()

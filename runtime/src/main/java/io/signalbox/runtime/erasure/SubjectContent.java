@@ -1,13 +1,16 @@
 package io.signalbox.runtime.erasure;
 
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.CausingPerson;
 import io.signalbox.protocol.access.OwnedNames;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.audit.ErasureRequest.EndUser;
 import io.signalbox.protocol.memory.MemoryScope;
 import io.signalbox.runtime.audit.LegalHoldTable;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.storage.VisibilitySql.Condition;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -20,36 +23,31 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Selects the runs, sessions and memories of one end user. The name is private to a team, so the
- * selection never covers two teams.
+ * Selects the runs, sessions and memories of one end user or one person. An end user's name is
+ * private to a team, so that selection never covers two teams.
  *
- * @param team the empty string for callers without a team
- * @param isKnown whether any run, session or memory has ever had this end user
- * @param scopes the memory scopes that belong to the end user
+ * @param ofRuns the condition for a row {@code v} of the runs
+ * @param ofSessions the condition for a row {@code v} of the sessions
+ * @param isKnown whether the subject is one that has, or has had, any content
+ * @param scopes the memory scopes that belong to the subject
  */
-record EndUserContent(
-    String tenant, String name, String team, boolean isKnown, List<String> scopes) {
+record SubjectContent(
+    String tenant, Condition ofRuns, Condition ofSessions, boolean isKnown, List<String> scopes) {
   private static final String OF_END_USER =
       "v.tenant = ? and v.end_user = ? and coalesce(v.owner_team, '') = ?";
+
+  /** The run of an event holds what its publisher sent, even if the workflow's author owns it. */
+  private static final String OF_PERSON =
+      """
+      v.tenant = ? and ((v.owner = any (?) and v.id !~ '^ev-[0-9a-f-]{36}')
+        or v.caused_by @> any (cast(? as jsonb[])))
+      """;
 
   private static final String OWNERS =
       """
       select owner, coalesce(owner_team, '') as team from any_run where tenant = ? and end_user = ?
       union select owner, coalesce(owner_team, '') from session_view where tenant = ? and end_user = ?
       """;
-
-  /** Runs that will be refused come last, so that they never hold up the others. */
-  private static final String RUNS =
-      """
-      select v.id from (select tenant, id, namespace, end_user, owner_team, ended_at, false as logged from run_view
-          union all select tenant, id, namespace, end_user, owner_team, ended_at, true from logged_run) v
-        left join content_key k on k.persistence_id = concat_ws('|', 'run', v.tenant, v.id)
-      where %s and k.erased_at is null
-      order by v.ended_at is null or (k.wrapped is null and not logged) or exists (select 1 from legal_hold h
-        where h.tenant = v.tenant and h.namespace in ('', v.namespace) and h.run in ('', v.id)), v.id
-      limit ?
-      """
-          .formatted(OF_END_USER);
 
   private static final String MEMORIES =
       """
@@ -61,7 +59,7 @@ record EndUserContent(
   record StoredMemory(MemoryScope scope, long id, Optional<String> hold) {}
 
   /** Finds the end user's team and scopes, and refuses a name that several teams use. */
-  static EndUserContent find(Connection connection, String tenant, EndUser user)
+  static SubjectContent find(Connection connection, String tenant, EndUser user)
       throws SQLException {
     Set<String> teams = new TreeSet<>();
     Map<String, String> teamsByPrincipal = new HashMap<>();
@@ -99,8 +97,51 @@ record EndUserContent(
     }
     String team = user.team().or(() -> teams.stream().findFirst()).orElse("");
     teamsByScope.values().removeIf(it -> !it.equals(team));
-    return new EndUserContent(
-        tenant, user.name(), team, !teams.isEmpty(), List.copyOf(teamsByScope.keySet()));
+    var owned = new Condition(OF_END_USER, List.of(tenant, user.name(), team));
+    return new SubjectContent(
+        tenant, owned, owned, !teams.isEmpty(), List.copyOf(teamsByScope.keySet()));
+  }
+
+  /**
+   * Finds a person's own content, under each spelling of their name. A session that colleagues
+   * share is left to its runs.
+   */
+  static SubjectContent ofPerson(Connection connection, String tenant, List<String> spellings)
+      throws SQLException {
+    List<String> asPublisher =
+        spellings.stream()
+            .map(
+                it ->
+                    Json.tree(
+                            List.of(
+                                new CausingPerson(it, CausingPerson.Via.EVENT, Optional.empty())))
+                        .toString())
+            .toList();
+    List<String> scopes =
+        Sql.query(
+                connection,
+                "select name from memory_scope where tenant = ? and exists (select from unnest(cast(? as text[])) id where strpos(name, substr(id, 6)) > 0)",
+                row -> new MemoryScope(tenant, row.getString("name")),
+                tenant,
+                spellings)
+            .stream()
+            .filter(
+                it ->
+                    !it.isKnowledge()
+                        && it.findOwner()
+                            .map(Owner::principal)
+                            .filter(spellings::contains)
+                            .isPresent())
+            .map(MemoryScope::name)
+            .toList();
+    return new SubjectContent(
+        tenant,
+        new Condition(OF_PERSON, List.of(tenant, spellings, asPublisher)),
+        new Condition(
+            "v.tenant = ? and v.owner = any (?) and strpos(v.id, '~') > 0 and v.id like '%' || v.owner",
+            List.of(tenant, spellings)),
+        !spellings.isEmpty(),
+        scopes);
   }
 
   private static List<String> quote(Set<String> teams) {
@@ -128,20 +169,35 @@ record EndUserContent(
     return principals;
   }
 
-  /** Returns the ids of the runs that are not erased yet. */
+  /**
+   * Returns the ids of the runs that are not erased yet. Runs that will be refused come last, so
+   * that they never hold up the others.
+   */
   List<String> runs(Connection connection, int max) throws SQLException {
-    return Sql.query(connection, RUNS, row -> row.getString("id"), tenant, name, team, max);
+    return Sql.query(
+        connection,
+        """
+      select v.id from (select tenant, id, namespace, end_user, owner_team, ended_at, owner, caused_by, false as logged from run_view
+          union all select tenant, id, namespace, end_user, owner_team, ended_at, owner, null, true from logged_run) v
+        left join content_key k on k.persistence_id = concat_ws('|', 'run', v.tenant, v.id)
+      where %s and k.erased_at is null
+      order by v.ended_at is null or (k.wrapped is null and not logged) or exists (select 1 from legal_hold h
+        where h.tenant = v.tenant and h.namespace in ('', v.namespace) and h.run in ('', v.id)), v.id limit %d
+      """
+            .formatted(ofRuns.sql(), max),
+        row -> row.getString("id"),
+        ofRuns.parameters().toArray());
   }
 
   List<SessionId> sessions(Connection connection, int max) throws SQLException {
     return Sql.query(
         connection,
-        "select agent, id from session_view v where " + OF_END_USER + " order by last_at limit ?",
+        "select agent, id from session_view v where "
+            + ofSessions.sql()
+            + " order by last_at limit "
+            + max,
         row -> new SessionId(tenant, row.getString("agent"), row.getString("id")),
-        tenant,
-        name,
-        team,
-        max);
+        ofSessions.parameters().toArray());
   }
 
   List<StoredMemory> memories(Connection connection, int max) throws SQLException {
