@@ -33,7 +33,7 @@ export function KeyTable({ team, mayWrite, onRotated, capOf }: { team?: string; 
     <>
       <Toolbar><SearchBox label="Search keys" placeholder="Holder, name or ID" words={q ?? ''} find={(words) => change({ q: words })} /></Toolbar>
       <Table label="API keys" rows={keys.rows} of={({ id }) => id} more={keys.more} empty={!keys.ready ? 'Loading …' : q ? 'No key matches this search.' : 'There are no API keys yet.'} columns={[
-        { name: 'Holder', wraps: true, show: (key) => <>{key.principal}<p className="quiet">{key.name && `${key.name}, `}{key.id}</p><p className="quiet">{describeLifetime(key)}</p></> },
+        { name: 'Holder', wraps: true, show: (key) => <>{key.principal}<p className="quiet">{key.name && `${key.name}, `}{key.id}</p><p className="quiet">{describeLifetime(key)}</p>{key.issuedBy && <p className="quiet">Issued by {key.issuedBy}, who cannot approve its requests</p>}</> },
         ...(team ? [] : [{ name: 'Access', show: access }]),
         { name: 'Last used', show: (key) => <LastUse {...key} /> },
         ...spendColumns,

@@ -127,7 +127,8 @@ export function describeRequest(approval: Approval): string {
   const { requestedBy, tool, approvers, quorum } = approval
   const agent = agentOf(approval)
   const asks = agent ? `The agent ${agent} wants to call ${tool} on behalf of ${name(requestedBy)}.` : tool ? `${formatRequester(requestedBy)} wants to call ${approval.local ? 'its local tool ' : ''}${tool}.` : `${formatRequester(requestedBy)} started the run that requests this approval.`
-  const who = `${formatApprovers(approvers)} can decide`
+  const barred = approval.terms?.neverBy ?? []
+  const who = `${formatApprovers(approvers)} can decide${barred.length > 0 ? `, but not ${formatApprovers(barred)}` : ''}`
   const many = quorum > 1 ? `${quorum} approvals are required, and ${who}` : who
   const said = votes(approval).map(({ by, decision, reason }) => `${name(by)} has ${decision === 'approve' ? 'approved' : 'rejected'}${reason ? `: “${reason}”` : ''}`)
   return [asks, ...describeSender(approval), ...describeAccount(approval), `${many.charAt(0).toUpperCase()}${many.slice(1)}.`, ...said.map((words) => (/[.!?”]$/.test(words) ? words : `${words}.`))].join(' ')

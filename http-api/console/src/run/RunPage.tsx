@@ -8,6 +8,7 @@ import { Blocks, key } from '../blocks/Blocks'
 import { useViewer } from '../api/viewer'
 import { parseConsentWait } from '../connections/consent'
 import { formatRequester } from '../pages/decision'
+import { describeCauses } from './causes'
 import { ActionDialog } from '../ui/ActionDialog'
 import { ErrorPage, LoadingPage } from '../ui/Fallbacks'
 import { Button, ButtonLink } from '../ui/Button'
@@ -102,7 +103,7 @@ function RunView({ run, text, history }: { run: Run; text: string; history: Retu
     return step && stateOf(block) !== 'skipped' ? span((step.to ?? now) - step.from) : null
   }
   return (
-    <Page wide title={replay ? `Replay: ${title}` : title} lead={<>{about(run)}. {lead}</>} actions={!erasure && <RunActions run={run} approval={asks?.id} />}>
+    <Page wide title={replay ? `Replay: ${title}` : title} lead={<>{about(run)}. {lead}{describeCauses(run.causedBy) && ` It was caused by ${describeCauses(run.causedBy)}.`}</>} actions={!erasure && <RunActions run={run} approval={asks?.id} />}>
       {erasure && <p role="status" className={css.cut}>The content of this run was erased by {by(String(erasure.data.by))}. The record of its steps remains, and it cannot be retried or replayed.</p>}
       {!history.up && <p role="status" className={css.cut}>The gateway is not responding. This page shows the last known state and reconnects automatically.</p>}
       {replay && (

@@ -4,6 +4,7 @@ import { read } from '../api/gateway'
 import { definition, me } from '../api/reads'
 import { cost } from '../conversation/usage'
 import { formatRequester } from '../pages/decision'
+import { describeCauses } from '../run/causes'
 import { useNow } from './now'
 import css from './RunLine.module.css'
 import { captions, REPLAY_LABEL, sections, stateOf, type Line } from './runs'
@@ -30,7 +31,7 @@ export function RunLine({ line }: { line: Line }) {
         ? <div className={css.private}><b title={title}>{title}</b><span>Private to {owner}</span></div>
         : <Link to="/runs/$id" params={{ id: line.id }}><b title={title}>{title}</b><span>{line.labels[REPLAY_LABEL] && <><i className={css.replay}>Replay</i> </>}{subtitle}</span></Link>}
       <Track sections={sections(line, workflow, at)} />
-      <span className={css.start}><time dateTime={line.startedAt}>{timestamp(line.startedAt)}</time><span title={line.startedBy}>{line.startedBy && formatRequester(line.startedBy)}</span></span>
+      <span className={css.start}><time dateTime={line.startedAt}>{timestamp(line.startedAt)}</time><span title={line.startedBy}>{describeCauses(line.causedBy?.filter(({ via }) => via !== 'key')) || (line.startedBy && formatRequester(line.startedBy))}</span></span>
       <span className={css.since}>{line.endedAt ? span(Date.parse(line.endedAt) - Date.parse(line.startedAt)) : now - Date.parse(line.startedAt) < 10_000 ? 'just now' : span(now - Date.parse(line.startedAt))}{!!line.costMicros && <span>{cost(line.costMicros)}</span>}</span>
     </div>
   )

@@ -84,6 +84,10 @@ final class RunsCommand extends PageCommand {
             + DisplayFormat.dateTime(run.path("startedAt").asText())
             + "  took "
             + elapsed(run));
+    for (JsonNode cause : run.path("causedBy")) {
+      out.println(
+          "cause    %s (%s)".formatted(cause.path("person").asText(), cause.path("via").asText()));
+    }
     JsonNode usage = run.path("usage");
     if (usage.path("inputTokens").asLong() + usage.path("outputTokens").asLong() > 0) {
       out.println(

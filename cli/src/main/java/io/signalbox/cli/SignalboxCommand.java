@@ -13,6 +13,7 @@ import io.signalbox.cli.admin.PolicyTemplatesCommand;
 import io.signalbox.cli.admin.PricesCommand;
 import io.signalbox.cli.admin.ProvidersCommand;
 import io.signalbox.cli.admin.RetentionCommand;
+import io.signalbox.cli.admin.SchedulesCommand;
 import io.signalbox.cli.admin.SecretsCommand;
 import io.signalbox.cli.admin.SeparationCommand;
 import io.signalbox.cli.admin.TeamsCommand;
@@ -74,6 +75,7 @@ import picocli.CommandLine.Spec;
       CorrectBudgetCommand.class,
       PricesCommand.class,
       PeopleCommand.class,
+      SchedulesCommand.class,
       SeparationCommand.class,
       AuditCommand.class,
       RetentionCommand.class,

@@ -11,11 +11,15 @@ import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks who pays for model calls, and who sees them, while teams are separated. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TeamSpendingJourney {
   private static final RecordingService MODEL = open();
   private static final String TEAM = "Signalbox-Team";
@@ -93,6 +97,36 @@ class TeamSpendingJourney {
           .contains("The team thrifty forbids");
     }
     flo.post("/v1/chat/completions", request.formatted("service_tier: flex")).expect(200);
+  }
+
+  @Test
+  void noPublisherApprovesWhatTheirEventLeadsTo() throws Exception {
+    new CausingPersonScenarios(admin, "publishing").publishersCannotApprove();
+  }
+
+  @Test
+  void aLeadAndTheKeyThatTheyIssuedCannotApproveEachOther() throws Exception {
+    new CausingPersonScenarios(admin, "issuing").aLeadAndTheirKeyAreOnePerson();
+  }
+
+  @Test
+  void anEventSpendsItsPublishersAllowance() throws Exception {
+    new CausingPersonScenarios(admin, "spending").anEventSpendsItsPublishersAllowance();
+  }
+
+  @Test
+  void aSumFollowsThePersonThroughEventsAndEndUsers() throws Exception {
+    new CausingPersonScenarios(admin, "summing").aSumFollowsThePerson(MODEL);
+  }
+
+  @Test
+  void aLeaversScheduleIsFrozenAndPausedUntilALeadAdoptsIt() throws Exception {
+    new CausingPersonScenarios(admin, "leaving").aLeaversScheduleWaitsForALead();
+  }
+
+  @Test
+  void anErasureOfAPersonSparesTheRunsThatTheyApproved() throws Exception {
+    new CausingPersonScenarios(admin, "erasing").anErasureSparesApprovedRuns();
   }
 
   static List<String> column(Client client, String path, String field, String... headers)
@@ -224,6 +258,7 @@ class TeamSpendingJourney {
   }
 
   @Test
+  @Order(1) // It expects the administrator to see no other open approval.
   void aPolicyCanAskWhoeverLeadsThePayingTeamNow() throws Exception {
     leads.approvals();
   }

@@ -1232,7 +1232,7 @@ paths:
       operationId: eraseContent
       summary: Erase content permanently
       description: >-
-        Erases the content of ended runs and idle sessions, selected by ID, by labels, by end user or by a value that they
+        Erases the content of ended runs and idle sessions, selected by ID, by labels, by person, by end user or by a value that they
         hold. The response lists as erased only what is gone. An item whose removal is late is in `refused` with `pending: true`. A value also selects threads, memories, cases of suites and model comparisons. The response lists what was not searched
         in `notSearched`, and has a `nextCursor` if the search is unfinished. The record of each action, with its time, actor and rule, remains, and the audit log still passes verification. One
         request erases up to 100 runs. Repeat it while `more` is true. A run's child runs, its own sessions and conversations, its
@@ -1253,6 +1253,8 @@ paths:
                 value: {type: string, example: ada@example.com}
                 endUser: {type: string, description: "Selects the runs, model calls, sessions and memories of this end user."}
                 team: {type: string, description: "The end user's team. It is required if several teams use the name, and empty for callers without a team."}
+                person: {type: string, example: "user:carol", description: "Selects the person's own runs, threads, sessions and memories, and the runs that their events started. It never selects a run that they only approved."}
+                dryRun: {type: boolean, description: "Erases nothing, and lists in `selected` what the request would erase."}
                 cursor: {type: string, description: The `nextCursor` of an earlier erasure of the same value.}
                 session: {type: object, required: [agent, name], properties: {agent: {type: string}, name: {type: string}}}
                 thread: {type: string, description: "The ID of a thread, or a name that only one caller uses."}
@@ -3511,8 +3513,23 @@ paths:
         Disables the person and ends their keys, tokens, console sessions, streams and approval links on every node within 2 s. The
         person needs no record. Definitions, schedules and active runs stay, and are listed. You cannot offboard yourself or `user:admin`.
       tags: [people]
-      parameters: [{name: reason, in: query, description: The reason for the audit log., schema: {type: string}}]
+      parameters:
+        - {name: reason, in: query, description: The reason for the audit log., schema: {type: string}}
+        - {name: schedules, in: query, description: "Whether the person's schedules pause until a lead adopts them. The default is `keep`, unless `signalbox.runtime.schedules.pause-on-offboarding` is set.", schema: {enum: [pause, keep]}}
       responses: {"200": {description: The person and what they owned., content: {application/json: {schema: {$ref: "#/components/schemas/Person"}}}}, default: {$ref: "#/components/responses/Problem"}}
+  /v1/schedules/{namespace}/{name}/adopt:
+    parameters: [{name: namespace, in: path, required: true, schema: {type: string}}, {name: name, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: adoptSchedule
+      summary: Adopt a schedule
+      description: >-
+        Makes the caller the person behind the schedule's further runs, and ends its pause. If a start time has passed, one run
+        starts at once. The caller must lead the workflow's team or be an administrator.
+      tags: [people]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      responses:
+        "200": {description: The schedule is adopted., content: {application/json: {schema: {type: object, required: [id, runsFor], properties: {id: {type: string}, runsFor: {type: string}}}}}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/people/{id}/enable:
     parameters: [{name: id, in: path, required: true, schema: {type: string}}]
     post: {operationId: enablePerson, summary: Enable a person again, description: "The person can sign in again. Earlier keys, tokens and links stay invalid.", tags: [people], parameters: [{$ref: "#/components/parameters/IdempotencyKey"}], responses: {"200": {description: The person., content: {application/json: {schema: {$ref: "#/components/schemas/Person"}}}}, default: {$ref: "#/components/responses/Problem"}}}
@@ -5688,6 +5705,7 @@ components:
       type: object
       required: [id, workflow, digest, status, input, labels, startedAt, waitingFor, currentTasks, usage]
       properties:
+        causedBy: {$ref: "#/components/schemas/CausingPeople"}
         owner: {$ref: "#/components/schemas/ContentOwner"}
         replay:
           type: object
@@ -5743,6 +5761,18 @@ components:
         nextAt: {type: string, format: date-time, description: "The next start time. For an `after` schedule, it is absent until the previous run ends."}
         lastAt: {type: string, format: date-time}
         lastRun: {type: string}
+        runsFor: {type: string, description: "The person who deployed this version, or the principal that has adopted the schedule."}
+        pausedAt: {type: string, format: date-time, description: "Present while an offboarding has paused the schedule, which then has no `nextAt`."}
+    CausingPeople:
+      type: array
+      description: The people who caused a run, and who therefore cannot approve it. It is absent if no person did.
+      items:
+        type: object
+        required: [person, via]
+        properties:
+          person: {type: string}
+          via: {enum: [request, event, schedule, key], description: "With `key`, the person issued the service's key as a lead."}
+          team: {type: string, description: The team whose allowance for the person applies.}
     SchedulePage:
       type: object
       required: [items]
@@ -5762,6 +5792,7 @@ components:
       type: object
       required: [id, workflow, status, labels, startedAt, waitingFor]
       properties:
+        causedBy: {$ref: "#/components/schemas/CausingPeople"}
         owner: {$ref: "#/components/schemas/ContentOwner"}
         id: {type: string}
         workflow: {$ref: "#/components/schemas/WorkflowRef"}
@@ -7471,7 +7502,8 @@ components:
             connections: {type: array, description: Each is named after its server., items: {type: object, required: [id, name], properties: {id: {type: string}, name: {type: string}}}}
             loans: {type: array, description: Each name has the form `SERVER to AGENT`., items: {type: object, required: [id, name], properties: {id: {type: string}, name: {type: string}}}}
             definitions: {type: array, items: {type: object, required: [kind, name], properties: {kind: {type: string}, name: {type: string}}}}
-            schedules: {type: array, items: {type: object, required: [id], properties: {id: {type: string}}}}
+            schedules: {type: array, items: {type: object, required: [id], properties: {id: {type: string}, status: {enum: [active, paused]}}}}
+            issuedKeys: {type: array, description: "The valid service keys that the person issued as a lead. Each is named after its service.", items: {type: object, required: [id, name], properties: {id: {type: string}, name: {type: string}}}}
             runs: {type: array, description: The runs that have not ended., items: {type: object, required: [id], properties: {id: {type: string}, status: {type: string}}}}
             truncated: {type: boolean, description: Whether a list has reached its limit of 500.}
     Key:
@@ -7481,6 +7513,7 @@ components:
         name: {type: string}
         team: {type: string, description: The team that pays.}
         personal: {type: boolean, description: Whether its holder created it.}
+        issuedBy: {type: string, description: "The lead who created or last rotated a service's key, and who cannot approve its requests."}
         lastUsedAt: {type: string, format: date-time, description: "The last use, to within a minute."}
         warnings: {$ref: "#/components/schemas/WorkflowWarnings", readOnly: true}
         id: {type: string}

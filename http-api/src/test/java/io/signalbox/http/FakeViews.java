@@ -120,6 +120,8 @@ record FakeViews(FakeBackendState world) implements Views {
                     "0 0 * * *",
                     Optional.of(FakeBackendState.T),
                     Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
                     Optional.empty())),
             cursor));
   }

@@ -17,11 +17,12 @@ import picocli.CommandLine.Parameters;
 /** The {@code people} command, which lists people. Its subcommands end or restore their access. */
 @CommandLine.Command(
     name = "people",
-    description = "List, show, offboard or enable people.",
+    description = "List, show, offboard or enable people, or erase their content.",
     subcommands = {
       PeopleCommand.ShowPersonCommand.class,
       PeopleCommand.OffboardCommand.class,
-      PeopleCommand.EnablePersonCommand.class
+      PeopleCommand.EnablePersonCommand.class,
+      ErasePersonCommand.class
     })
 public final class PeopleCommand extends ServerCommand {
   private static final String[] COLUMNS = {"id", "displayName", "status", "teams", "lastSignInAt"};
@@ -91,12 +92,30 @@ public final class PeopleCommand extends ServerCommand {
     owned
         .path("definitions")
         .forEach(it -> table.row(it.path("kind").asText(), it.path("name").asText(), ""));
-    owned.path("schedules").forEach(it -> table.row("schedule", it.path("id").asText(), "active"));
+    owned
+        .path("schedules")
+        .forEach(
+            it ->
+                table.row("schedule", it.path("id").asText(), it.path("status").asText("active")));
+    owned
+        .path("issuedKeys")
+        .forEach(
+            it ->
+                table.row(
+                    "issued key",
+                    it.path("id").asText() + " " + it.path("name").asText(),
+                    "valid"));
     owned
         .path("runs")
         .forEach(it -> table.row("run", it.path("id").asText(), it.path("status").asText()));
     command.out.println("");
     table.print(command.out);
+    if (person.has("disabledAt") && !owned.path("schedules").isEmpty()) {
+      command.out.println(
+          owned.path("schedules").findValuesAsText("status").contains("paused")
+              ? "A lead continues a paused schedule with `signalbox schedules adopt NAMESPACE/NAME`."
+              : "These schedules still start runs. To pause them, offboard the person with --schedules pause.");
+    }
     if (owned.path("truncated").asBoolean()) {
       command.out.println("The person owns more than this list can show.");
     }
@@ -124,10 +143,19 @@ public final class PeopleCommand extends ServerCommand {
     @Option(names = "--reason", paramLabel = "TEXT", description = "The reason for the audit log.")
     private Optional<String> reason = Optional.empty();
 
+    @Option(
+        names = "--schedules",
+        paramLabel = "pause|keep",
+        description = "Whether their schedules pause until a lead adopts them.")
+    private Optional<String> schedules = Optional.empty();
+
     @Override
     protected int execute(GatewayClient client) throws CliException {
       return print(
-          client.delete(path(person) + QueryString.empty().with("reason", reason).text()), this);
+          client.delete(
+              path(person)
+                  + QueryString.empty().with("reason", reason).with("schedules", schedules).text()),
+          this);
     }
   }
 

@@ -207,7 +207,11 @@ final class ScimStore {
         people.enable(tenant, id, ACTOR);
       } else if (!isActive && disabledBy.isEmpty()) {
         people.offboard(
-            tenant, id, ACTOR, "The identity provider deactivated, renamed or deleted the user.");
+            tenant,
+            id,
+            ACTOR,
+            "The identity provider deactivated, renamed or deleted the user.",
+            Optional.empty());
       }
     }
     for (String id : current) {

@@ -24,15 +24,20 @@ public interface PersonDirectory {
    * approval links on every node. It is audited, and repeating it changes nothing.
    *
    * @param by the principal that asks for it
+   * @param pausesSchedules whether the person's schedules pause; if absent, the settings decide
    */
-  Offboarded offboard(String tenant, String id, String by, String reason);
+  Offboarded offboard(
+      String tenant, String id, String by, String reason, Optional<Boolean> pausesSchedules);
+
+  /** Lets the schedule {@code NAMESPACE/NAME} run for this principal, and ends its pause. */
+  void adoptSchedule(String tenant, String schedule, String by);
 
   /** Accepts new credentials of a disabled person again. The earlier ones stay invalid. */
   Person enable(String tenant, String id, String by);
 
   /**
-   * Lists a person's keys, connections, loans and active runs, and the schedules of these
-   * workflows, up to a limit each.
+   * Lists a person's keys, connections, loans and active runs, the service keys that they issued,
+   * the schedules that run for them and those of these workflows, up to a limit each.
    */
   List<Possession> possessions(String tenant, String id, List<String> workflows, int limit);
 
@@ -67,8 +72,9 @@ public interface PersonDirectory {
   /**
    * Something that belongs to a person.
    *
-   * @param kind {@code key}, {@code connection}, {@code loan}, {@code run} or {@code schedule}
-   * @param detail a run's status, or else a name
+   * @param kind {@code key}, {@code issuedKey}, {@code connection}, {@code loan}, {@code run} or
+   *     {@code schedule}
+   * @param detail a run's or a schedule's status, or else a name
    */
   record Possession(String kind, String id, Optional<String> detail) {}
 }

@@ -285,6 +285,8 @@ public interface Views {
    * @param expression the cron expression or ISO 8601 duration
    * @param nextAt absent for {@code after} while the previous run is active
    * @param lastAt the scheduled time of the last start, whose run is {@code lastRun}
+   * @param runsFor the person who deployed it, or the principal that has adopted it
+   * @param pausedAt the time at which an offboarding paused it
    */
   record ScheduleRow(
       WorkflowRef workflow,
@@ -292,7 +294,9 @@ public interface Views {
       String expression,
       Optional<Instant> nextAt,
       Optional<Instant> lastAt,
-      Optional<String> lastRun) {}
+      Optional<String> lastRun,
+      Optional<String> runsFor,
+      Optional<Instant> pausedAt) {}
 
   /**
    * One event of a run's history.

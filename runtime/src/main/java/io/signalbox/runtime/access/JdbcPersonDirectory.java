@@ -10,8 +10,11 @@ import io.signalbox.protocol.account.UserConnectionStore;
 import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.outage.NodeClock;
+import io.signalbox.protocol.support.settings.SettingsBinder;
 import io.signalbox.runtime.account.UserConnectionTable;
 import io.signalbox.runtime.encryption.ContentKeyStore;
+import io.signalbox.runtime.schedule.ScheduleSettings;
+import io.signalbox.runtime.schedule.ScheduleTable;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
@@ -44,12 +47,17 @@ public final class JdbcPersonDirectory implements PersonDirectory {
   private final ContentKeyStore contentKeys;
   private final Consumer<UserConnectionStore.Stored> revokeUpstream;
   private final AuditTrail audit;
+  private final ScheduleSettings schedules;
   private final ActorRef<Topic.Command<KeyRevoked>> revocations;
 
   public JdbcPersonDirectory(
       ActorSystem<?> system,
       Database database,
       Consumer<UserConnectionStore.Stored> revokeUpstream) {
+    this.schedules =
+        SettingsBinder.bind(
+            system.settings().config().getConfig("signalbox.runtime.schedules"),
+            ScheduleSettings.class);
     this.contentKeys = ContentKeyStore.of(system.classicSystem());
     this.revokeUpstream = revokeUpstream;
     this.database = database;
@@ -79,7 +87,8 @@ public final class JdbcPersonDirectory implements PersonDirectory {
   }
 
   @Override
-  public Offboarded offboard(String tenant, String id, String by, String reason) {
+  public Offboarded offboard(
+      String tenant, String id, String by, String reason, Optional<Boolean> pausesSchedules) {
     if (AdminCredential.is(tenant, id)) {
       throw RefusalException.conflict(
           id
@@ -87,33 +96,40 @@ public final class JdbcPersonDirectory implements PersonDirectory {
     }
     Revocation revocation =
         new Revocation(id, ApiKeyTable.truncateToMicros(NodeClock.now()), by, reason);
+    boolean pauses = pausesSchedules.orElse(schedules.pauseOnOffboarding());
     Offboarded result =
-        database.callOrRefuse(connection -> disable(connection, tenant, revocation));
+        database.callOrRefuse(connection -> disable(connection, tenant, revocation, pauses));
     // A failover must not bring the credentials back.
     database
         .serverChanges()
-        .repeatAfterChange(connection -> endCredentials(connection, tenant, revocation));
+        .repeatAfterChange(connection -> endCredentials(connection, tenant, revocation, pauses));
     revocations.tell(Topic.publish(new KeyRevoked(tenant)));
     audit.record(
         AuditNote.done(tenant, by, "person.offboard", id)
             .with("why", reason)
+            .with("schedules", pauses ? "paused" : "kept")
             .with("keys", Integer.toString(result.keys().size())));
     return result;
   }
 
-  private Offboarded disable(Connection connection, String tenant, Revocation revocation)
+  private Offboarded disable(
+      Connection connection, String tenant, Revocation revocation, boolean pauses)
       throws SQLException {
     PersonTable.disable(connection, tenant, revocation.id(), revocation.by());
     List<Possession> connections =
         listConnections(connection, tenant, revocation.id(), Integer.MAX_VALUE);
-    List<Possession> keys = endCredentials(connection, tenant, revocation);
+    List<Possession> keys = endCredentials(connection, tenant, revocation, pauses);
     return new Offboarded(
         PersonTable.find(connection, tenant, revocation.id()).orElseThrow(), keys, connections);
   }
 
   /** Console sessions and streams end with the key or the tokens with which they began. */
   private List<Possession> endCredentials(
-      Connection connection, String tenant, Revocation revocation) throws SQLException {
+      Connection connection, String tenant, Revocation revocation, boolean pauses)
+      throws SQLException {
+    if (pauses) {
+      ScheduleTable.pause(connection, tenant, revocation.id());
+    }
     TokenRevocationTable.insert(connection, tenant, revocation, Optional.empty());
     return endKeysAndLinks(connection, tenant, revocation.id(), revocation.revokedAt());
   }
@@ -139,6 +155,15 @@ public final class JdbcPersonDirectory implements PersonDirectory {
         tenant,
         id,
         until);
+  }
+
+  @Override
+  public void adoptSchedule(String tenant, String schedule, String by) {
+    if (!database.callOrRefuse(it -> ScheduleTable.adopt(it, tenant, schedule, by))) {
+      throw RefusalException.notFound(
+          "The workflow %s has no schedule. GET /v1/schedules lists those that have one."
+              .formatted(schedule));
+    }
   }
 
   @Override
@@ -189,20 +214,30 @@ public final class JdbcPersonDirectory implements PersonDirectory {
                 """
         (select 'key' as kind, id, name as detail from api_key
           where tenant = ? and principal = ? and revoked_at is null order by id limit ?)
-        union all (select 'schedule', id, null from schedule
-          where tenant = ? and id = any (?) order by id limit ?)
+        union all (select 'issuedKey', id, principal from api_key
+                  where tenant = ? and issued_by = ? and %s order by id limit ?)
+                union all (select 'schedule', id, case when paused_at is null then 'active' else 'paused' end
+                  from schedule where tenant = ? and (%s = ? or (id = any (?) and adopted_by is null))
+                  order by id limit ?)
                 union all (select 'run', id, status from run_view
-                  where tenant = ? and coalesce(owner, 'administrators') = ? and ended_at is null
+                  where tenant = ? and ended_at is null and (coalesce(owner, 'administrators') = ?
+                    or caused_by @> jsonb_build_array(jsonb_build_object('person', cast(? as text))))
                   order by started_at desc, id desc limit ?)
-        """,
+        """
+                    .formatted(ApiKeyTable.VALID, ScheduleTable.PERSON),
                 JdbcPersonDirectory::readPossession,
                 tenant,
                 id,
                 limit,
                 tenant,
+                id,
+                limit,
+                tenant,
+                id,
                 PersonTable.array(workflows),
                 limit,
                 tenant,
+                id,
                 id,
                 limit));
   }

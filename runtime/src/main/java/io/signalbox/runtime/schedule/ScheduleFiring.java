@@ -3,16 +3,23 @@ package io.signalbox.runtime.schedule;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.CausingPerson;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.runtime.definition.TimeSchedule;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
 /** One time at which one workflow is due. */
 record ScheduleFiring(
-    String tenant, WorkflowRef workflow, String digest, TimeSchedule timetable, Instant due) {
+    String tenant,
+    WorkflowRef workflow,
+    String digest,
+    TimeSchedule timetable,
+    Instant due,
+    List<CausingPerson> causedBy) {
 
   /**
    * Derives the run id from the definition and the time, so that repeated firings on any node start
@@ -25,11 +32,12 @@ record ScheduleFiring(
 
   StartRun startCommand() {
     return new StartRun(
-        workflow,
-        digest,
-        Json.object(),
-        Map.of("schedule", timetable.kind(), "due", due.toString()),
-        "schedule:" + workflow.namespace() + "/" + workflow.name(),
-        false);
+            workflow,
+            digest,
+            Json.object(),
+            Map.of("schedule", timetable.kind(), "due", due.toString()),
+            "schedule:" + workflow.namespace() + "/" + workflow.name(),
+            false)
+        .withCausedBy(causedBy);
   }
 }

@@ -8,8 +8,11 @@ import java.time.Duration;
  * @param interval how often each node polls for due schedules
  * @param batch how many schedules a node fires per poll
  * @param lease how long a node has to start a run before another node may
+ * @param pauseOnOffboarding whether an offboarding that does not choose pauses the person's
+ *     schedules
  */
-public record ScheduleSettings(Duration interval, int batch, Duration lease) {
+public record ScheduleSettings(
+    Duration interval, int batch, Duration lease, boolean pauseOnOffboarding) {
   public ScheduleSettings {
     if (!interval.isPositive() || !lease.isPositive() || batch < 1) {
       throw new IllegalArgumentException(

@@ -1,9 +1,13 @@
 package io.signalbox.runtime.schedule;
 
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.CausingPerson;
+import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.definition.TimeSchedule;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
@@ -11,6 +15,27 @@ import java.util.Optional;
 
 /** The table of schedules. Only the database's clock is used. */
 public final class ScheduleTable {
+  private static final String VERSION =
+      """
+      from resource r where (r.tenant, r.kind, r.namespace, r.name, r.version)
+        = (%1$s.tenant, 'workflow', %1$s.namespace, %1$s.name, %1$s.version) and r.deleted_at is null
+      """;
+
+  /**
+   * The principal for whom a row of {@code schedule} runs: its adopter, or the person behind its
+   * author.
+   */
+  public static final String PERSON =
+      """
+      coalesce(adopted_by, (select coalesce(substring(author #>> '{caller,id}' from '^user:.*'),
+        author #>> '{caller,behalf,id}', author #>> '{caller,ownedBy,causedBy,0,person}') %s))
+      """
+          .formatted(VERSION.formatted("schedule"));
+
+  /** The endless claim also stops the nodes of the previous release, which know no pause. */
+  private static final String PAUSE =
+      "update schedule set paused_at = coalesce(paused_at, now()), claimed_until = 'infinity' where tenant = ? and ";
+
   /** A run whose end the views have lost or never saw must not block its schedule permanently. */
   private static final String RESCHEDULE_ENDED =
       """
@@ -30,7 +55,8 @@ public final class ScheduleTable {
       """
       with waiting as (
         select tenant, namespace, name, next_at from schedule
-         where next_at <= now() and (claimed_until is null or claimed_until < now())
+         where next_at <= now() and paused_at is null
+          and (claimed_until is null or claimed_until < now())
          for update skip locked),
       due as (
         select * from waiting
@@ -38,8 +64,10 @@ public final class ScheduleTable {
       update schedule s set claimed_until = now() + ? * interval '1 millisecond'
         from due d
        where (s.tenant, s.namespace, s.name) = (d.tenant, d.namespace, d.name)
-      returning s.tenant, s.namespace, s.name, s.version, s.digest, s.kind, s.expression, s.next_at
-      """;
+      returning s.tenant, s.namespace, s.name, s.version, s.digest, s.kind, s.expression, s.next_at,
+        s.adopted_by, (select author -> 'caller' %s) as author
+      """
+          .formatted(VERSION.formatted("s"));
 
   private ScheduleTable() {}
 
@@ -79,20 +107,66 @@ public final class ScheduleTable {
       TimeSchedule timetable)
       throws SQLException {
     Instant now = now(connection);
-    Sql.update(
-        connection,
-        "insert into schedule (tenant, namespace, name, version, digest, kind, expression,"
-            + " pause, next_at) values (?, ?, ?, ?, ?, ?, ?, ? * interval '1 millisecond', ?)"
-            + " on conflict do nothing",
-        tenant,
-        workflow.namespace(),
-        workflow.name(),
-        workflow.version(),
-        digest,
-        timetable.kind(),
-        timetable.expression(),
-        timetable instanceof TimeSchedule.After after ? after.pause().toMillis() : 0,
-        timetable.first(now));
+    int added =
+        Sql.update(
+            connection,
+            "insert into schedule (tenant, namespace, name, version, digest, kind, expression,"
+                + " pause, next_at) values (?, ?, ?, ?, ?, ?, ?, ? * interval '1 millisecond', ?)"
+                + " on conflict do nothing",
+            tenant,
+            workflow.namespace(),
+            workflow.name(),
+            workflow.version(),
+            digest,
+            timetable.kind(),
+            timetable.expression(),
+            timetable instanceof TimeSchedule.After after ? after.pause().toMillis() : 0,
+            timetable.first(now));
+    if (added > 0) {
+      // Deleting a version must not revive the schedule of an earlier author who has left.
+      Sql.update(
+          connection,
+          PAUSE
+              + "namespace = ? and name = ? and "
+              + PERSON
+              + " in (select principal from person where tenant = ? and disabled_at is not null)",
+          tenant,
+          workflow.namespace(),
+          workflow.name(),
+          tenant);
+    }
+  }
+
+  /** Pauses the schedules that run for a person, and returns their number. */
+  public static int pause(Connection connection, String tenant, String person) throws SQLException {
+    return Sql.update(connection, PAUSE + PERSON + " = ?", tenant, person);
+  }
+
+  /** Lets a schedule run for this principal from now on, and returns whether it exists. */
+  public static boolean adopt(Connection connection, String tenant, String id, String by)
+      throws SQLException {
+    return Sql.update(
+            connection,
+            "update schedule set adopted_by = ?, paused_at = null, claimed_until = nullif(claimed_until, 'infinity') where tenant = ? and id = ?",
+            by,
+            tenant,
+            id)
+        > 0;
+  }
+
+  private static List<CausingPerson> readPeople(ResultSet row) throws SQLException {
+    Optional<String> adopter = Sql.optionalText(row, "adopted_by");
+    if (adopter.isPresent()) {
+      return List.of(
+          new CausingPerson(adopter.get(), CausingPerson.Via.SCHEDULE, Optional.empty()));
+    }
+    return row.getString("author") == null
+        ? List.of()
+        : UnreadableRows.read(
+                "resource",
+                row.getString("digest"),
+                () -> Sql.json(row, "author", Caller.class).people())
+            .orElse(List.of());
   }
 
   /** Claims the due schedules that no other node holds, for the duration of the lease. */
@@ -109,7 +183,8 @@ public final class ScheduleTable {
                     row.getString("namespace"), row.getString("name"), row.getString("version")),
                 row.getString("digest"),
                 TimeSchedule.parse(row.getString("kind"), row.getString("expression")),
-                Sql.instant(row, "next_at")),
+                Sql.instant(row, "next_at"),
+                readPeople(row)),
         settings.batch(),
         settings.lease().toMillis());
   }
@@ -119,7 +194,7 @@ public final class ScheduleTable {
     Optional<Instant> next = firing.timetable().next(firing.due(), now(connection));
     Sql.update(
         connection,
-        "update schedule set next_at = ?, last_at = ?, last_run = ?, claimed_until = null"
+        "update schedule set next_at = ?, last_at = ?, last_run = ?, claimed_until = case when paused_at is not null then claimed_until end"
             + " where tenant = ? and namespace = ? and name = ? and digest = ?"
             + " and next_at = ?",
         next,

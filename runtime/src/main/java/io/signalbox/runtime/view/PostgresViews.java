@@ -21,6 +21,7 @@ import io.signalbox.protocol.view.Views.Spent;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.failover.AffectedRunTable;
 import io.signalbox.runtime.history.RunJournalReader;
+import io.signalbox.runtime.schedule.ScheduleTable;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.storage.VisibilitySql;
@@ -123,7 +124,10 @@ public record PostgresViews(
       String tenant, Optional<List<String>> workflows, int limit, Optional<String> cursor) {
     PageQuery page = new PageQuery("schedule", "created_at", tenant);
     workflows.ifPresent(it -> page.where("id = any (?)", (Object) it.toArray(String[]::new)));
-    String columns = "namespace, name, version, kind, expression, next_at, last_at, last_run";
+    String columns =
+        "namespace, name, version, kind, expression, case when paused_at is null then next_at end as next_at, last_at, last_run, paused_at, "
+            + ScheduleTable.PERSON
+            + " as runs_for";
     return query(
         tenant,
         it -> page.read(it, columns, limit, cursor, PostgresViews::readSchedule, Page::new));
@@ -205,7 +209,9 @@ public record PostgresViews(
         row.getString("expression"),
         Sql.optionalInstant(row, "next_at"),
         Sql.optionalInstant(row, "last_at"),
-        Sql.optionalText(row, "last_run"));
+        Sql.optionalText(row, "last_run"),
+        Sql.optionalText(row, "runs_for"),
+        Sql.optionalInstant(row, "paused_at"));
   }
 
   private Events readHistory(Connection connection, RunId run, long after, int limit)

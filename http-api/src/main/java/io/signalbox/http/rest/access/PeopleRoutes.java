@@ -8,13 +8,16 @@ import io.signalbox.http.core.OwnerRule;
 import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
 import io.signalbox.http.core.Urgency;
+import io.signalbox.http.runs.DefinitionGuard;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Membership;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Person;
 import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.protocol.access.PersonDirectory.Possession;
+import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -26,7 +29,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The routes that list, offboard and enable people. A lead sees the people of its teams. */
+/**
+ * The routes that list, offboard and enable people, and hand their schedules over. A lead sees the
+ * people of its teams.
+ */
 public record PeopleRoutes(ModuleClients modules, PersonDirectory people) {
   private static final int MAX_OWNED = 500;
 
@@ -38,7 +44,9 @@ public record PeopleRoutes(ModuleClients modules, PersonDirectory people) {
         HttpEndpoint.delete("/v1/people/{id}", Urgency.URGENT, this::offboard)
             .requires("admin:people:write", OwnerRule.HANDLER),
         HttpEndpoint.post("/v1/people/{id}/enable", Urgency.ORDINARY, this::enable)
-            .requires("admin:people:write", OwnerRule.HANDLER));
+            .requires("admin:people:write", OwnerRule.HANDLER),
+        HttpEndpoint.post("/v1/schedules/{namespace}/{name}/adopt", Urgency.ORDINARY, this::adopt)
+            .requires("workflow:write", OwnerRule.HANDLER));
   }
 
   private ApiResponse list(ApiCall call) {
@@ -99,13 +107,16 @@ public record PeopleRoutes(ModuleClients modules, PersonDirectory people) {
     }
     Teams teams = teams(call);
     String reason = call.query("reason").orElse("offboarded");
+    Optional<Boolean> pauses =
+        QueryParameters.choice(call, "schedules", List.of("pause", "keep")).map("pause"::equals);
     List<String> known = people.spellings(call.tenant(), id);
     List<String> others = known.stream().filter(it -> !it.equals(id)).toList();
     PersonDirectory.Offboarded result =
-        people.offboard(call.tenant(), id, call.caller().id(), reason);
+        people.offboard(call.tenant(), id, call.caller().id(), reason, pauses);
     List<Possession> ended = new ArrayList<>(result.ended());
     for (String other : others) {
-      ended.addAll(people.offboard(call.tenant(), other, call.caller().id(), reason).ended());
+      ended.addAll(
+          people.offboard(call.tenant(), other, call.caller().id(), reason, pauses).ended());
     }
     ObjectNode json = toJson(call, result.person(), teams);
     if (!others.isEmpty()) {
@@ -123,6 +134,23 @@ public record PeopleRoutes(ModuleClients modules, PersonDirectory people) {
 
     return ApiResponse.ok(
         toJson(call, people.enable(call.tenant(), id, call.caller().id()), teams(call)));
+  }
+
+  private ApiResponse adopt(ApiCall call) {
+    JsonFieldReader.of(call.jsonOrEmpty()).validate();
+    ResourceId workflow = ResourceId.workflow(call.path("namespace"), call.path("name"));
+    String id = call.path("namespace") + "/" + call.path("name");
+    new DefinitionGuard(modules).require(call, workflow, AccessLevel.FULL);
+    Principal by = call.caller();
+    Optional<String> team = Blocking.await(modules.owners(call)).ownerOf(workflow).team();
+    if (!by.administers() && team.filter(by.membership().led()::contains).isEmpty()) {
+      throw ProblemException.notOwner(
+          "Only a lead of the workflow's team or an administrator can adopt the schedule of %s. Ask one of them."
+              .formatted(id));
+    }
+    String adopter = by.caller().peopleNames().stream().findFirst().orElse(by.id());
+    people.adoptSchedule(call.tenant(), id, adopter);
+    return ApiResponse.ok(Json.object().put("id", id).put("runsFor", adopter));
   }
 
   private String personId(ApiCall call) {
@@ -176,7 +204,7 @@ public record PeopleRoutes(ModuleClients modules, PersonDirectory people) {
       return person;
     }
     ObjectNode owned = person.putObject("owned");
-    Stream.of("keys", "connections", "loans", "definitions", "schedules", "runs")
+    Stream.of("keys", "issuedKeys", "connections", "loans", "definitions", "schedules", "runs")
         .forEach(owned::putArray);
     List<Possession> all = new ArrayList<>(revoked);
     String id = person.path("id").asText();
@@ -193,7 +221,10 @@ public record PeopleRoutes(ModuleClients modules, PersonDirectory people) {
     for (Possession it : all) {
       ObjectNode item = owned.withArrayProperty(it.kind() + "s").addObject().put("id", it.id());
       it.detail()
-          .ifPresent(detail -> item.put(it.kind().equals("run") ? "status" : "name", detail));
+          .ifPresent(
+              detail ->
+                  item.put(
+                      Set.of("run", "schedule").contains(it.kind()) ? "status" : "name", detail));
     }
     owned.put("truncated", owned.valueStream().anyMatch(it -> it.size() >= MAX_OWNED));
     return person;

@@ -308,6 +308,8 @@ public record ApprovalRoutes(
 
   private static boolean isApprover(ApprovalView approval, Principal reader) {
     return reader.localAdmin()
-        || (!reader.id().equals(approval.requestedBy()) && approval.asks(reader));
+        || (!reader.id().equals(approval.requestedBy())
+            && approval.termsOrDefault().neverBy().stream().noneMatch(reader::matches)
+            && approval.asks(reader));
   }
 }

@@ -162,8 +162,11 @@ public record RunRoutes(
     item.set("waitingFor", Json.tree(row.waitingFor()));
     row.startedBy().ifPresent(it -> item.put("startedBy", it));
     row.costMicros().ifPresent(it -> item.put("costMicros", it));
-    List<CausingPerson> people =
-        Caller.named(row.startedBy().orElse("")).withOwner(row.owner()).people();
+    String starter =
+        row.startedBy()
+            .filter(it -> it.matches("(?s)(event|schedule):.*"))
+            .orElse(row.owner().principal());
+    List<CausingPerson> people = Caller.named(starter).withOwner(row.owner()).people();
     if (!people.isEmpty()) {
       item.set("causedBy", Json.tree(people));
     }

@@ -1,0 +1,60 @@
+package io.signalbox.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliJson;
+import io.signalbox.cli.CliPathEncoder;
+import io.signalbox.cli.DisplayFormat;
+import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.ServerCommand;
+import io.signalbox.cli.TextTable;
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Parameters;
+
+/** The {@code schedules} command, which lists schedules with the people for whom they run. */
+@CommandLine.Command(
+    name = "schedules",
+    description = "List schedules, or adopt one.",
+    subcommands = SchedulesCommand.AdoptScheduleCommand.class)
+public final class SchedulesCommand extends ServerCommand {
+  @Override
+  protected int execute(GatewayClient client) throws CliException {
+    List<JsonNode> schedules = client.getAll("/v1/schedules");
+    TextTable table = new TextTable("WORKFLOW", "SCHEDULE", "RUNS FOR", "NEXT");
+    for (JsonNode it : schedules) {
+      String next =
+          it.has("nextAt")
+              ? DisplayFormat.dateTime(it.path("nextAt").asText())
+              : "after the current run";
+      table.row(
+          it.at("/workflow/namespace").asText() + "/" + it.at("/workflow/name").asText(),
+          it.path("kind").asText() + " " + it.path("expression").asText(),
+          it.path("runsFor").asText(),
+          it.has("pausedAt") ? "paused" : next);
+    }
+    return printItems(schedules, "No workflow has a schedule.", table);
+  }
+
+  @CommandLine.Command(
+      name = "adopt",
+      description = "Let a schedule run for you, and end its pause.")
+  static final class AdoptScheduleCommand extends ServerCommand {
+    @Parameters(paramLabel = "[NAMESPACE/]NAME", description = "The scheduled workflow.")
+    private String workflow = "";
+
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      String[] parts = (workflow.contains("/") ? workflow : "default/" + workflow).split("/", 2);
+      JsonNode adopted =
+          client.post(
+              "/v1/schedules/%s/%s/adopt"
+                  .formatted(CliPathEncoder.encode(parts[0]), CliPathEncoder.encode(parts[1])),
+              CliJson.object());
+      return showLine(
+          adopted,
+          "The schedule of %s now runs for %s."
+              .formatted(adopted.path("id").asText(), adopted.path("runsFor").asText()));
+    }
+  }
+}
