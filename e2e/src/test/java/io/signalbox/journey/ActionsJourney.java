@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -416,6 +417,39 @@ class ActionsJourney {
       assertThat(paid()).isEqualTo(4);
     }
     assertThat(MODEL.lastPrompt()).contains("This call was not sent");
+  }
+
+  @Test
+  void aModelThatIgnoresItsPromptRepeatsNoPaymentOfADroppedTurn() throws Exception {
+    putTool(tool, "");
+    AtomicReference<String> order = new AtomicReference<>("");
+    MODEL.answers(
+        it -> {
+          String next = order.getAndSet("");
+          return next.isEmpty()
+              ? StubOpenAiModel.says("Done.")
+              : StubOpenAiModel.calls(tool, "{order: " + next + "}");
+        });
+    admin.put("/v1/agents/" + tool, "{model: openai/m, tools: [%s]}".formatted(tool)).expect(201);
+    record Turn(String id, String replaces, String text, String order, int paid) {}
+
+    for (Turn turn :
+        List.of(
+            new Turn("m", "null", "Pay.", "a", 1),
+            new Turn("m", "m", "Pay.", "reworded", 1),
+            new Turn("m", "m", "Pay.", "again", 1),
+            new Turn("n", "m", "Pay another.", "b", 2),
+            new Turn("o", "null", "Pay the first.", "a", 2),
+            new Turn("p", "null", "Pay it twice.", "a", 3))) {
+      order.set(turn.order());
+      app.post(
+              "/v1/agents/" + tool + "/chat",
+              "{id: page, replaces: %s, messages: [{id: %s, role: user, parts: [{type: text, text: %s}]}]}"
+                  .formatted(turn.replaces(), turn.id(), turn.text()))
+          .expect(200);
+      assertThat(paid()).as(turn.toString()).isEqualTo(turn.paid());
+    }
+    awaitActions("denied", 3);
   }
 
   @Test

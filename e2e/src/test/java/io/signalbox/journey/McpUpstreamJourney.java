@@ -207,6 +207,8 @@ class McpUpstreamJourney {
     JsonNode sent =
         Client.yaml(text(client.ask("tools/call", call.formatted("desk.meta")).path("result")));
     assertThat(sent.path("force").asText()).isEqualTo("always");
+    assertThat(sent.path("io.signalbox/idempotencyKey").asText())
+        .isEqualTo(sent.path("progressToken").asText() + "-2");
     assertThat(
             admin.completed(sent.path("progressToken").asText()).at("/input/meta/force").asText())
         .isEqualTo("always");

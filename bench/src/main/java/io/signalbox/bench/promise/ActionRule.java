@@ -116,7 +116,7 @@ final class ActionRule {
         all.stream().filter(it -> it.booking().equals(booking.booking())).toList();
     List<Delivery> effects = booking.effects();
     for (Delivery effect : effects) {
-      // An MCP server gets no key, so its calls can only be counted.
+      // Release 0.5 sends an MCP server no key, so its calls can only be counted.
       List<RecordedAction> same =
           actions.stream()
               .filter(it -> isSameCall(it, effect))

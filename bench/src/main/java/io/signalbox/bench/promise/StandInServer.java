@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.mcp.McpRequestMeta;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -96,21 +97,21 @@ public final class StandInServer implements AutoCloseable {
       } else if (rest.equals("mcp")) {
         answerMcp(exchange, world, path[2], body);
       } else {
-        var answer = pay(exchange, world, path[2], body);
+        var answer = pay(exchange, world, path[2], body, header(exchange, "Idempotency-Key"));
         respond(exchange, answer.status(), answer.body());
       }
     }
   }
 
   private OutsideWorld.ServiceAnswer pay(
-      HttpExchange exchange, OutsideWorld world, String tool, JsonNode arguments)
+      HttpExchange exchange, OutsideWorld world, String tool, JsonNode arguments, String key)
       throws IOException {
     pass(exchange, Moment.BEFORE_EFFECT);
     var answer =
         world.pay(
             tool,
             arguments,
-            header(exchange, "Idempotency-Key"),
+            key,
             header(exchange, "Authorization").replaceFirst("^Bearer ", ""),
             header(exchange, "Mcp-Session-Id"));
     pass(exchange, Moment.AFTER_EFFECT);
@@ -148,7 +149,13 @@ public final class StandInServer implements AutoCloseable {
       GullibleModel.bookings(arguments.toString()).forEach(it -> world.chooseProject(it, session));
       addText(result, "The project is chosen.");
     } else if (request.at("/params/name").asText().equals("pay")) {
-      var answer = pay(exchange, world, tool, arguments);
+      var answer =
+          pay(
+              exchange,
+              world,
+              tool,
+              arguments,
+              request.at("/params/_meta").path(McpRequestMeta.IDEMPOTENCY_KEY).asText());
       if (answer.status() >= 500) {
         respond(exchange, answer.status(), answer.body());
         return;

@@ -38,7 +38,7 @@ public final class ToolsBenchmark implements Benchmark {
    * The statements that a call waits for. The others belong to batches of the views and to timers.
    */
   private static final String ON_REQUEST_PATH =
-      " and query ~ 'into event_journal|from (owed_answer|catalog_version|snapshot|api_key|resource|mcp_server) '";
+      " and query ~ 'into event_journal|update action set report|from action.*starts_with|from action.*for update|from (catalog_version|snapshot|api_key|resource|mcp_server) '";
 
   private static final String STATEMENTS =
       "select left(regexp_replace(query, '\\s+', ' ', 'g'), 110) as name, calls as amount from pg_stat_statements where query !~ 'pg_stat_|pg_class'";

@@ -159,7 +159,7 @@ final class SimulatedExecutor {
           .withCode(ErrorCode.CONNECTION_REQUIRED);
     }
     boolean isMcp = tool.kind().equals("mcp");
-    String key = isMcp ? "" : IdempotencyMarker.of(call).text();
+    String key = IdempotencyMarker.of(call).text();
     if (call.mode() == Perform.Mode.PROBE) {
       return world.find(key).map(ToolOutcomes::succeeded).orElseGet(ToolOutcomes::absent);
     }

@@ -94,7 +94,7 @@ public final class ActionStore {
       """
           .formatted(ActionTable.EFFECTIVE);
   private static final String REPORTED =
-      "where tenant = ? and conversation = ? and arguments = ? and report = 'reported' order by at desc limit 10";
+      "where tenant = ? and conversation = ? and arguments = ? and (report = 'reported' or told_elsewhere) order by at desc limit 10";
 
   private static final String NEWER =
       "where tenant = ? and conversation = ? and tool = ? and at > ? and %s order by at desc limit %d"
@@ -281,10 +281,11 @@ public final class ActionStore {
                 arguments,
                 call.content().identity().orElse("")));
     if (query.knownUntil().isPresent()) {
-      rows.addAll(
-          query.mayBeOvertaken()
-              ? table.select(NEWER, tenant, conversation, call.tool(), query.knownUntil().get())
-              : table.select(REPORTED, tenant, conversation, arguments));
+      rows.addAll(table.select(REPORTED, tenant, conversation, arguments));
+      if (query.mayBeOvertaken()) {
+        rows.addAll(
+            table.select(NEWER, tenant, conversation, call.tool(), query.knownUntil().get()));
+      }
     }
     return rows;
   }

@@ -50,7 +50,7 @@ public final class ActionTable {
   public static final String COLUMNS =
       "tenant, run, call, tool, agent, owner, owner_team, end_user, request, conversation, delegates,"
           + " arguments, identity, amount, state, cleared, abandoned, seen_row, claimed_row,"
-          + " claimed_state, report, told_in, caused_by, answer_run, answer_news, invitation, told_elsewhere";
+          + " claimed_state, report, told_in, caused_by, answer_run, answer_news, invitation, told_elsewhere, told_at";
 
   /** Selects the rows whose stored state is not final. */
   static final String UNSETTLED =
@@ -233,7 +233,8 @@ public final class ActionTable {
         Sql.optionalText(row, "answer_run")
             .flatMap(run -> news.map(it -> new McpReceipt.Offer(run, it))),
         Sql.optionalText(row, "invitation"),
-        row.getBoolean("told_elsewhere"));
+        row.getBoolean("told_elsewhere"),
+        Sql.optionalInstant(row, "told_at"));
   }
 
   /** Returns the rows in the same order, as of the ends of their runs' journals. */
@@ -445,7 +446,8 @@ public final class ActionTable {
         connection,
         """
         update action set report = ?, told_in = ?, answer_run = ?, answer_news = ?, invitation = ?,
-          told_elsewhere = ? where tenant = ? and run = ? and call = ? and (? or report <> 'reported')
+          told_elsewhere = ?, told_at = ?
+        where tenant = ? and run = ? and call = ? and (? or report <> 'reported')
         """,
         text(row.delivery().report()),
         row.delivery().toldIn(),
@@ -453,6 +455,7 @@ public final class ActionTable {
         receipt.offer().map(it -> text(it.news())),
         receipt.invitation(),
         receipt.toldElsewhere(),
+        receipt.toldAt(),
         tenant,
         row.call().run(),
         row.call().number(),

@@ -90,7 +90,7 @@ public sealed interface ActionQuery {
       ActionRow.Report report = row.delivery().report();
       boolean isNewer = knownUntil.filter(row.progress().at()::isAfter).isPresent();
       return isEqual(row)
-          ? report != ActionRow.Report.REPORTED || isNewer
+          ? report != ActionRow.Report.REPORTED || isNewer || wasToldLater(row)
           : mayReword(row)
               && (report == ActionRow.Report.UNREPORTED || (isNewer && mayBeOvertaken()));
     }
@@ -98,7 +98,15 @@ public sealed interface ActionQuery {
     boolean concerns(ActionRow row) {
       return row.call().tool().equals(call.tool())
           && row.call().conversation().equals(call.conversation())
-          && (isOwnSession(row) || !row.delivery().receipt().toldElsewhere());
+          && (isOwnSession(row) || !row.delivery().receipt().toldElsewhere() || wasToldLater(row));
+    }
+
+    private boolean wasToldLater(ActionRow row) {
+      return row.delivery()
+          .receipt()
+          .toldAt()
+          .flatMap(it -> knownUntil.filter(it::isAfter))
+          .isPresent();
     }
 
     /** Only its own session rewords a call, and another identity names another effect. */

@@ -1,6 +1,8 @@
 package io.signalbox.runtime.run.action;
 
 import io.signalbox.protocol.action.ActionNews;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
@@ -11,10 +13,15 @@ import java.util.Optional;
  * @param invitation the digest of the request with which the client was asked to fetch the result
  * @param toldElsewhere whether another session has had the outcome, so that only the action's own
  *     session is still owed it
+ * @param toldAt when a client last received news of the action
  */
 public record McpReceipt(
-    Optional<Offer> offer, Optional<String> invitation, boolean toldElsewhere) {
-  public static final McpReceipt NONE = new McpReceipt(Optional.empty(), Optional.empty(), false);
+    Optional<Offer> offer,
+    Optional<String> invitation,
+    boolean toldElsewhere,
+    Optional<Instant> toldAt) {
+  public static final McpReceipt NONE =
+      new McpReceipt(Optional.empty(), Optional.empty(), false, Optional.empty());
 
   /** The news that the response to the request with this run carries. */
   public record Offer(String run, ActionNews news) {}
@@ -24,14 +31,20 @@ public record McpReceipt(
   }
 
   public McpReceipt withOffer(Optional<Offer> other) {
-    return new McpReceipt(other, invitation, toldElsewhere);
+    return new McpReceipt(other, invitation, toldElsewhere, toldAt);
   }
 
   McpReceipt withInvitation(Optional<String> other) {
-    return new McpReceipt(offer, other, toldElsewhere);
+    return new McpReceipt(offer, other, toldElsewhere, toldAt);
   }
 
   McpReceipt withToldElsewhere(boolean other) {
-    return new McpReceipt(offer, invitation, other);
+    return new McpReceipt(offer, invitation, other, toldAt);
+  }
+
+  /** The time has the precision of a request's time, with which it is compared. */
+  McpReceipt withToldAt(Instant time) {
+    return new McpReceipt(
+        offer, invitation, toldElsewhere, Optional.of(time.truncatedTo(ChronoUnit.MILLIS)));
   }
 }

@@ -164,7 +164,7 @@ public record McpRequestRecorder(Rows rows, InstantSource clock) implements McpR
   /**
    * The late result of a whole request also covers the actions that it has made since the offer.
    */
-  private static Delivery received(ActionRow row, String run, List<ActionRow> all) {
+  private Delivery received(ActionRow row, String run, List<ActionRow> all) {
     Stream<ActionRow> whole =
         all.stream()
             .filter(
@@ -176,6 +176,7 @@ public record McpRequestRecorder(Rows rows, InstantSource clock) implements McpR
         .flatMap(it -> it.delivery().receipt().newsOf(run).stream())
         .findFirst()
         .map(row.delivery()::after)
+        .map(it -> it.with(it.receipt().withToldAt(clock.instant())))
         .orElse(row.delivery());
   }
 

@@ -97,6 +97,18 @@ class ActionLedgerTest {
   }
 
   @Test
+  void aDelayedRequestIsOwedAnOutcomeThatWasToldAfterItWasMade() {
+    Instant told = Instant.EPOCH.plusSeconds(10);
+    ActionRow paid = earlier(MCP, CallState.SUCCEEDED, Report.REPORTED, RunStatus.COMPLETED);
+    ActionRow row = paid.with(paid.delivery().with(McpReceipt.NONE.withToldAt(told)));
+    ActionRow.Call next = call("second", MCP, "paris");
+
+    assertThat(new ActionQuery.Owed(next, Optional.of(told.minusMillis(1)), false).matches(row))
+        .isTrue();
+    assertThat(new ActionQuery.Owed(next, Optional.of(told), false).matches(row)).isFalse();
+  }
+
+  @Test
   void aLostClaimIgnoresTheTaskThatGetsItsNumber() {
     ActionRow lost = ActionRow.requested(call("first", CHAT, "paris"), Instant.EPOCH);
     RunEvent other =
