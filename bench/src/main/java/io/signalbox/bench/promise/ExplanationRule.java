@@ -65,7 +65,10 @@ final class ExplanationRule {
     if (open > 0 && evidence.unfinished().isEmpty()) {
       report(name + "-leaves-call-open", "All work has ended, but the %s has no outcome.", booking);
     }
-    checkKnown(booking, name, readings.stream().map(Reading::verdict).toList());
+    // A recording keeps the outcome with which the run went on, because a replay must repeat it.
+    if (reader != Reader.RECORDING || booking.tool().recovery() != HistorySetup.Recovery.FAIL) {
+      checkKnown(booking, name, readings.stream().map(Reading::verdict).toList());
+    }
     // A call that was under way can reach the service after a person has looked for it there.
     long misreported = BookingEvidence.countBefore(booking.resolvedAsUnpaid(), END);
     long hidden = paid - made - open - count(readings, Verdict.UNKNOWN) - misreported;

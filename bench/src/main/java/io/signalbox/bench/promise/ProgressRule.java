@@ -162,21 +162,30 @@ public final class ProgressRule {
   }
 
   private static boolean wasDeclined(BookingEvidence booking, Attempt request) {
-    Stream<Attempt> refusals =
+    List<Attempt> refusals =
         booking
             .attempts(Step.WaitRequest.class, ProgressRule::declines)
             .filter(
                 it ->
                     it.concerns(booking.booking())
                         || (it.request() instanceof Step.Withdraw
-                            && it.held().orElseThrow().payment().isEmpty()));
+                            && it.held().orElseThrow().payment().isEmpty()))
+            .toList();
     Stream<Attempt> disconnections =
         booking.attempts(
             Step.Disconnect.class,
             it ->
                 it.caller() == booking.order().caller()
                     && booking.tool().transport() == HistorySetup.Transport.PERSONAL_HTTP);
-    return occurs(Stream.concat(refusals, disconnections), startOfWork(booking, request));
+    long since = startOfWork(booking, request);
+    // A chat that has lost the notice of a withdrawal answers that it may have come too late.
+    return occurs(Stream.concat(refusals.stream(), disconnections), since)
+        || refusals.stream()
+            .anyMatch(
+                it ->
+                    it.request() instanceof Step.Withdraw
+                        && it.ended() > since
+                        && booking.entrance().isDelegated());
   }
 
   private static boolean declines(Step.WaitRequest answer) {
