@@ -19,6 +19,7 @@ import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.support.concurrent.BackgroundLoops;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.settings.SettingsBinder;
 import io.signalbox.runtime.blob.BlobSettings;
 import io.signalbox.runtime.blob.JdbcBlobStore;
@@ -30,6 +31,7 @@ import io.signalbox.runtime.notify.NotifySettings;
 import io.signalbox.runtime.schedule.ScheduleSettings;
 import io.signalbox.runtime.schedule.WorkflowScheduler;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -129,7 +131,7 @@ class TenantFairnessTest {
 
   @BeforeEach
   void empty() throws SQLException {
-    sql("truncate delivery, inbox");
+    sql("truncate delivery, inbox cascade");
   }
 
   private static void sql(String... statements) throws SQLException {
@@ -278,6 +280,16 @@ class TenantFairnessTest {
     router.tell(new EventCommand.Publish("many", List.of(event()), replies.ref()));
     replies.receiveMessage(TIMEOUT);
     List<Told> first = Stream.generate(() -> DELIVERED.receiveMessage(TIMEOUT)).limit(5).toList();
+    router.tell(new EventCommand.Publish("few", List.of(event()), replies.ref()));
+    replies.receiveMessage(TIMEOUT);
+    // A delivery is claimed after its publication, and the router queues it before a later reply.
+    String claimed = "select 1 from delivery where tenant = 'few' and attempts > 0";
+    assertThat(
+            Blocking.pollUntil(
+                TIMEOUT,
+                Duration.ofMillis(10),
+                () -> Blocking.join(DATABASE.database().call(it -> Sql.exists(it, claimed)))))
+        .isTrue();
     router.tell(new EventCommand.Publish("few", List.of(event()), replies.ref()));
     replies.receiveMessage(TIMEOUT);
     first.subList(0, 2).forEach(it -> it.replyTo().tell(new RunReply.Done()));
