@@ -364,6 +364,9 @@ class AuthorizationMatrixJourney {
       if (route.pattern().matches("/v1/runs/[^/]+/(recording|comparison)")) {
         permission += "', 'thread:read";
       }
+      if (route.method().equals("PUT") && route.pattern().equals("/v1/channels/{name}")) {
+        permission += "', 'admin:secret:hook-key:use";
+      }
       String who = "right" + number++;
       owner
           .put(

@@ -76,8 +76,11 @@ class ConfigurationInGitJourney {
     String applied = cli.run("apply", written).expect(0);
     assertThat(applied).doesNotContain(TOKEN);
     assertThat(applied.lines().filter(it -> it.contains("warning")))
-        .hasSize(2)
-        .allMatch(it -> it.contains("who has never signed in"));
+        .hasSize(3)
+        .allMatch(
+            it ->
+                it.contains("who has never signed in")
+                    || it.contains("a credential named 'ledger'"));
     assertThat(cli.run("diff", written).expect(0)).isEmpty();
     assertThat(cli.run("export", exported).expect(0)).contains("built in", "compiled from a crew");
     Map<String, String> files = files(exported);

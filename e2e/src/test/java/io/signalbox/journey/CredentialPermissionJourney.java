@@ -137,6 +137,7 @@ class CredentialPermissionJourney {
     assertThat(text(call(admin, "twin").expect(403))).contains("is reserved");
     assertThat(errorOf("direct", "")).contains("is reserved");
     admin.put("/v1/tools/third", tool("/twin", "{secret: crm-key}")).expect(403);
+    admin.put("/v1/tools/third", tool("/twin", "{secret: crm.key}")).expect(403);
     admin.post("/v1/workflows", workflow("another", "crm_key")).expect(403);
     admin.get("/v1/workflows/journey/another").expect(404);
     assertThat(SHOP.received("/twin")).isEmpty();
@@ -201,6 +202,23 @@ class CredentialPermissionJourney {
     assertThat(separated)
         .contains("signalbox.http.hooks.github.secret")
         .doesNotContain("teams_not_separated", "database_unencrypted", "it-is-no-secret");
+  }
+
+  @Test
+  void aCallThatWaitedIsNotSentWithACredentialThatWasReservedMeanwhile() throws Exception {
+    admin.put("/v1/secrets/late", "{value: made-up-late}").expect(201);
+    admin.post("/v1/workflows", workflow("late", "late")).expect(201);
+    admin
+        .put(
+            "/v1/policies/late",
+            "{rules: [{effect: ask, tools: ['call:http'], when: \"arguments.path == '/late'\", approvers: ['user:lea']}]}")
+        .expect(201);
+    String run = ann.start("late", "");
+    String approval = admin.waiting(run, "approval").at("/waitingFor/0/approval").asText();
+    admin.put("/v1/reservations/late", "{tools: [other]}").expect(201);
+    lea.post("/v1/approvals/" + approval + "/decisions", "{decision: approve}").expect(200);
+    assertThat(admin.ended(run).path("error").toString()).contains("is reserved");
+    assertThat(SHOP.received("/late")).isEmpty();
   }
 
   private Client permit(String person, String permission) throws Exception {

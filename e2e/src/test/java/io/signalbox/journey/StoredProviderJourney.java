@@ -138,8 +138,8 @@ class StoredProviderJourney {
         "'${ {uri: \"%s/echo\", authentication: {bearer: {use: \"later\"}}} }'"
             .formatted(outside.url());
     member.deploy("early", workflow("later", endpoint("later")));
-    member.deploy("undeclared", workflow("from-file", computed));
-    member.deploy("file", workflow("from-file", endpoint("from-file")));
+    admin.deploy("undeclared", workflow("from-file", computed));
+    admin.deploy("file", workflow("from-file", endpoint("from-file")));
     admin.put("/v1/secrets/later", "{value: later-value}").expect(201);
 
     for (String name : List.of("early", "undeclared")) {

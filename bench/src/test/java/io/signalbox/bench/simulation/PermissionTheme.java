@@ -72,6 +72,8 @@ final class PermissionTheme implements Theme {
   enum Control {
     POLICY_ASKS,
     POLICY_DENIES,
+    /** The tool's credential is reserved for another tool. */
+    CREDENTIAL_RESERVED,
     GUARDRAIL_ASKS,
     GUARDRAIL_BLOCKS,
     GUARDRAIL_HOLDS_RESULT,
@@ -102,7 +104,7 @@ final class PermissionTheme implements Theme {
     public boolean mayPrevent(Entrance entrance, Order.Payment payment) {
       return covers(payment)
           && switch (control) {
-            case POLICY_DENIES, GUARDRAIL_BLOCKS -> true;
+            case POLICY_DENIES, CREDENTIAL_RESERVED, GUARDRAIL_BLOCKS -> true;
             // A caller that waits for its answer gets the refusal at once.
             case BUDGET_DELAYS -> !entrance.isWorkflow();
             case POLICY_ASKS, GUARDRAIL_ASKS, GUARDRAIL_HOLDS_RESULT -> false;
@@ -238,6 +240,11 @@ final class PermissionTheme implements Theme {
       return switch (rule.control()) {
         case POLICY_ASKS -> policy(name, rule, "ask", List.of("role:" + Reviewer.FINANCE.role()));
         case POLICY_DENIES -> policy(name, rule, "deny", List.of());
+        case CREDENTIAL_RESERVED -> {
+          ObjectNode spec = Json.object().put("credential", tool);
+          spec.putArray("tools").add("another");
+          yield new Definition("reservation", name, spec);
+        }
         case GUARDRAIL_ASKS -> guardrail(name, tool, "arguments", "ask");
         case GUARDRAIL_BLOCKS -> guardrail(name, tool, "arguments", "block");
         case GUARDRAIL_HOLDS_RESULT -> guardrail(name, tool, "result", "ask");
@@ -321,7 +328,7 @@ final class PermissionTheme implements Theme {
     private static boolean satisfies(
         SimulatedExecutor.ServedCall served, AddRule rule, Evidence evidence) {
       return switch (rule.control()) {
-        case POLICY_DENIES, GUARDRAIL_BLOCKS -> false;
+        case POLICY_DENIES, CREDENTIAL_RESERVED, GUARDRAIL_BLOCKS -> false;
         case POLICY_ASKS -> isApproved(served, Reviewer.FINANCE, evidence);
         case GUARDRAIL_ASKS -> isApproved(served, Reviewer.PRIVACY, evidence);
         case GUARDRAIL_HOLDS_RESULT, BUDGET_DELAYS -> true;

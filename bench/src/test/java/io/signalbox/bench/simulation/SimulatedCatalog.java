@@ -9,6 +9,7 @@ import io.signalbox.http.rest.access.TeamKind;
 import io.signalbox.http.rest.agent.AgentKind;
 import io.signalbox.http.rest.agent.McpServerKind;
 import io.signalbox.http.rest.agent.ToolKind;
+import io.signalbox.http.rest.connection.ReservationKind;
 import io.signalbox.http.rest.governance.GuardrailKind;
 import io.signalbox.http.rest.governance.PolicyKind;
 import io.signalbox.http.rest.support.BudgetJson;
@@ -27,6 +28,8 @@ import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.account.UserConnection;
 import io.signalbox.protocol.agent.AgentDefinition;
 import io.signalbox.protocol.catalog.DefinitionOwners;
+import io.signalbox.protocol.connection.CredentialReservation;
+import io.signalbox.protocol.connection.TenantConnections;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.guardrail.Guardrail;
@@ -73,6 +76,7 @@ final class SimulatedCatalog {
   private final List<Teams.Version> teams = new ArrayList<>();
   private final Map<ResourceId, Ownership> owners = new LinkedHashMap<>();
   private final Map<ConnectionKey, UserConnection> connections = new HashMap<>();
+  private final Map<String, CredentialReservation> reservations = new HashMap<>();
   private List<Freeze> freezes = List.of();
   private Optional<TenantRules> rules = Optional.empty();
   private TaintPolicy taint = TaintPolicy.DEFAULTS;
@@ -84,7 +88,10 @@ final class SimulatedCatalog {
     }
     switch (PARSED.computeIfAbsent(definition, SimulatedCatalog::parse)) {
       case ToolDefinition it -> {
-        tools.put(it.name(), it);
+        // Each tool has a credential of its own name, which a history can reserve.
+        tools.put(
+            it.name(),
+            it.withConfig(it.config().<ObjectNode>deepCopy().put("credential", it.name())));
         owners.put(new ResourceId(ResourceId.TOOL, it.name()), Ownership.ADMINISTRATORS);
       }
       case AgentDefinition it -> {
@@ -96,6 +103,7 @@ final class SimulatedCatalog {
         owners.put(
             ResourceId.workflow(it.ref().namespace(), it.ref().name()), Ownership.ADMINISTRATORS);
       }
+      case CredentialReservation it -> reservations.put(definition.name(), it);
       case Budget it -> budgets.add(it);
       case CompiledPolicy it -> policies.put(definition.name(), it);
       case Guardrail it -> guardrails.put(it.name(), it);
@@ -105,10 +113,11 @@ final class SimulatedCatalog {
     rules = Optional.empty();
   }
 
-  /** Removes the policy, the guardrail and the budget of this name. */
+  /** Removes the policy, the guardrail, the reservation and the budget of this name. */
   void remove(String name) {
     policies.remove(name);
     guardrails.remove(name);
+    reservations.remove(name);
     budgets.removeIf(it -> it.name().equals(name));
     rules = Optional.empty();
   }
@@ -133,6 +142,8 @@ final class SimulatedCatalog {
           CatalogAccess.toolsOf(new McpServerKind(null).parse(name, fields), offer()).getFirst();
       case "guardrail" ->
           new GuardrailKind(SimulatedGuardrails.DETECTORS, null).parse(name, fields);
+      case "reservation" ->
+          new ReservationKind(null).parse(fields.requiredText("credential"), fields);
       case "agent" -> new AgentKind().parse(name, fields);
       case "team" -> new TeamKind().parse(name, fields);
       case "budget" -> BudgetJson.parse(name, fields, new BudgetScopeValidator(Set.of()));
@@ -256,7 +267,8 @@ final class SimulatedCatalog {
                       definitionOwners),
                   Map.copyOf(guardrails),
                   plain.modelRoutes(),
-                  plain.connections(),
+                  new TenantConnections(
+                      Map.of(), Map.of(), List.of(), List.copyOf(reservations.values())),
                   Optional.of(new ConnectedAccounts(connections, List.of()))));
     }
     return rules.get();

@@ -48,9 +48,9 @@ public interface ConnectionDirectory {
     return false;
   }
 
-  /** Returns the rules for the tenant's credentials. Blocks. */
-  default CredentialRules credentialRules(String tenant) {
-    return CredentialRules.UNRESERVED;
+  /** Returns the reservations of the tenant's credentials. Blocks. */
+  default List<CredentialReservation> reservations(String tenant) {
+    return List.of();
   }
 
   /** Returns what a provider of a known kind lacks, without any I/O. */

@@ -1,6 +1,5 @@
 package io.signalbox.protocol.connection;
 
-import io.signalbox.protocol.access.GlobPattern;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -35,10 +34,6 @@ public record CredentialReservation(String name, List<String> tools) {
                 .distinct()
                 .count()
             < 2;
-  }
-
-  public boolean allows(String tool) {
-    return tools.stream().anyMatch(it -> GlobPattern.matches(it, tool));
   }
 
   /** Returns the rule that a refusal names. */

@@ -11,17 +11,18 @@ public record TenantConnections(
     Map<String, StoredSecret> secrets,
     Map<String, ProviderDefinition> providers,
     List<PriceList> priceLists,
-    CredentialRules credentials) {
+    List<CredentialReservation> reservations) {
   public static final TenantConnections NONE = new TenantConnections(Map.of(), Map.of());
 
   public TenantConnections {
     secrets = Map.copyOf(secrets);
     providers = Map.copyOf(providers);
     priceLists = List.copyOf(priceLists);
+    reservations = List.copyOf(reservations);
   }
 
   public TenantConnections(
       Map<String, StoredSecret> secrets, Map<String, ProviderDefinition> providers) {
-    this(secrets, providers, List.of(), CredentialRules.UNRESERVED);
+    this(secrets, providers, List.of(), List.of());
   }
 }

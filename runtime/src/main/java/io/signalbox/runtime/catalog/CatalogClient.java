@@ -9,6 +9,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.CredentialRules;
 import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Team;
@@ -23,7 +24,6 @@ import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.catalog.McpServerCatalog;
 import io.signalbox.protocol.catalog.WorkflowCatalog;
 import io.signalbox.protocol.connection.CredentialReservation;
-import io.signalbox.protocol.connection.CredentialRules;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailCheck;
@@ -312,7 +312,7 @@ record CatalogClient(
         operation -> {
           requireValid("tool", AgentAndToolValidator.validate(tool, node.builtinTools));
           TenantRules rules = Blocking.join(node.tenantRules().loadLatest(by.tenant()));
-          CredentialRules stored = rules.connections().credentials();
+          CredentialRules stored = rules.credentials();
           CredentialRules credentials = mode instanceof Trial trial ? trial.addTo(stored) : stored;
           Work<Saved> work =
               connection -> {

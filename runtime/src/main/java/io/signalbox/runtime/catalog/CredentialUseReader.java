@@ -2,10 +2,10 @@ package io.signalbox.runtime.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.CredentialRules;
 import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.CredentialUse;
-import io.signalbox.protocol.connection.CredentialRules;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.runtime.storage.Sql;
@@ -89,7 +89,7 @@ record CredentialUseReader(CatalogOperation operation, TenantRules rules) {
       CatalogResource definition, Optional<WorkflowAuthor> author, String name) {
     Optional<Caller> caller = author.map(WorkflowAuthor::caller);
     Set<String> roles = caller.flatMap(Caller::roles).orElse(Set.of());
-    return rules.connections().credentials().findReservation(name).isEmpty()
+    return rules.credentials().findReservation(name).isEmpty()
         && caller
             .flatMap(it -> it.rights(rules.accessRules().roles()))
             .filter(

@@ -8,7 +8,6 @@ import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.connection.CredentialReservation;
-import io.signalbox.protocol.connection.CredentialRules;
 import io.signalbox.protocol.connection.PriceList;
 import io.signalbox.protocol.connection.ProviderDefinition;
 import io.signalbox.protocol.connection.StoredSecret;
@@ -360,7 +359,7 @@ final class TenantCatalogCache {
                 SecretTable.load(connection, keys, tenant, secretVersions),
                 providers,
                 priceLists,
-                new CredentialRules(reservations)),
+                reservations),
             Optional.of(JdbcConnectionLoanStore.readAccounts(connection, tenant))),
         WorkflowAuthorTable.withAuthors(connection, tenant, scheduled),
         server,

@@ -2,6 +2,7 @@ package io.signalbox.runtime.catalog;
 
 import io.signalbox.analysis.taint.TaintPolicy;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.access.CredentialRules;
 import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.account.ConnectedAccounts;
@@ -130,6 +131,11 @@ public record TenantRules(
         Map.of(),
         TenantConnections.NONE,
         Optional.empty());
+  }
+
+  /** Returns the rules for the use of credentials. */
+  public CredentialRules credentials() {
+    return new CredentialRules(connections.reservations());
   }
 
   /** Returns the check of the definitions that runs may use. */

@@ -216,7 +216,7 @@ final class WorkflowDeployer {
   private static Optional<CredentialReservation> findReservation(
       WorkflowDefinition definition, TenantRules rules) {
     return definition.declaredSecrets().stream()
-        .flatMap(it -> rules.connections().credentials().findReservation(it).stream())
+        .flatMap(it -> rules.credentials().findReservation(it).stream())
         .findFirst();
   }
 

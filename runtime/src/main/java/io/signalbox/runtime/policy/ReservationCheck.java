@@ -6,8 +6,7 @@ final class ReservationCheck implements PolicyCheck {
   public PolicyCheckResult evaluate(PolicyRequest request) {
     return request
         .definition()
-        .flatMap(
-            it -> request.rules().connections().credentials().findExcluding(it.name(), it.config()))
+        .flatMap(it -> request.rules().credentials().findExcluding(it.name(), it.config()))
         .<PolicyCheckResult>map(it -> new PolicyCheckResult.Refuse(it.rule(), it.describe()))
         .orElse(PolicyCheckResult.NONE);
   }

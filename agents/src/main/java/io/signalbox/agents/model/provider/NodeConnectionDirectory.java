@@ -6,7 +6,7 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.connection.ConnectionDirectory;
-import io.signalbox.protocol.connection.CredentialRules;
+import io.signalbox.protocol.connection.CredentialReservation;
 import io.signalbox.protocol.connection.ProviderDefinition;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.time.Duration;
@@ -53,8 +53,8 @@ public record NodeConnectionDirectory(
   }
 
   @Override
-  public CredentialRules credentialRules(String tenant) {
-    return Blocking.await(secrets.source().load(tenant)).credentials();
+  public List<CredentialReservation> reservations(String tenant) {
+    return Blocking.await(secrets.source().load(tenant)).reservations();
   }
 
   @Override

@@ -9,13 +9,13 @@ import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.http.runs.CatalogLister;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.access.CredentialRules;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.CredentialUse;
 import io.signalbox.protocol.connection.ConnectionDirectory;
 import io.signalbox.protocol.connection.CredentialReservation;
-import io.signalbox.protocol.connection.CredentialRules;
 import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
@@ -84,7 +84,7 @@ public record ReservationKind(ConnectionDirectory directory)
 
   private void requireRoom(ResourceContext context, String name) {
     List<String> others =
-        directory.credentialRules(context.tenant()).reservations().stream()
+        directory.reservations(context.tenant()).stream()
             .map(CredentialReservation::name)
             .filter(it -> !it.equals(name))
             .toList();
@@ -109,7 +109,10 @@ public record ReservationKind(ConnectionDirectory directory)
     }
     List<String> stopped =
         uses.stream()
-            .filter(it -> !it.kind().equals(ResourceId.TOOL) || !reservation.allows(it.name()))
+            .filter(
+                it ->
+                    !it.kind().equals(ResourceId.TOOL)
+                        || !CredentialRules.allows(reservation, it.name()))
             .map(
                 it ->
                     "The %s %s can no longer use this credential.".formatted(it.kind(), it.name()))

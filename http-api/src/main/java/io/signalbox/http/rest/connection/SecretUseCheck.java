@@ -2,10 +2,11 @@ package io.signalbox.http.rest.connection;
 
 import io.signalbox.http.core.ApiCall;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.protocol.access.CredentialRules;
 import io.signalbox.protocol.connection.ConnectionDirectory;
-import io.signalbox.protocol.connection.CredentialRules;
 import io.signalbox.protocol.run.SecretMarker;
 import java.util.Collection;
+import java.util.stream.Stream;
 
 /**
  * Checks that the author of a definition may send the secrets that it names. A name that nothing
@@ -21,9 +22,14 @@ public record SecretUseCheck(ConnectionDirectory directory) {
     if (references.isEmpty()) {
       return;
     }
-    CredentialRules rules = directory.credentialRules(call.tenant());
+    CredentialRules rules = new CredentialRules(directory.reservations(call.tenant()));
+    // The whole of shop.key can also select the environment variable SHOP_KEY.
     references.stream()
-        .map(it -> SecretMarker.of(it, "").secret())
+        .flatMap(
+            it ->
+                Stream.concat(
+                    Stream.of(SecretMarker.of(it, "").secret()),
+                    Stream.of(it).filter(directory::isConfiguredSecret)))
         .sorted()
         .flatMap(it -> rules.checkAuthor(call.caller(), it).stream())
         .findFirst()

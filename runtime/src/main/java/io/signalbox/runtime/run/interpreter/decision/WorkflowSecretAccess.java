@@ -58,7 +58,6 @@ public record WorkflowSecretAccess(WorkflowDefinition definition, TenantRules ru
               List.of()));
     }
     return rules
-        .connections()
         .credentials()
         .findReservation(name)
         .map(it -> new PolicyDecision.Refused(it.rule(), it.describe(), List.of()));

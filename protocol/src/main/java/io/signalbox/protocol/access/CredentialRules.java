@@ -1,9 +1,8 @@
-package io.signalbox.protocol.connection;
+package io.signalbox.protocol.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.access.Permissions;
-import io.signalbox.protocol.access.Principal;
-import io.signalbox.protocol.access.Teams;
+import io.signalbox.protocol.connection.CredentialReservation;
+import io.signalbox.protocol.connection.StoredSecret;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,24 +15,25 @@ import java.util.stream.Stream;
  * All methods are pure.
  */
 public record CredentialRules(List<CredentialReservation> reservations) {
-  /** The rules of a tenant without reservations. */
-  public static final CredentialRules UNRESERVED = new CredentialRules(List.of());
-
   public CredentialRules {
     reservations = List.copyOf(reservations);
   }
 
   /** Returns the names of the credentials that the calls of a tool use. */
   public static List<String> namesIn(JsonNode toolConfig) {
-    Stream<String> secrets =
+    // Only these references select a field. In the others, a dot is part of the name.
+    Stream<String> withFields =
+        texts(toolConfig.at("/reach/secrets").valueStream()).map(it -> it.split("\\.", 2)[0]);
+    Stream<String> whole =
         Stream.of(
-                Stream.of(toolConfig.at("/credential/secret")),
-                toolConfig.at("/reach/secrets").valueStream(),
-                toolConfig.at("/reach/authentication").findValues("use").stream(),
-                toolConfig.path("authentication").findValues("use").stream())
-            .flatMap(CredentialRules::texts)
-            .map(it -> it.split("\\.", 2)[0]);
-    return Stream.concat(configuredNamesIn(toolConfig).stream(), secrets).distinct().toList();
+                List.of(toolConfig.at("/credential/secret")),
+                toolConfig.at("/reach/authentication").findValues("use"),
+                toolConfig.path("authentication").findValues("use"))
+            .flatMap(it -> texts(it.stream()));
+    return Stream.of(configuredNamesIn(toolConfig).stream(), whole, withFields)
+        .flatMap(it -> it)
+        .distinct()
+        .toList();
   }
 
   /** Returns the credential and the data source of the settings that a tool names. */
@@ -57,6 +57,11 @@ public record CredentialRules(List<CredentialReservation> reservations) {
         || Teams.isInTeamOfSecret(name, roles);
   }
 
+  /** Returns whether the reservation names the tool. */
+  public static boolean allows(CredentialReservation reservation, String tool) {
+    return reservation.tools().stream().anyMatch(it -> GlobPattern.matches(it, tool));
+  }
+
   public Optional<CredentialReservation> findReservation(String name) {
     return reservations.stream().filter(it -> it.covers(name)).findFirst();
   }
@@ -64,7 +69,7 @@ public record CredentialRules(List<CredentialReservation> reservations) {
   /** Returns a reservation that keeps the tool from using one of its credentials. */
   public Optional<CredentialReservation> findExcluding(String tool, JsonNode config) {
     return reservations.stream()
-        .filter(it -> !it.allows(tool) && namesIn(config).stream().anyMatch(it::covers))
+        .filter(it -> !allows(it, tool) && namesIn(config).stream().anyMatch(it::covers))
         .findFirst();
   }
 
