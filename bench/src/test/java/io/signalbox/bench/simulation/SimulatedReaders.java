@@ -43,11 +43,13 @@ record SimulatedReaders(
     Set<String> runs = new HashSet<>();
     List<Evidence.RecordedAction> actions = new ArrayList<>();
     Set<String> approved = new HashSet<>();
+    List<String> unlisted = new ArrayList<>();
 
     for (SimulatedRun run : cluster.runs()) {
       List<RunEventBatch> batches = run.batches();
       List<JsonNode> history = history(run);
-      CallStateTracker calls = CallStateTracker.from(1);
+      CallStateTracker calls =
+          CallStateTracker.checking(it -> unlisted.add(it + " Its run is " + run.id.id() + "."));
       batches.forEach(it -> it.facts().forEach(calls::add));
       runs.add(run.id.id());
       approved.addAll(ReaderViews.approved(history));
@@ -82,7 +84,7 @@ record SimulatedReaders(
         Set.of(),
         Optional.of(usage()),
         Optional.of(actions),
-        List.of(),
+        unlisted,
         cluster.disturbed,
         List.copyOf(cluster.answers));
   }
