@@ -104,7 +104,8 @@ public enum CallState {
     keep(RESULT_HELD, Trigger.HOLD_RESULT, Trigger.ALLOW, Trigger.REJECT, Trigger.EXPIRE);
     // The caller is told of an end that the call has already had.
     keep(REJECTED, Trigger.DENY, Trigger.FAIL);
-    keep(EXPIRED, Trigger.DENY);
+    keep(DENIED, Trigger.DENY, Trigger.FAIL);
+keep(EXPIRED, Trigger.DENY);
     keep(SUCCEEDED, Trigger.SUCCEED);
   }
 

@@ -5,8 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Why a call waits. The reason is derived from the fields that every release has stored, and this
- * is the only place that interprets them.
+ * Why a call waits. The reason is derived from the fields that every release has stored.
  */
 public sealed interface HoldReason {
 
