@@ -105,7 +105,7 @@ public enum CallState {
     // The caller is told of an end that the call has already had.
     keep(REJECTED, Trigger.DENY, Trigger.FAIL);
     keep(DENIED, Trigger.DENY, Trigger.FAIL);
-keep(EXPIRED, Trigger.DENY);
+    keep(EXPIRED, Trigger.DENY);
     keep(SUCCEEDED, Trigger.SUCCEED);
   }
 

@@ -4,9 +4,7 @@ import io.signalbox.protocol.approval.ApprovalTerms;
 import java.time.Instant;
 import java.util.Optional;
 
-/**
- * Why a call waits. The reason is derived from the fields that every release has stored.
- */
+/** Why a call waits. The reason is derived from the fields that every release has stored. */
 public sealed interface HoldReason {
 
   /** A wait for approvers. */

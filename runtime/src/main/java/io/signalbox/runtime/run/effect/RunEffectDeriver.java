@@ -21,6 +21,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.Perform.Mode;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -506,11 +507,7 @@ public final class RunEffectDeriver {
      * Calls without a tool are named {@code call:http}, {@code call:openapi} or {@code run:shell}.
      */
     private static String target(RunEvent.CallDispatched call) {
-      return switch (call.kind()) {
-        case TOOL, AGENT, WORKFLOW, APPROVAL, MODEL, JOB -> call.target();
-        case HTTP, OPENAPI, A2A -> "call:" + call.kind().text();
-        case PROCESS -> "run:" + call.target();
-      };
+      return TaskCall.of(call).map(TaskCall::name).orElse(call.target());
     }
 
     private static Map<String, String> path(RunId run, RunState state) {

@@ -263,9 +263,7 @@ record LeafTaskHandler(
           new PolicyDecision.Refused("agent-known", "there is no agent named " + name));
       return;
     }
-    if (refuser.refuseDirectMessage(execution, name)) {
-      return;
-    }
+
     calls.dispatch(
         execution,
         CallKind.AGENT,

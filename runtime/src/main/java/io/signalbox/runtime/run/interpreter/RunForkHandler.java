@@ -22,7 +22,6 @@ import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.call.CallGate;
 import io.signalbox.runtime.run.interpreter.call.CallRecorder;
-import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.call.OutgoingCall;
 import io.signalbox.runtime.run.interpreter.call.UnknownOutcomeHandler;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
@@ -58,7 +57,6 @@ record RunForkHandler(
     ListenHandler listeners,
     CallGate gate,
     CallRecorder recorder,
-    CallRefuser refuser,
     UnknownOutcomeHandler unknownOutcomes) {
   private static final String UNCHECKED_REPETITION =
       "the call was in flight where the run was forked, and its identity or its limit may have been used since";
@@ -243,11 +241,6 @@ record RunForkHandler(
   /** Restarts an agent call or a child run under a key of this run. */
   private void restart(TaskExecution execution, TaskState.Calling work) {
     canceller.cancelBelow(execution.id(), "the run was forked");
-    if (work.kind() == CallKind.AGENT
-        && execution.asked().isEmpty()
-        && refuser.refuseDirectMessage(context.state().get(execution.id()), work.target())) {
-      return;
-    }
     JsonNode arguments =
         work.kind() == CallKind.AGENT
             ? AgentMessageBuilder.withResolvedSession(context, work.arguments())

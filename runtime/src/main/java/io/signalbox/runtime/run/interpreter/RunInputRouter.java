@@ -150,13 +150,7 @@ record RunInputRouter(
     var controls = new RunControlHandler(context, canceller, compensations);
     var forks =
         new RunForkHandler(
-            context,
-            new TaskCanceller(context, false),
-            listeners,
-            gate,
-            recorder,
-            refuser,
-            unknownOutcomes);
+            context, new TaskCanceller(context, false), listeners, gate, recorder, unknownOutcomes);
     var scheduler =
         new TaskScheduler(
             context,

@@ -18,7 +18,7 @@ import java.util.Optional;
  * What people have approved about one call. It is folded from the call's events, so it outlasts
  * every wait, also in the journals of earlier releases. An edit of the arguments voids it.
  *
- * @param rules the approved rules, each with the approvers who were asked if those are known
+ * @param rules the approved rules, each with the approvers on whom it relies if those are known
  * @param argumentsHash the arguments that the approvers saw
  * @param cleared the approval that let the arguments pass guardrails
  * @param guardrails the names of the guardrails in each review of these arguments, oldest first
@@ -135,7 +135,8 @@ public record CallApprovals(
         Optional.empty(),
         Optional.empty(),
         isReview ? List.of(guardrails.getLast()) : List.of(),
-        interrupted);
+        // An edited call no longer continues that of another task or run.
+        interrupted.filter(it -> it.key().equals(approval.id())));
   }
 
   private CallApprovals afterVote(ApprovalView approval) {
@@ -145,7 +146,7 @@ public record CallApprovals(
     return switch (HoldReason.of(approval)) {
       case TASK -> this;
       case POLICY ->
-          plus(approval.termsOrDefault().rules(), askedFirst(approval), approval.argumentsHash());
+          plus(approval.termsOrDefault().rules(), reliedOn(approval), approval.argumentsHash());
       // The approvals of the oldest journals have no terms either, and clear nothing.
       case GUARDRAIL ->
           guardrails.isEmpty() && !approval.details().has(HeldResults.FIELD)
@@ -155,15 +156,20 @@ public record CallApprovals(
     };
   }
 
-  /** Each escalation has appended its approvers. */
-  private static List<String> askedFirst(ApprovalView approval) {
+  /**
+   * Returns the voters if the rule named them, and otherwise all whom it asked before escalating.
+   */
+  private static List<String> reliedOn(ApprovalView approval) {
     int added =
         approval.escalate().stream()
             .limit(approval.escalated())
             .mapToInt(it -> it.to().size())
             .sum();
-    return List.copyOf(
-        approval.approvers().subList(0, Math.max(0, approval.approvers().size() - added)));
+    List<String> asked =
+        approval.approvers().subList(0, Math.max(0, approval.approvers().size() - added));
+    List<String> voters =
+        approval.decisions().stream().map(it -> it.onBehalfOf().orElse(it.by())).toList();
+    return asked.containsAll(voters) ? voters : List.copyOf(asked);
   }
 
   private CallApprovals heldBy(GuardrailReport report) {

@@ -175,6 +175,10 @@ class CallGateTest {
             .start("{}")
             .tool("pay", OnUnknownOutcome.ASK, "role:support", "role:finance");
     assertThat(approve(widened, "support").sent()).hasSize(1);
+
+    RunSimulator narrowed =
+        paying("user:ann", "user:bob").start("{}").tool("pay", OnUnknownOutcome.ASK, "user:ann");
+    assertThat(approve(narrowed, "ann").sent()).hasSize(1);
   }
 
   @Test

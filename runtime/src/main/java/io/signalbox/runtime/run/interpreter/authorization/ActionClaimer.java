@@ -25,6 +25,7 @@ import io.signalbox.runtime.run.interpreter.agent.ActionScopes;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.job.JobHistory;
 import io.signalbox.runtime.run.state.AgentCallHistory;
+import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.RetainedAgentCall;
@@ -172,7 +173,12 @@ public record ActionClaimer(DecisionContext context) {
     Optional<String> key =
         execution
             .flatMap(it -> CallEventApplier.currentCall(context.state(), it.id()))
-            .map(TaskState.Calling::key);
+            .map(TaskState.Calling::key)
+            .or(
+                () ->
+                    execution
+                        .flatMap(it -> CallApprovals.of(it).interrupted())
+                        .map(CallApprovals.Attempt::key));
     if (key.isPresent()) {
       return !key.get().equals(context.keyOf(execution.orElseThrow()));
     }

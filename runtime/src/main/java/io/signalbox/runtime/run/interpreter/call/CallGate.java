@@ -152,7 +152,7 @@ public record CallGate(
         recorder.holdUnknown(execution, call, reason, Duration.ZERO);
       }
       recorder.referToPerson(execution, call.key(), reason);
-    } else if (isNew && execution.asked().isEmpty()) {
+    } else if (isNew && execution.asked().isEmpty() && call.kind() != CallKind.AGENT) {
       boolean missing = refusal.rule().equals("tool-known");
       refuser.fail(
           execution, missing ? "validation" : "authorization", missing ? 404 : 403, refusal);

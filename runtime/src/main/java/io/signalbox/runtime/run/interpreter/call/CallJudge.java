@@ -5,6 +5,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.agent.ClientTool;
+import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.ApprovalView;
@@ -26,6 +27,7 @@ import io.signalbox.runtime.run.interpreter.decision.WorkflowSecretAccess;
 import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.PlanningCalls;
+import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
@@ -65,7 +67,9 @@ public record CallJudge(
               : Optional.of(
                   decideTool(execution, call.target(), call.arguments(), call.decision()));
       case HTTP, OPENAPI, A2A, PROCESS -> decideTask(execution, call);
-      case AGENT, WORKFLOW -> decideDelegation(execution);
+      case AGENT ->
+          execution.asked().isEmpty() ? decideDirectMessage(call) : decideDelegation(execution);
+      case WORKFLOW -> decideDelegation(execution);
       case MODEL -> decideModel(execution, call);
       case APPROVAL, JOB -> Optional.empty();
     };
@@ -131,6 +135,28 @@ public record CallJudge(
             it ->
                 decideTool(
                     execution, it.tool(), it.edited().orElse(it.arguments()), Optional.empty()));
+  }
+
+  /**
+   * Refuses the message of a caller that started {@code ask-agent} itself and may not message the
+   * agent. For a child run, the parent has made this check.
+   */
+  private Optional<Judgement> decideDirectMessage(OutgoingCall call) {
+    RunStartInfo startInfo = context.state().startInfo();
+    if (!startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
+        || startInfo.parent().isPresent()) {
+      return Optional.empty();
+    }
+    String permission = CrewAgent.messagePermission(call.target());
+    return RunCallers.starter(context)
+        .rights(context.rules().accessRules().roles())
+        .filter(it -> !CrewAgent.mayMessage(it, call.target()))
+        .map(
+            _ ->
+                new PolicyDecision.Refused(
+                    "permission:" + permission,
+                    startInfo.startedBy() + " lacks the permission " + permission))
+        .map(it -> new Judgement(it, call.arguments(), Set.of()));
   }
 
   /** A model call was checked when it began, and its caller may have lost the permission since. */

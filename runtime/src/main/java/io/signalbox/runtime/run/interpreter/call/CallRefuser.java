@@ -2,8 +2,6 @@ package io.signalbox.runtime.run.interpreter.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.agent.CrewAgent;
-import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
@@ -11,10 +9,8 @@ import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.delegation.MissingPermission;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
-import io.signalbox.runtime.run.interpreter.decision.RunCallers;
 import io.signalbox.runtime.run.interpreter.task.TaskCompleter;
 import io.signalbox.runtime.run.state.CallEventApplier;
-import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.Optional;
@@ -125,33 +121,5 @@ public record CallRefuser(DecisionContext context, TaskCompleter completer, Call
                     it.rule(),
                     "the workflow's author did not have " + it.describe() + " at deployment")));
     return missing.isPresent();
-  }
-
-  /**
-   * Refuses the message of a caller that started {@code ask-agent} itself and may not message the
-   * agent. For a child run, the parent has made this check.
-   *
-   * @return whether the message was refused
-   */
-  public boolean refuseDirectMessage(TaskExecution execution, String agent) {
-    RunStartInfo startInfo = context.state().startInfo();
-    if (!startInfo.workflow().namespace().equals(MessageOrigin.SYSTEM_NAMESPACE)
-        || startInfo.parent().isPresent()) {
-      return false;
-    }
-    String permission = CrewAgent.messagePermission(agent);
-    boolean refused =
-        RunCallers.starter(context)
-            .rights(context.rules().accessRules().roles())
-            .filter(it -> !CrewAgent.mayMessage(it, agent))
-            .isPresent();
-    if (refused) {
-      refuse(
-          execution,
-          new PolicyDecision.Refused(
-              "permission:" + permission,
-              startInfo.startedBy() + " lacks the permission " + permission));
-    }
-    return refused;
   }
 }
