@@ -668,7 +668,10 @@ paths:
     post:
       operationId: retryRun
       summary: Retry a failed run
-      description: Continues a faulted run from the task that failed. Returns 409 for a job, which would repeat its calls.
+      description: >-
+        Continues a faulted run from the task that failed, or from an enclosing or earlier `task`. A completed write is not sent
+        again. Its result is reused, or an approval is requested if its arguments have changed. Returns 409 for a job, and for a
+        completed `task` that has written or that a write has followed.
       tags: [runs]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {task: {type: string, format: json-pointer}}}}}}
@@ -691,7 +694,7 @@ paths:
       description: >-
         Replays the journal of an active run against the target version and then continues on that version. If the replay
         diverges, returns 409 with the pointer of the first diverging task in `errors`. With `dryRun`, only the replay is
-        performed.
+        performed. A granted approval is requested again before each task whose write the new version can change.
       tags: [runs]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -5214,6 +5217,7 @@ components:
       type: object
       required: [state, causes, chain, differs, alike, next]
       properties:
+        retryFrom: {type: string, format: json-pointer, description: "The `task` with which to retry the run, if a retry from the failed task would not reach the cause."}
         state: {enum: [failed, waiting, stuck, degraded, well], description: "`stuck` means that the run needs intervention. `degraded` means that a call failed although the run did not."}
         causes:
           type: array

@@ -19,6 +19,7 @@ interface Theme {
   /** The registry. A theme that is listed twice gets twice as many seeds. */
   List<Theme> ALL =
       List.of(
+          new RepairTheme(),
           new RejectionTheme(),
           new AftermathTheme(),
           new AftermathTheme(),

@@ -4,20 +4,25 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.CallTimeline.Recorded;
+import io.signalbox.protocol.run.KeptCall;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.protocol.tool.ToolDefinition;
+import io.signalbox.runtime.run.interpreter.RetryPlanner;
 import io.signalbox.runtime.run.state.AbandonedCalls;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -27,6 +32,8 @@ import java.util.stream.Stream;
 public final class DiagnosisHistory {
   private final Map<Long, TaskRecord> executions = new LinkedHashMap<>();
   private final CallTimeline timeline = new CallTimeline();
+  private final List<RunEventBatch> batches = new ArrayList<>();
+  private final Map<String, Long> settledByKey = new HashMap<>();
   private RunState state = RunState.UNSTARTED;
   final Map<String, ToolDefinition> tools = new TreeMap<>();
 
@@ -48,15 +55,17 @@ public final class DiagnosisHistory {
   RunStatus status = RunStatus.PENDING;
   Instant lastBatchAt = Instant.EPOCH;
 
-  /** Adds the run's next event batch, keeping only the data that a diagnosis needs. */
+  /** Adds the run's next event batch. */
   public void append(RunEventBatch batch) {
+    batches.add(batch);
     for (Recorded<RunEvent> it : CallTimeline.eventsOf(batch)) {
       state = state.after(it.event(), it.at());
       append(it.event(), it.seq(), it.at());
       timeline.add(it);
       CallTimeline.callId(it.event())
           .map(executions::get)
-          .ifPresent(execution -> execution.call = timeline.find(execution.id));
+          .ifPresent(
+              execution -> execution.call = timeline.find(execution.id).or(() -> execution.call));
     }
     status = batch.status();
     lastBatchAt = batch.at();
@@ -65,6 +74,14 @@ public final class DiagnosisHistory {
   /** Returns the run's start data and current definition; empty before the first batch. */
   public Optional<RunStartInfo> startInfo() {
     return state.begun();
+  }
+
+  boolean canRetryFrom(String task) {
+    return RetryPlanner.canStartAt(task, batches);
+  }
+
+  boolean isCompensated() {
+    return state.saga().cause().isPresent();
   }
 
   Collection<TaskRecord> executions() {
@@ -127,6 +144,10 @@ public final class DiagnosisHistory {
         execution(it.id()).attempts = it.attempt();
       }
       case RunEvent.CallDispatched it -> it.tool().ifPresent(tool -> tools.put(tool.name(), tool));
+      case RunEvent.CallSettled it when it.settledBy().equals(KeptCall.SETTLED_BY) ->
+          execution(it.id()).call =
+              Optional.ofNullable(settledByKey.get(it.key())).flatMap(timeline::find);
+      case RunEvent.CallSettled it -> settledByKey.put(it.key(), it.id());
       case RunEvent.WaitStarted it ->
           execution(it.id()).waitingFor = Optional.of(new Recorded<>(it, seq, at));
       case RunEvent.ListenStarted it ->

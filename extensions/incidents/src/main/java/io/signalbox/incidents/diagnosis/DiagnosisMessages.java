@@ -3,6 +3,7 @@ package io.signalbox.incidents.diagnosis;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Kind;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.run.ApprovalView.Vote;
+import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import java.util.Optional;
@@ -22,6 +23,9 @@ final class DiagnosisMessages {
   static String describeFailure(TaskRecord execution, WorkflowError error) {
     String attempts =
         execution.attempts > 0 ? " after " + (execution.attempts + 1) + " attempts" : "";
+    if (execution.isIn(CallState.SUCCEEDED)) {
+      return execution.name() + " succeeded, and then its task failed: " + describe(error);
+    }
     return execution.wasSent()
         ? execution.name() + " failed with " + error.status() + attempts + ": " + describe(error)
         : describe(error);
@@ -90,7 +94,7 @@ final class DiagnosisMessages {
   static String remedy(Kind kind) {
     return switch (kind) {
       case TIMEOUT ->
-          "Find out why this step took so long, or raise its timeout. Then retry the run. A child run that was cancelled starts again, so check what it did first.";
+          "Find out why this step took so long, or raise its timeout. Then retry the run. Its completed writes are not repeated.";
       case LIMIT -> ErrorCode.LIMIT_EXCEEDED.remedy();
       case TOOL_ERROR, LOST_DATABASE ->
           "Check that the remote service works again, then retry the run. It continues from the"
@@ -103,8 +107,7 @@ final class DiagnosisMessages {
           "Wait for the budget's next period or have it raised, then retry. If a token or money budget is not used up, a model call with a lower max_tokens may still fit.";
       case MODEL_REFUSAL -> "Rephrase the request to the agent, or use another model.";
       case EXPRESSION, RAISED ->
-          "Correct the workflow and deploy it as a new version. Then migrate the run to it, or"
-              + " start a new run.";
+          "Correct the workflow and deploy it as a new version. Then migrate the run to it and retry it with `signalbox retry RUN --migrate VERSION`, which repeats no completed write.";
       case LOST_NODE, UNKNOWN_OUTCOME ->
           "Check in the other system whether the call took effect, then resolve the call.";
       case APPROVAL_EXPIRED -> "Retry to request approval again, and notify the approvers.";

@@ -3,6 +3,7 @@ package io.signalbox.incidents.diagnosis;
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Kind;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
@@ -27,7 +28,7 @@ final class ErrorClassifier {
     if (!rule.isEmpty()) {
       return classifyRefusal(execution);
     }
-    if (execution.calls(CallKind.WORKFLOW)) {
+    if (execution.calls(CallKind.WORKFLOW) && !execution.isIn(CallState.SUCCEEDED)) {
       return Kind.CHILD_RUN;
     }
     boolean isUnanswered =

@@ -53,8 +53,12 @@ public final class RunDiagnoser {
       chain.add(
           new Link(
               error.seq(), "", "the run failed: " + DiagnosisMessages.describe(error.event())));
-      String next = (questions.isEmpty() ? findings : questions).getFirst().remedy();
-      return new RunDiagnosis(State.FAILED, causes, chain, List.of(), similar, next);
+      RetryAdvice next =
+          questions.isEmpty()
+              ? RetryAdvice.of(history, findings.getFirst())
+              : new RetryAdvice(questions.getFirst().remedy(), Optional.empty());
+      return new RunDiagnosis(
+          State.FAILED, causes, chain, List.of(), similar, next.text(), next.from());
     }
     List<Finding> failures = FailedCallFinder.find(history.executions(), false);
     if (waits.isEmpty() && failures.isEmpty()) {

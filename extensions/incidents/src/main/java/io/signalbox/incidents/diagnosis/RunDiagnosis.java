@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import io.signalbox.protocol.LowerCaseEnum;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
  * @param chain the events from the first cause to the run's current position
  * @param differs the differences from the last successful run of the same workflow
  * @param alike other runs of the workflow that failed in the same way
+ * @param retryFrom the task at which a retry must start, unless that is the failed one
  */
 public record RunDiagnosis(
     State state,
@@ -20,7 +22,18 @@ public record RunDiagnosis(
     List<Link> chain,
     List<Difference> differs,
     Alike alike,
-    String next) {
+    String next,
+    Optional<String> retryFrom) {
+  RunDiagnosis(
+      State state,
+      List<Cause> causes,
+      List<Link> chain,
+      List<Difference> differs,
+      Alike alike,
+      String next) {
+    this(state, causes, chain, differs, alike, next, Optional.empty());
+  }
+
   public RunDiagnosis {
     causes = List.copyOf(causes);
     chain = List.copyOf(chain);
@@ -35,7 +48,8 @@ public record RunDiagnosis(
         chain,
         Stream.concat(differs.stream(), others.stream()).toList(),
         alike,
-        next);
+        next,
+        retryFrom);
   }
 
   /** Returns a copy that tells which fields of a tool have changed, but not their values. */
@@ -48,7 +62,7 @@ public record RunDiagnosis(
                         ? new Difference(it.what(), "an earlier value", "another value")
                         : it)
             .toList();
-    return new RunDiagnosis(state, causes, chain, hidden, alike, next);
+    return new RunDiagnosis(state, causes, chain, hidden, alike, next, retryFrom);
   }
 
   /** The condition of a run. */

@@ -75,6 +75,13 @@ public final class RetryPlanner {
     return control.with(planner.plan());
   }
 
+  /** Returns whether a retry of the faulted run with this journal can start at the task. */
+  public static boolean canStartAt(String task, List<RunEventBatch> journal) {
+    var planner = new RetryPlanner(Optional.of(task));
+    journal.forEach(planner::apply);
+    return planner.plan() instanceof PlannedRetry.Ready;
+  }
+
   /** Adds the run's next batch, and returns false if earlier ones are missing. */
   public boolean apply(RunEventBatch batch) {
     if (writes.state().begun().isEmpty() && batch.firstSeq() > 1) {

@@ -33,8 +33,12 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.catalog.AccessRules;
 import io.signalbox.runtime.catalog.TenantRules;
+import io.signalbox.runtime.definition.DefinitionLimits;
+import io.signalbox.runtime.definition.DefinitionPermissions;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
+import io.signalbox.runtime.definition.FunctionCatalogs;
+import io.signalbox.runtime.definition.SchemaResources;
 import io.signalbox.runtime.policy.condition.CompiledPolicy;
 import io.signalbox.runtime.policy.condition.PolicySet;
 import io.signalbox.runtime.run.effect.RunEffectDeriver;
@@ -60,7 +64,11 @@ public final class RunSimulator {
   static final String TAG = "00000000deadbeef";
   static final RunId RUN = new RunId("default", "r1");
   TaintPolicy taint = TaintPolicy.DEFAULTS;
-  private static final DefinitionReader READER = new DefinitionReader();
+  private static final DefinitionReader READER =
+      new DefinitionReader(
+          DefinitionLimits.DEFAULTS,
+          SchemaResources.NONE,
+          new DefinitionPermissions(Optional.of(Set.of("shell")), FunctionCatalogs.NONE));
 
   WorkflowDefinition definition;
   private AccessRules authority = AccessRules.BUILT_IN;

@@ -238,4 +238,35 @@ class DiagnosisTest {
     assertThat(play.turns.stream().mapToInt(it -> it.facts().size()).sum()).isGreaterThan(20_000);
     assertThat(of(play).causes().getFirst().task()).isEqualTo("/do/1/bad");
   }
+
+  @Test
+  void theAdviceNamesTheBlamedReadOnlyIfARetryCanStartThere() {
+    for (ToolRisk risk : List.of(ToolRisk.READ, ToolRisk.WRITE)) {
+      RunSimulator play =
+          RunSimulator.of(
+                  """
+    - look: { call: tool, with: { tool: look } }
+    - send: { call: tool, with: { tool: send, arguments: { to: '${ .email }' } } }
+    """)
+              .tool("look", risk, OnUnknownOutcome.ASK)
+              .tool("send", OnUnknownOutcome.ASK)
+              .start("{}");
+      play.succeed(play.lastSent().key(), 1, "{}");
+      play.fail(play.lastSent().key(), 1, "validation", 422);
+      assertThat(of(play).retryFrom().isPresent()).isEqualTo(risk == ToolRisk.READ);
+      assertThat(of(play).next())
+          .contains(risk == ToolRisk.READ ? "--task /do/0/look" : "--migrate");
+    }
+  }
+
+  @Test
+  void aMistakeAfterAWriteIsNotReportedAsAFailedCall() {
+    RunSimulator play =
+        RunSimulator.of("- pay: { call: tool, with: { tool: pay }, output: { as: '{} + 1' } }")
+            .tool("pay", OnUnknownOutcome.ASK)
+            .start("{}");
+    play.succeed(play.lastSent().key(), 1, "{}");
+    assertThat(of(play).causes().getFirst().why()).startsWith("pay succeeded");
+    assertThat(of(play).retryFrom()).isEmpty();
+  }
 }
