@@ -162,7 +162,8 @@ function RunActions({ run, approval }: { run: Run; approval?: string }) {
   const onSettled = () => cache.invalidateQueries()
   const suspend = useMutation({ mutationFn: () => unwrap(gateway.POST('/v1/runs/{id}/suspend', { params: path, body: {} })), onSettled })
   const cancel = useMutation({ mutationFn: () => unwrap(gateway.POST('/v1/runs/{id}/cancel', { params: path, body })), onSettled })
-  const retry = useMutation({ mutationFn: () => unwrap(gateway.POST('/v1/runs/{id}/retry', { params: path, body: {} })), onSettled })
+  const retryFrom = useQuery({ ...diagnosis(run.id), enabled: canRetry(run) }).data?.retryFrom
+  const retry = useMutation({ mutationFn: (task: string | undefined) => unwrap(gateway.POST('/v1/runs/{id}/retry', { params: path, body: task ? { task } : {} })), onSettled })
   const error = suspend.error ?? retry.error
   const ended = ENDED.includes(run.status)
   const isCompensated = !!run.compensation?.cause
@@ -180,7 +181,8 @@ function RunActions({ run, approval }: { run: Run; approval?: string }) {
           <TextField value={reason} onChange={setReason}><Label>Reason <span>optional</span></Label><Input /></TextField>
         </ActionDialog>
       )}
-      {canRetry(run) && <Button look="main" isDisabled={retry.isPending} onPress={() => retry.mutate()}>Retry failed step</Button>}
+      {canRetry(run) && <Button look="main" isDisabled={retry.isPending} onPress={() => retry.mutate(undefined)}>Retry failed step</Button>}
+      {canRetry(run) && retryFrom && <Button isDisabled={retry.isPending} onPress={() => retry.mutate(retryFrom)}>Retry from “{retryFrom.slice(retryFrom.lastIndexOf('/') + 1)}”</Button>}
       {consent && <ButtonLink look="main" href={`/connections?connect=${consent.server}`}>Connect {consent.server}</ButtonLink>}
       {approval && <ButtonLink look="main" href={`/approvals/${approval}`}>Review request</ButtonLink>}
     </>

@@ -9,7 +9,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Checks that a retried run keeps its completed work and can wait indefinitely. */
 class RetriedRunsJourney {
-  @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
+  @RegisterExtension
+  static final LiveGateway GATEWAY =
+      new LiveGateway("signalbox.agents.tools.secrets.values.shop = \"till-key\"");
 
   private final Client client = GATEWAY.client();
 
@@ -50,5 +52,49 @@ class RetriedRunsJourney {
     client.waiting(run, "timer");
     client.post("/v1/runs/" + run + "/cancel", "{}").expect(202);
     assertThat(client.ended(run).path("status").asText()).isEqualTo("cancelled");
+  }
+
+  @Test
+  void aCorrectedChildTakesOverALargeWriteThatSentASecret() throws Exception {
+    String receipt = "{\"text\":\"%s\"}".formatted("x".repeat(400_000));
+    try (RecordingService shop =
+        RecordingService.open().on("/charge", _ -> Said.json(200, receipt))) {
+      String child =
+          """
+    use: {secrets: [shop]}
+    do:
+      - charge:
+          call: http
+          with: {method: post, endpoint: '%s/charge', headers: {X-Key: '${ $secrets.shop }'}, body: {note: '${ "y" * 400000 }'}}
+          output: {as: '.text + 1'}
+    """
+              .formatted(shop.url());
+      String parent =
+          "do: [{one: {run: {workflow: {namespace: journey, name: till, version: '1.0.0'}}}}]";
+      client.deploy("till", child);
+      client.deploy("shop", parent);
+      String run = client.start("shop", "");
+      client.ended(run);
+      client.post("/v1/runs/" + run + "/retry", "{}").expect(202);
+      assertThat(client.ended(run).at("/error/status").asInt()).isEqualTo(400);
+
+      deployCorrection(
+          "till", child.replace("+ 1", "| length").replace("do:", "do:\n  - added: {set: {a: 1}}"));
+      deployCorrection("shop", parent.replace("1.0.0", "1.0.1"));
+      client.post("/v1/runs/" + run + "/migrate", "{workflowVersion: '1.0.1'}").expect(200);
+      client.post("/v1/runs/" + run + "/retry", "{}").expect(202);
+
+      assertThat(client.completed(run).path("output").asInt()).isEqualTo(400_000);
+      assertThat(shop.received("/charge")).hasSize(1);
+    }
+  }
+
+  private void deployCorrection(String name, String tasks) throws Exception {
+    String document =
+        "document: {dsl: '1.0.3', namespace: journey, name: %s, version: '1.0.1'}%n"
+            .formatted(name);
+    client
+        .send("POST", "/v1/workflows", document + tasks, "Content-Type", "application/yaml")
+        .expect(201);
   }
 }

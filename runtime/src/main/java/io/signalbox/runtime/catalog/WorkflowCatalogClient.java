@@ -131,7 +131,8 @@ record WorkflowCatalogClient(CatalogClient client, NodeCatalog node) implements 
             _ ->
                 node.reader.readStored(definition)
                         instanceof DefinitionReadResult.Valid(WorkflowDefinition valid)
-                    ? DefinitionLinter.findWarnings(valid)
+                    ? DefinitionLinter.findWarnings(
+                        valid, Blocking.join(node.catalogs.load(tenant)).rules())
                     : List.of());
   }
 

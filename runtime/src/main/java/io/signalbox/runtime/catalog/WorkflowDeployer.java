@@ -101,7 +101,7 @@ final class WorkflowDeployer {
         read instanceof DefinitionReadResult.Valid(WorkflowDefinition definition)
             ? Stream.concat(
                     ToolArgumentLinter.findWarnings(definition, known.rules(), isVisible).stream(),
-                    DefinitionLinter.findWarnings(definition).stream())
+                    DefinitionLinter.findWarnings(definition, known.rules()).stream())
                 .toList()
             : List.of());
   }

@@ -102,6 +102,9 @@ public final class HistoryEventMapper {
           .put("run", inherited.run())
           .put("calls", inherited.calls().size());
     }
+    if (event instanceof RunEvent.RunRetried it && it.plan().isPresent()) {
+      data.put("keptCalls", it.plan().get().calls().size()).remove("plan");
+    }
     if (event instanceof RunEvent.ReplayStarted) {
       data.withObjectProperty("replay").remove(List.of("tools", "agents"));
     }

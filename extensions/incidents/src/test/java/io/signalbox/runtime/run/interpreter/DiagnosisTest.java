@@ -251,7 +251,7 @@ class DiagnosisTest {
               .tool("look", risk, OnUnknownOutcome.ASK)
               .tool("send", OnUnknownOutcome.ASK)
               .start("{}");
-      play.succeed(play.lastSent().key(), 1, "{}");
+      play.succeed(play.lastSent().key(), 1, "{\"id\":7}");
       play.fail(play.lastSent().key(), 1, "validation", 422);
       assertThat(of(play).retryFrom().isPresent()).isEqualTo(risk == ToolRisk.READ);
       assertThat(of(play).next())

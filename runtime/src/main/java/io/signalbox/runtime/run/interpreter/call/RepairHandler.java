@@ -175,13 +175,18 @@ public record RepairHandler(DecisionContext context) {
         it ->
             it.target().equals(KeptCall.UNKNOWN)
                 || (it.target().equals(target) && !names.contains(withoutIndexes(it.task())));
-    Predicate<KeptCall> hasPosition = it -> hasPositionOf(execution, it);
-    Predicate<KeptCall> hasTask =
-        it -> withoutIndexes(it.task()).equals(withoutIndexes(execution.task()));
+    String position = withoutIndexes(path);
+    String task = withoutIndexes(execution.task());
+    Predicate<KeptCall> hasPosition = it -> withoutIndexes(it.path()).equals(position);
+    Predicate<KeptCall> hasTask = it -> withoutIndexes(it.task()).equals(task);
     List<KeptCall> calls =
         repair()
             .around(path)
             .filter(it -> !it.onlyReceived())
+            .filter(
+                it ->
+                    it.task().endsWith(task.substring(task.lastIndexOf("/")))
+                        || !context.definition().steps().containsKey(it.task()))
             .sorted(Comparator.comparing(KeptCall::path))
             .toList();
     return calls.stream()
@@ -288,7 +293,7 @@ public record RepairHandler(DecisionContext context) {
         "approvers",
         Json.tree(
             approvers.isEmpty() && !context.rules().separatesTeams()
-                ? List.of("role:approver", "role:" + Role.ADMIN)
+                ? List.of("role:" + Role.APPROVER, "role:" + Role.ADMIN)
                 : approvers));
     ObjectNode details = request.putObject("details");
     details.put(
