@@ -435,12 +435,12 @@ class ActionsJourney {
 
     for (Turn turn :
         List.of(
-            new Turn("m", "null", "Pay.", "a", 1),
-            new Turn("m", "m", "Pay.", "reworded", 1),
-            new Turn("m", "m", "Pay.", "again", 1),
-            new Turn("n", "m", "Pay another.", "b", 2),
-            new Turn("o", "null", "Pay the first.", "a", 2),
-            new Turn("p", "null", "Pay it twice.", "a", 3))) {
+            new Turn("m", "null", "Pay K-42.", "K-42", 1),
+            new Turn("m", "m", "Pay K-42.", "k-42", 1),
+            new Turn("m", "m", "Pay K-42.", "K42", 1),
+            new Turn("n", "m", "Pay K-43.", "K-43", 2),
+            new Turn("o", "null", "Pay K-42.", "K-42", 2),
+            new Turn("p", "null", "Pay K-42 twice.", "K-42", 3))) {
       order.set(turn.order());
       app.post(
               "/v1/agents/" + tool + "/chat",

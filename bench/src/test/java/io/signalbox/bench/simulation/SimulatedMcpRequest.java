@@ -45,6 +45,7 @@ final class SimulatedMcpRequest {
   private String run;
   private boolean isConnected = true;
   private boolean isServed = true;
+  private boolean isCancelled;
 
   /** What a client can tell from a response. */
   enum Kind {
@@ -115,6 +116,7 @@ final class SimulatedMcpRequest {
 
   /** Cancels the request, whose response the client then ignores. */
   void cancel(Runnable acknowledged) {
+    isCancelled = true;
     RunInput cancel = SimulatedGateway.control(RunCommand.Verb.CANCEL, caller.id());
     cluster.queue.<RunReply>ask(
         cancel,
@@ -197,7 +199,7 @@ final class SimulatedMcpRequest {
 
   private void respond(Kind kind, String text, boolean isLabelled) {
     if (isServed && kind != Kind.TIMEOUT) {
-      end(isConnected ? Ending.RECEIVED : Ending.DISCONNECTED);
+      end(McpRequestDecider.endingOf(isCancelled, !isConnected));
     }
     if (isServed && isConnected) {
       client.accept(new Response(kind, run, text, isLabelled));

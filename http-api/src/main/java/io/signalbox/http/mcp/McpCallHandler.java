@@ -111,9 +111,9 @@ record McpCallHandler(
         .start(() -> finish(request, abandoned, needsReceipt));
     var watched =
         stream.beforeOutcome(
-            () -> {
+            event -> {
               if (needsReceipt.get()) {
-                noteReceipt(request.call(), request.ownRun());
+                noteReceipt(request.call(), request.ownRun(), event);
               }
             });
     return request.isStateless()
@@ -122,8 +122,10 @@ record McpCallHandler(
   }
 
   /** A write to a closed connection would succeed, so the connection is inspected first. */
-  private void noteReceipt(ApiCall call, RunId run) {
-    end(run, connections.hasClosed(call.request()) ? Ending.DISCONNECTED : Ending.RECEIVED);
+  private void noteReceipt(ApiCall call, RunId run, McpSessionCommand.Frame.Event response) {
+    end(
+        run,
+        McpRequestDecider.endingOf(response.cancelled(), connections.hasClosed(call.request())));
   }
 
   private void finish(
@@ -368,7 +370,7 @@ record McpCallHandler(
   private McpServerSessions.ResponseStream resumedStream(ApiCall call, String run) {
     return sessions
         .newStream()
-        .beforeOutcome(() -> noteReceipt(call, new RunId(call.tenant(), run)));
+        .beforeOutcome(it -> noteReceipt(call, new RunId(call.tenant(), run), it));
   }
 
   /** Resumes a request of the stateless revision that required input from its client. */

@@ -17,6 +17,7 @@ final class McpEventChannel {
   private final Deque<Frame.Event> events = new ArrayDeque<>();
   private long seq;
   private boolean finished;
+  private boolean cancelled;
   private Optional<ActorRef<Frame>> reader = Optional.empty();
 
   McpEventChannel(String id, int capacity) {
@@ -70,6 +71,11 @@ final class McpEventChannel {
         });
   }
 
+  /** Notes that the client has cancelled the request, and ignores all later events. */
+  void cancel() {
+    cancelled = true;
+  }
+
   void finish() {
     finished = true;
     disconnectReader();
@@ -87,7 +93,7 @@ final class McpEventChannel {
   }
 
   private void add(Optional<JsonNode> data) {
-    Frame.Event event = new Frame.Event(id + "-" + seq++, data);
+    Frame.Event event = new Frame.Event(id + "-" + seq++, data, cancelled);
     events.addLast(event);
     if (events.size() > capacity) {
       events.removeFirst();

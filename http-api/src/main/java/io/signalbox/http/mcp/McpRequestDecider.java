@@ -155,6 +155,11 @@ public record McpRequestDecider(
     }
   }
 
+  /** Returns what becomes of a response that is about to be written. */
+  public static Ending endingOf(boolean isCancelled, boolean hasClosed) {
+    return isCancelled ? Ending.ABANDONED : hasClosed ? Ending.DISCONNECTED : Ending.RECEIVED;
+  }
+
   /** Says that a response comes from an earlier run, so that a new call is not lost unnoticed. */
   public JsonNode label(JsonNode response, RunView run) {
     JsonNode copy = response.deepCopy();

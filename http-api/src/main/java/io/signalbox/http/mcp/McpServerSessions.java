@@ -21,6 +21,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
@@ -46,7 +47,7 @@ record McpServerSessions(
   private static final int BUFFER_SIZE = 1000;
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final Duration STREAM_AFTER = Duration.ofSeconds(5);
-  private static final Frame TICK = new Frame.Event("", Optional.empty());
+  private static final Frame TICK = new Frame.Event("", Optional.empty(), false);
 
   /** Builds a session command for a reply address. */
   @FunctionalInterface
@@ -63,7 +64,7 @@ record McpServerSessions(
   record ResponseStream(
       ActorRef<Frame> sink, Source<Frame, NotUsed> source, CompletableFuture<Boolean> abandoned) {
     /** Returns a stream that runs a blocking action just before it passes on a call's outcome. */
-    ResponseStream beforeOutcome(Runnable action) {
+    ResponseStream beforeOutcome(Consumer<Frame.Event> action) {
       return new ResponseStream(
           sink,
           source.mapAsync(
@@ -73,7 +74,7 @@ record McpServerSessions(
                           && it.data().filter(ResponseStream::isOutcome).isPresent()
                       ? Blocking.runOnVirtualThread(
                           () -> {
-                            action.run();
+                            action.accept(it);
                             return frame;
                           })
                       : completedStage(frame)),
@@ -210,7 +211,8 @@ record McpServerSessions(
   /** Sends one message and keeps the stream open until the client disconnects. */
   ApiResponse openEndedResponse(JsonNode first) {
     return streamResponse(
-        Source.<Frame>single(new Frame.Event("", Optional.of(first))).concat(Source.maybe()));
+        Source.<Frame>single(new Frame.Event("", Optional.of(first), false))
+            .concat(Source.maybe()));
   }
 
   private ApiResponse streamResponse(Source<Frame, NotUsed> frames) {

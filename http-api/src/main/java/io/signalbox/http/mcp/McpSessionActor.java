@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -304,6 +305,10 @@ public final class McpSessionActor {
   }
 
   private Reply onCancelled(McpSessionCommand.Cancelled it) {
+    activeCalls.values().stream()
+        .filter(call -> call.request().equals(it.request()))
+        .flatMap(call -> Stream.ofNullable(channels.get(call.createChannel())))
+        .forEach(McpEventChannel::cancel);
     return activeCalls.entrySet().stream()
         .filter(e -> e.getValue().request().equals(it.request()))
         .map(Map.Entry::getKey)

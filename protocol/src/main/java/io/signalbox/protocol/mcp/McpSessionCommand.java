@@ -1,5 +1,6 @@
 package io.signalbox.protocol.mcp;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -156,8 +157,15 @@ public interface McpSessionCommand extends Sent {
   sealed interface Frame extends Sent {
     /**
      * A stream event. An event without data only gives the client a position from which to resume.
+     *
+     * @param cancelled whether the client has cancelled the stream's request, and so ignores the
+     *     event
      */
-    record Event(String id, Optional<JsonNode> data) implements Frame {}
+    record Event(
+        String id,
+        Optional<JsonNode> data,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean cancelled)
+        implements Frame {}
 
     record End() implements Frame {}
   }
