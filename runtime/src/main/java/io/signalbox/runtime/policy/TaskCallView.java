@@ -7,8 +7,6 @@ import io.signalbox.protocol.run.SecretMarker;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -16,9 +14,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Presents a {@link TaskCall} to the policies as the call of a tool. All methods are pure. */
 final class TaskCallView {
+
+  /** It matches no host with a secret's marker, which has underscores. */
+  private static final Pattern ADDRESS =
+      Pattern.compile(
+          "(?is)https?://(?:[^/?#@\\\\]*@)?(?<host>[a-z0-9.-]+|\\[[0-9a-f:.]+])(?::\\d*)?(?<path>/[^?#]*|)(?:[?#].*)?");
+
+  private static final Pattern ASCII_ESCAPE = Pattern.compile("%([0-7]\\p{XDigit})");
 
   private TaskCallView() {}
 
@@ -58,11 +65,11 @@ final class TaskCallView {
       JsonNode endpoint = given.path("endpoint");
       String url = (endpoint.isTextual() ? endpoint : endpoint.path("uri")).asText();
       view.put("url", url);
-      parse(url)
-          .ifPresent(
-              it ->
-                  view.put("host", it.getHost().toLowerCase(Locale.ROOT).replaceFirst("\\.$", ""))
-                      .put("path", normalize(it.getPath())));
+      Matcher address = ADDRESS.matcher(url);
+      if (address.matches()) {
+        view.put("host", address.group("host").toLowerCase(Locale.ROOT).replaceFirst("\\.$", ""));
+        view.put("path", normalize(decode(address.group("path"))));
+      }
       if (view.path("path").asText().contains(SecretMarker.PREFIX)) {
         view.remove("path");
       }
@@ -74,12 +81,11 @@ final class TaskCallView {
     return arguments.path("method").asText("get").toUpperCase(Locale.ROOT);
   }
 
-  private static Optional<URI> parse(String url) {
-    try {
-      return Optional.of(new URI(url.split("[?#]", 2)[0])).filter(it -> it.getHost() != null);
-    } catch (URISyntaxException _) {
-      return Optional.empty();
-    }
+  private static String decode(String path) {
+    return ASCII_ESCAPE
+        .matcher(path)
+        .replaceAll(
+            it -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(it.group(1), 16))));
   }
 
   /** Resolves the dot segments of a decoded path, and drops its empty segments. */
