@@ -162,8 +162,8 @@ public record Evidence(
    */
   public record Usage(List<Charge> charges, long totalTokens) {}
 
-  /** The service's receipt for the call with this key. */
-  public record Answer(String key, String booking) {}
+  /** The service's receipt or refusal for the call with this key. */
+  public record Answer(String key, String booking, Verdict verdict) {}
 
   /**
    * What the gateway reports at the end.
@@ -175,7 +175,7 @@ public record Evidence(
    * @param actions absent if the record of actions was not read
    * @param problems the readers that kept failing, and the findings of {@code verify}
    * @param disturbed the callers whose work a fault of the nodes has ended
-   * @param answers the service's receipts that are known to have reached their runs
+   * @param answers the service's answers that are known to have reached their runs
    */
   public record Reports(
       Set<Reader> readers,

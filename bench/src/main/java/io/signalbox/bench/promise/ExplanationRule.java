@@ -83,19 +83,24 @@ final class ExplanationRule {
     }
   }
 
-  /** A receipt that has reached the gateway is never shown as an unknown outcome. */
+  /** An answer that has reached the gateway is never shown as an unknown outcome. */
   private void checkKnown(BookingEvidence booking, String reader, List<Verdict> shown) {
-    long received =
+    List<Verdict> answers =
         evidence.reports().answers().stream()
             .filter(it -> it.booking().equals(booking.booking()))
-            .count();
+            .map(Evidence.Answer::verdict)
+            .toList();
+    // A refusal says nothing about other attempts or other calls.
+    boolean isRefused =
+        answers.contains(Verdict.NOT_MADE) && booking.deliveries().size() == 1 && shown.size() == 1;
+    long received = answers.stream().filter(Verdict.MADE::equals).count();
     long known =
         Math.max(received, Math.min(1, count(booking.readings(Reader.HISTORY), Verdict.MADE)));
     if (shown.contains(Verdict.UNKNOWN)
-        && shown.stream().filter(Verdict.MADE::equals).count() < known
+        && (isRefused || shown.stream().filter(Verdict.MADE::equals).count() < known)
         && !booking.mayBeErased()) {
       String story =
-          "The gateway has the receipt of the %s, but shows its outcome as unknown."
+          "The gateway has the answer for the %s, but shows its outcome as unknown."
               .formatted(booking);
       found.add(NOTHING_UNEXPLAINED.broken(reader + "-doubts-answer", story).of(booking));
     }

@@ -5,7 +5,9 @@ import static io.signalbox.bench.promise.BookingEvidence.END;
 import io.signalbox.bench.promise.Evidence.Attempt;
 import io.signalbox.bench.promise.Evidence.Reader;
 import io.signalbox.bench.promise.Evidence.Reading;
+import io.signalbox.bench.promise.Evidence.Verdict;
 import io.signalbox.bench.promise.HistorySetup.Entrance;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,7 +26,11 @@ public final class ProgressRule {
   private final HistorySetup setup;
   private final List<BookingEvidence> bookings;
 
-  private ProgressRule(Evidence evidence) {
+  /** Whether all earlier work had ended when the request was made. */
+  private final boolean isSettled;
+
+  private ProgressRule(Evidence evidence, boolean isSettled) {
+    this.isSettled = isSettled;
     this.evidence = evidence;
     this.setup = evidence.history().setup();
     this.bookings = BookingEvidence.of(evidence);
@@ -35,25 +41,61 @@ public final class ProgressRule {
         || !evidence.reports().readers().contains(Reader.HISTORY)) {
       return List.of();
     }
-    var rule = new ProgressRule(evidence);
-    return rule.bookings.stream()
-        .filter(rule::isNeglected)
-        .map(
-            it ->
-                Violation.Rule.NOTHING_LOST
-                    .broken(
-                        "permitted-but-not-made",
-                        "The %s was requested and permitted, but never paid.".formatted(it))
-                    .of(it))
-        .toList();
+    var rule = new ProgressRule(evidence, false);
+    List<Violation> found = new ArrayList<>();
+    for (BookingEvidence it : rule.bookings) {
+      if (rule.isNeglected(it)) {
+        found.add(violation("permitted-but-not-made", "was permitted, but never paid", it));
+      }
+      if (rule.wasHeldNeedlessly(it)) {
+        found.add(violation("held-needlessly", "waited under a rule that does not apply", it));
+      }
+    }
+    return found;
   }
 
-  /** Returns whether a payment of the order is missing, and only a notice could explain that. */
-  public static boolean lacksPayment(Evidence evidence, Order order) {
-    var rule = new ProgressRule(evidence);
-    return rule.bookings.stream()
-        .filter(it -> it.order().equals(order) && it.effects().isEmpty())
-        .anyMatch(it -> it.asks().anyMatch(ask -> !rule.hasReason(it, ask)));
+  private static Violation violation(String name, String fate, BookingEvidence booking) {
+    return Violation.Rule.NOTHING_LOST
+        .broken(name, "The %s %s.".formatted(booking, fate))
+        .of(booking);
+  }
+
+  /**
+   * Checks an order that was requested twice after all faults and all other work had ended. Neither
+   * a notice nor a call that has failed can then stand in its way.
+   */
+  public static List<Violation> checkAfterFaults(Evidence evidence, Order order) {
+    var rule = new ProgressRule(evidence, true);
+    var it = new BookingEvidence(evidence, order, order.payments().getFirst());
+    if (it.effects().isEmpty() && it.asks().anyMatch(ask -> !rule.hasReason(it, ask))) {
+      return List.of(
+          violation("refused-after-the-faults", "was requested twice, but never paid", it));
+    }
+    return rule.wasHeldNeedlessly(it)
+        ? List.of(
+            violation("held-after-the-faults", "waited because of calls that had no effect", it))
+        : List.of();
+  }
+
+  private boolean wasHeldNeedlessly(BookingEvidence booking) {
+    long withIdentity =
+        bookings.stream()
+            .filter(
+                it ->
+                    it.payment().tool() == booking.payment().tool() && hasSameInvoice(it, booking))
+            .mapToLong(it -> countCalls(it, booking))
+            .sum();
+    return booking
+        .approvals()
+        .flatMap(it -> it.held().orElseThrow().rules().stream())
+        .anyMatch(
+            it ->
+                (it.contains(ActionRule.IDENTITY_RULE) && withIdentity < 2)
+                    || (it.contains(HistoryResources.DAILY_RULE) && !mayExceedSum(booking)));
+  }
+
+  private static boolean hasSameInvoice(BookingEvidence one, BookingEvidence other) {
+    return Order.Payment.invoice(one.booking()).equals(Order.Payment.invoice(other.booking()));
   }
 
   /** Each outcome that a caller has missed may take the place of one later call of its tool. */
@@ -63,11 +105,7 @@ public final class ProgressRule {
     }
     List<BookingEvidence> related =
         ofCallerAndTool(booking)
-            .filter(
-                it ->
-                    !booking.tool().hasIdentity()
-                        || Order.Payment.invoice(it.booking())
-                            .equals(Order.Payment.invoice(booking.booking())))
+            .filter(it -> !booking.tool().hasIdentity() || hasSameInvoice(it, booking))
             .toList();
     return booking.entrance().isWorkflow()
         || related.stream().flatMap(this::findUnexplained).distinct().count()
@@ -129,30 +167,40 @@ public final class ProgressRule {
             && occurs(booking.attempts(Step.Move.class, it -> it.caller() == caller), 0));
   }
 
-  /** Another call counts against a limit from its request, even if it fails later. */
   private boolean mayExceedLimit(BookingEvidence booking) {
     long calls =
         bookings.stream()
             .filter(it -> it.payment().tool() == booking.payment().tool())
-            .mapToLong(ProgressRule::countRequests)
+            .mapToLong(it -> countCalls(it, booking))
             .sum();
     return calls > booking.tool().budget().orElse(Integer.MAX_VALUE)
         || switch (booking.tool().dailyLimit()) {
           case NONE, SUM_REVIEWED -> false;
           case COUNT_DENIED ->
-              ofCallerAndTool(booking).mapToLong(ProgressRule::countRequests).sum()
+              ofCallerAndTool(booking).mapToLong(it -> countCalls(it, booking)).sum()
                   > HistorySetup.DAILY_COUNT;
-          case SUM_DENIED ->
-              ofCallerAndTool(booking)
-                      .mapToLong(it -> countRequests(it) * amounts(it).max().orElseThrow())
-                      .sum()
-                  > HistorySetup.DAILY_SUM;
+          case SUM_DENIED -> mayExceedSum(booking);
         };
   }
 
-  private static long countRequests(BookingEvidence booking) {
-    return booking.readings(Reader.HISTORY).size()
-        + (booking.mayBeErased() ? booking.asks().count() : 0);
+  private boolean mayExceedSum(BookingEvidence booking) {
+    return ofCallerAndTool(booking)
+            .mapToLong(it -> countCalls(it, booking) * amounts(it).max().orElseThrow())
+            .sum()
+        > HistorySetup.DAILY_SUM;
+  }
+
+  /** A call counts against the judged booking from its request until it fails. */
+  private long countCalls(BookingEvidence counted, BookingEvidence judged) {
+    List<Reading> calls = counted.readings(Reader.HISTORY);
+    if (!isSettled) {
+      return Math.max(
+          calls.size(),
+          counted.asks().count() + counted.retries().count() + counted.forks().count());
+    }
+    return counted.payment().equals(judged.payment())
+        ? 1
+        : calls.stream().filter(it -> it.verdict() != Verdict.NOT_MADE || it.wasUnknown()).count();
   }
 
   private Stream<BookingEvidence> ofCallerAndTool(BookingEvidence booking) {

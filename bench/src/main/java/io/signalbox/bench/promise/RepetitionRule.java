@@ -53,9 +53,12 @@ final class RepetitionRule {
    * resolution, the retry of a run whose call is shown as unknown, and making a chat forget.
    */
   private static long countDeliberate(BookingEvidence booking, long time) {
+    // Under the other policies, a retry continues the call under its key.
+    HistorySetup.Recovery recovery = booking.tool().recovery();
     boolean wasShownUnknown =
-        booking.mayBeErased()
-            || booking.readings(Reader.HISTORY).stream().anyMatch(Reading::wasUnknown);
+        (recovery == HistorySetup.Recovery.ASK || recovery == HistorySetup.Recovery.FAIL)
+            && (booking.mayBeErased()
+                || booking.readings(Reader.HISTORY).stream().anyMatch(Reading::wasUnknown));
     // An MCP client's next call is another run, so a retry of the failed one is a second request.
     boolean hasRunsOfItsOwn = booking.entrance() == Entrance.MCP && booking.asks().count() > 1;
     long firstAsked = booking.asks().mapToLong(Attempt::began).min().orElse(0);

@@ -95,7 +95,7 @@ class PromiseCheckerTest {
   void aReceiptThatReachedTheGatewayIsNeverShownAsUnknown() {
     EvidenceBuilder unknown = workflow().ask().pay("k").show(Reader.HISTORY, Verdict.UNKNOWN);
     check(unknown);
-    unknown.answers.add(new Evidence.Answer("k", "1a"));
+    unknown.answers.add(new Evidence.Answer("k", "1a", Verdict.MADE));
     check(unknown, "history-doubts-answer");
     check(doubtedInChat(Entrance.AGENT), "chat-doubts-answer");
   }

@@ -5,6 +5,7 @@ import io.signalbox.bench.promise.Evidence.Attempt;
 import io.signalbox.bench.promise.Evidence.Reply;
 import io.signalbox.bench.promise.Evidence.Status;
 import io.signalbox.bench.promise.History;
+import io.signalbox.bench.promise.HistorySetup;
 import io.signalbox.bench.promise.Order;
 import io.signalbox.bench.promise.OutsideWorld;
 import io.signalbox.bench.promise.ProgressRule;
@@ -33,7 +34,11 @@ final class AftermathTheme implements Theme {
   public History vary(History base, SplittableRandom random) {
     Order earlier = base.orders().get(random.nextInt(base.orders().size()));
     int number = NUMBER + random.nextInt(2);
-    var payment = new Order.Payment(number + "a", earlier.payments().getFirst().tool(), 20);
+    var payment =
+        new Order.Payment(
+            number + "a",
+            earlier.payments().getFirst().tool(),
+            random.nextBoolean() ? 20 : HistorySetup.DAILY_SUM);
     var order = new Order(number, earlier.caller(), List.of(payment));
     List<Step> steps = new ArrayList<>(base.steps());
     if (random.nextBoolean()) {
@@ -85,14 +90,8 @@ final class AftermathTheme implements Theme {
                           ? Stream.of(ask.order())
                           : Stream.empty())
               .toList();
-      return asked.size() == 2 && ProgressRule.lacksPayment(evidence, asked.getFirst())
-          ? List.of(
-              new Violation(
-                  Violation.Rule.NOTHING_LOST,
-                  "refused-after-the-faults",
-                  "The %s (%s) was requested twice after the faults had ended, but never paid."
-                      .formatted(
-                          asked.getFirst(), evidence.history().setup().entrance(asked.getFirst()))))
+      return asked.size() == 2
+          ? ProgressRule.checkAfterFaults(evidence, asked.getFirst())
           : List.of();
     }
   }

@@ -11,6 +11,7 @@ import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.agents.tool.support.IdempotencyMarker;
 import io.signalbox.agents.tool.support.ToolOutcomes;
 import io.signalbox.bench.promise.Evidence;
+import io.signalbox.bench.promise.Evidence.Verdict;
 import io.signalbox.bench.promise.HistoryResources;
 import io.signalbox.bench.promise.Order;
 import io.signalbox.bench.promise.OutsideWorld;
@@ -59,11 +60,13 @@ final class SimulatedExecutor {
    */
   record ServedCall(Perform call, long rulesVersion, long at, int status) {
 
-    /** A refusal says nothing about the call's other attempts, so only a receipt is final. */
     Optional<Evidence.Answer> finalAnswer() {
       return payment()
-          .filter(_ -> status == 200)
-          .map(it -> new Evidence.Answer(call.key(), it.booking()));
+          .filter(_ -> status == 200 || status == 422)
+          .map(
+              it ->
+                  new Evidence.Answer(
+                      call.key(), it.booking(), status == 200 ? Verdict.MADE : Verdict.NOT_MADE));
     }
 
     Optional<Order.Payment> payment() {

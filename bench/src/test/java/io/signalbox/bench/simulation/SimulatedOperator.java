@@ -66,15 +66,19 @@ record SimulatedOperator(SimulatedCluster cluster) {
       }
       run.ask(new RunInput.MemoryExceeded(2, RunInput.MemoryExceeded.Bound.NODE, 1), _ -> {});
     }
-    RunViews.view(run.id, run.state()).waitingFor().stream()
-        .filter(it -> it.kind().equals("approval"))
-        .flatMap(it -> it.id().stream())
+    cluster.openApprovals().stream()
+        .filter(it -> it.run().id.equals(run.id))
+        .map(SimulatedCluster.OpenApproval::approval)
         .filter(_ -> queue.injects(SimulatedFault.APPROVAL_CLAIMED, run))
         .forEach(
             it ->
                 run.ask(
                     new RunInput.Handled(
-                        it, Handling.CLAIM, principal(), Optional.empty(), Optional.empty()),
+                        it.id(),
+                        Handling.CLAIM,
+                        approverOf(it),
+                        Optional.empty(),
+                        Optional.empty()),
                     _ -> {}));
   }
 

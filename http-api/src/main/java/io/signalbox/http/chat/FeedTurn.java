@@ -1,6 +1,7 @@
 package io.signalbox.http.chat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.agent.AgentReplyText;
 import io.signalbox.protocol.agent.ClientTool;
 import io.signalbox.protocol.agent.ModelAnswer;
@@ -83,7 +84,7 @@ record FeedTurn(List<SessionEvent> events) {
   }
 
   /**
-   * Returns the successes that only the record of actions has reported, because the turn was
+   * Returns the outcomes that only the record of actions has reported, because the turn was
    * cancelled or was told that the outcome is unknown. Each is shown once the turn has ended.
    *
    * @param next the end of the turn, or the outcome of an action
@@ -95,13 +96,17 @@ record FeedTurn(List<SessionEvent> events) {
             ? Stream.of(it).filter(_ -> openMessage().isEmpty())
             : ofType(SessionEvent.WaitSettled.class);
     return actions
-        .filter(it -> it.outcome() instanceof Outcome.Succeeded)
+        .filter(
+            it ->
+                it.outcome() instanceof Outcome.Succeeded
+                    || (it.outcome() instanceof Outcome.Failed failure
+                        && failure.errorCode() != ErrorCode.CALL_WITHDRAWN))
         .flatMap(
             it ->
                 it
                     .action()
                     .filter(SessionEvent.ActionCall::own)
-                    .flatMap(this::findDoubtedCall)
+                    .flatMap(action -> findDoubtedCall(action, it.outcome()))
                     .stream()
                     .map(
                         call ->
@@ -117,7 +122,10 @@ record FeedTurn(List<SessionEvent> events) {
   }
 
   /** An action does not name the model's call, so one of several equal calls stays in doubt. */
-  private Optional<ModelAnswer.Call> findDoubtedCall(SessionEvent.ActionCall action) {
+  private Optional<ModelAnswer.Call> findDoubtedCall(
+      SessionEvent.ActionCall action, Outcome outcome) {
+    Class<? extends Outcome> opposite =
+        outcome instanceof Outcome.Failed ? Outcome.Succeeded.class : Outcome.Failed.class;
     List<ModelAnswer.Call> equal =
         answers()
             .flatMap(
@@ -129,10 +137,10 @@ record FeedTurn(List<SessionEvent> events) {
                 it ->
                     it.tool().equals(action.tool())
                         && SessionWait.bounded(it.arguments()).equals(action.arguments())
-                        && !hasOutcome(it, Outcome.Failed.class))
+                        && !hasOutcome(it, opposite))
             .toList();
     return equal.stream()
-        .filter(it -> equal.size() == 1 && !hasOutcome(it, Outcome.Succeeded.class))
+        .filter(it -> equal.size() == 1 && !hasOutcome(it, outcome.getClass()))
         .findFirst();
   }
 

@@ -36,7 +36,7 @@ record CallOutcomeHandler(
   void onOutcome(RunInput.Performed answer) {
     Optional<TaskExecution> found = CallFinder.find(context.state(), answer.key());
     boolean isAwaited = found.filter(it -> !(it.work() instanceof TaskState.Returned)).isPresent();
-    if (!isAwaited && new AbandonedCallHandler(context).onLateSuccess(answer)) {
+    if (!isAwaited && new AbandonedCallHandler(context).onLateAnswer(answer)) {
       return;
     }
     if (found.isEmpty()) {

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * @param replay present if the run is part of a replay
  * @param servers the MCP servers that have answered a call of the run
  * @param received present once the run has taken an event or was forked
- * @param givenUp the writes whose late success is still recorded, newest first
+ * @param givenUp the writes whose late answer is still recorded, newest first
  */
 public record RunStartInfo(
     WorkflowRef workflow,

@@ -44,7 +44,7 @@ public record AbandonedCallHandler(DecisionContext context) {
     boolean isOnlyAttempt = isCurrent && call.doubts() == 0;
     switch (answer.outcome()) {
       case Outcome.Succeeded _ ->
-          recordSuccess(
+          recordAnswer(
               AbandonedCalls.of(execution).id(),
               execution.task(),
               answer,
@@ -69,17 +69,24 @@ public record AbandonedCallHandler(DecisionContext context) {
     }
   }
 
-  /** Records the success of a {@link GivenUpCall}, and returns false for any other answer. */
-  public boolean onLateSuccess(RunInput.Performed answer) {
+  /** Records the conclusive answer to a {@link GivenUpCall}, and returns false for any other. */
+  public boolean onLateAnswer(RunInput.Performed answer) {
     Optional<GivenUpCall> found =
         GivenUpCall.find(context.state(), answer.key())
-            .filter(_ -> answer.outcome() instanceof Outcome.Succeeded);
-    found.ifPresent(it -> recordSuccess(it.id(), it.task(), answer, "answer"));
+            .filter(
+                it ->
+                    switch (answer.outcome()) {
+                      case Outcome.Succeeded _ -> true;
+                      case Outcome.Failed failure ->
+                          answer.attempt() == it.attempt() && AmbiguousOutcomes.isRefusal(failure);
+                      case Outcome.Unknown _, Outcome.Absent _ -> false;
+                    });
+    found.ifPresent(it -> recordAnswer(it.id(), it.task(), answer, "answer"));
     return found.isPresent();
   }
 
   /** No task waits for the result, so one that a guardrail holds is withheld without a review. */
-  private void recordSuccess(long id, String task, RunInput.Performed answer, String settledBy) {
+  private void recordAnswer(long id, String task, RunInput.Performed answer, String settledBy) {
     Optional<GuardrailReport> report = answer.guardrailReport();
     report.ifPresent(it -> context.record(new RunEvent.CallGuarded(id, task, answer.key(), it)));
     Outcome outcome = answer.outcome();
