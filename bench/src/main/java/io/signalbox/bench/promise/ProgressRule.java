@@ -108,8 +108,18 @@ public final class ProgressRule {
             .filter(it -> !booking.tool().hasIdentity() || hasSameInvoice(it, booking))
             .toList();
     return booking.entrance().isWorkflow()
-        || related.stream().flatMap(this::findUnexplained).distinct().count()
+        || countRounds(related.stream().flatMap(this::findUnexplained).distinct().toList())
             > related.stream().mapToLong(this::countMissed).sum();
+  }
+
+  /** A notice counts as told once it is received, so simultaneous requests can all get it. */
+  private static long countRounds(List<Attempt> requests) {
+    return requests.stream()
+        .filter(
+            it ->
+                requests.stream()
+                    .noneMatch(other -> other.began() < it.began() && it.began() < other.ended()))
+        .count();
   }
 
   private Stream<Attempt> findUnexplained(BookingEvidence booking) {

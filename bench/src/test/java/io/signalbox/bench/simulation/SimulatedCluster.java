@@ -226,6 +226,14 @@ public final class SimulatedCluster {
     }
   }
 
+  /** Notes that a fault may keep the work of the run's caller from being done. */
+  public void markDisturbed(SimulatedRun run) {
+    String owner = run.state().startInfo().owner().principal();
+    if (owner.contains("caller")) {
+      disturbed.add(SimulatedGateway.callerOf(owner));
+    }
+  }
+
   /** Reports a row after which a kill would leave work undone, even if no kill follows. */
   public void reportMissingWakeUp(SimulatedRun run, RunEventBatch batch) {
 

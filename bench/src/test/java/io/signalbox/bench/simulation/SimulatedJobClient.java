@@ -7,6 +7,7 @@ import io.signalbox.bench.promise.HistoryResources;
 import io.signalbox.bench.promise.Order;
 import io.signalbox.bench.promise.Step;
 import io.signalbox.http.mcp.JobToolResults;
+import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.job.JobDelivery;
 import io.signalbox.protocol.job.JobRequest;
@@ -102,7 +103,10 @@ final class SimulatedJobClient {
           } else if (reply.isEmpty() && queue.instant().isBefore(heldUntil)) {
             submit(request, collected);
           } else {
-            end(reply.isEmpty() || isPaused() ? Status.UNKNOWN : Status.ACCEPTED);
+            boolean isBusy =
+                reply.orElse(null) instanceof RunReply.Refused it
+                    && it.refusal() instanceof Refusal.TooBusy;
+            end(reply.isEmpty() || isBusy || isPaused() ? Status.UNKNOWN : Status.ACCEPTED);
           }
         });
   }

@@ -60,10 +60,7 @@ record SimulatedOperator(SimulatedCluster cluster) {
           new RunInput.RowsLost("The database failed over.", run.state().nextSeq() + 7), _ -> {});
       queue.within(5_000, () -> run.ask(control(Verb.RESUME), _ -> {}));
     } else if (queue.injects(SimulatedFault.MEMORY_EXCEEDED, run)) {
-      String owner = run.state().startInfo().owner().principal();
-      if (owner.contains("caller")) {
-        cluster.disturbed.add(SimulatedGateway.callerOf(owner));
-      }
+      cluster.markDisturbed(run);
       run.ask(new RunInput.MemoryExceeded(2, RunInput.MemoryExceeded.Bound.NODE, 1), _ -> {});
     }
     cluster.openApprovals().stream()

@@ -483,6 +483,24 @@ final class SimulationRegressionTest {
     }
   }
 
+  @Test
+  void aHeldResultSettlesTheCallThatAForkHasContinued() {
+    var guardrail =
+        new PermissionTheme.AddRule(PermissionTheme.Control.GUARDRAIL_HOLDS_RESULT, 0, 0);
+    Evidence evidence =
+        play(
+            Entrance.WORKFLOW,
+            Recovery.IDEMPOTENT,
+            guardrail,
+            new Step.FailTool(Step.FailTool.Failure.SLOW),
+            ASK,
+            PAUSE,
+            new Step.Fork(ORDER, 99));
+    assertThat(evidence.reports().actions().orElseThrow())
+        .hasSize(2)
+        .allMatch(it -> it.id().equals(evidence.deliveries().getFirst().key()));
+  }
+
   private static Evidence play(Entrance entrance, Recovery recovery, Step... steps) {
     return play(
         new Simulation(new History(0, setup(entrance, recovery), List.of(steps)), Set.of()));

@@ -291,6 +291,8 @@ public final class SimulatedRun extends SimulatedEntity<RunState, RunEventBatch>
             if (!decided.actions().told().isEmpty()
                 && !queue.injects(SimulatedFault.REPORT_LOST, this)) {
               cluster.actions.markTold(decided.actions());
+            } else if (!decided.actions().told().isEmpty()) {
+              cluster.markDisturbed(this);
             }
             decidedUnder = Optional.of(rules);
             RunEffectDeriver.of(id, rules, events, before, decided.after())

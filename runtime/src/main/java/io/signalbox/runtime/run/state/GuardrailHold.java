@@ -14,7 +14,8 @@ import java.util.Optional;
 /**
  * A call that a guardrail holds for a person, as the details of its approval store it.
  *
- * @param doubted present if an earlier attempt of the call may have taken effect
+ * @param doubted present if an earlier attempt of the call may have taken effect, or if the result
+ *     is that of a later attempt
  * @param result present if the call was executed, so that only its result is held
  */
 public record GuardrailHold(
@@ -33,7 +34,9 @@ public record GuardrailHold(
         call.target(),
         call.onUnknownOutcome(),
         Optional.of(new Doubted(call.key(), call.attempt(), call.doubts()))
-            .filter(it -> it.doubts() > 0),
+            .filter(
+                it ->
+                    it.doubts() > 0 || (it.attempt() > 1 && outcome instanceof Outcome.Succeeded)),
         outcome instanceof Outcome.Succeeded ok ? Optional.of(ok) : Optional.empty());
   }
 

@@ -108,7 +108,7 @@ public record GuardrailHoldHandler(
       outcome =
           localCalls.onReply(execution, approval.arguments().orElseGet(Json::object), outcome);
     }
-    context.settle(execution, outcome, "person");
+    settle(execution, held, outcome);
     return true;
   }
 
@@ -135,7 +135,15 @@ public record GuardrailHoldHandler(
         new Outcome.Succeeded(
             HeldResults.withheld(ApprovalRules.rejectionReason(approval)),
             held.result().orElseThrow().usage());
-    context.settle(execution, outcome, "person");
+    settle(execution, held, outcome);
     return true;
+  }
+
+  /** A fork or a retry continues a call under its earlier key, which the outcome must name. */
+  private void settle(TaskExecution execution, GuardrailHold held, Outcome outcome) {
+    String key = held.doubted().map(GuardrailHold.Doubted::key).orElse(context.keyOf(execution));
+    context.record(
+        new RunEvent.CallSettled(execution.id(), execution.task(), key, outcome, "person"));
+    context.schedule(execution.id());
   }
 }
