@@ -8,7 +8,6 @@ import io.signalbox.bench.promise.History;
 import io.signalbox.bench.promise.HistorySetup;
 import io.signalbox.bench.promise.HistorySetup.Entrance;
 import io.signalbox.bench.promise.HistorySetup.Recovery;
-import io.signalbox.bench.promise.OpenWait;
 import io.signalbox.bench.promise.Order;
 import io.signalbox.bench.promise.Step;
 import java.util.List;
@@ -432,10 +431,12 @@ final class SimulationRegressionTest {
   }
 
   @Test
-  void aPersonIsAskedAboutARepetitionWhoseNoticeASimultaneousMcpCallHasGot() {
-    assertThat(play(Simulation.plain(168552787385006L)).attempts())
-        .flatExtracting(it -> it.held().map(OpenWait::rules).orElse(List.of()))
-        .anyMatch(it -> it.startsWith("action-identity:"));
+  void aSimultaneousMcpCallDoesNotUseUpTheNoticeOfARepetition() {
+    assertThat(play(Simulation.plain(168552787385006L)).deliveries())
+        .filteredOn(Evidence.Delivery::paid)
+        .extracting(it -> it.payment().booking())
+        .isNotEmpty()
+        .doesNotHaveDuplicates();
   }
 
   @Test
