@@ -30,8 +30,6 @@ final class PromiseSimulationTest {
   /** The inputs that no history produces, each with the reason. */
   private static final Map<Class<?>, String> NOT_GENERATED =
       Map.of(
-          RunInput.Delivered.class,
-          "Events are routed in tables, and no history listens to one.",
           RunInput.GuardrailFindings.class,
           "The guardrails of histories inspect calls, and no messages.",
           SessionCommand.Erase.class,

@@ -30,6 +30,7 @@ import io.signalbox.protocol.run.RunEventBatch;
 import io.signalbox.protocol.thread.ModelCallRecord;
 import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.conversation.SimulatedConversations;
+import io.signalbox.runtime.event.SimulatedEventRouter;
 import io.signalbox.runtime.quota.SimulatedQuota;
 import io.signalbox.runtime.run.entity.SimulatedRun;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
@@ -68,6 +69,7 @@ public final class SimulatedCluster {
   public final EventQueue queue;
   public final SimulatedProvider provider;
   public final SimulatedActions actions = new SimulatedActions(this);
+  public final SimulatedEventRouter events = new SimulatedEventRouter(this);
   final SimulatedCatalog catalog = new SimulatedCatalog();
   final List<ModelCallRecord> callLog = new ArrayList<>();
 

@@ -24,6 +24,7 @@ interface Theme {
           new AftermathTheme(),
           new AftermathTheme(),
           new McpTheme(),
+          new EventTheme(),
           new PermissionTheme(),
           new PermissionTheme());
 

@@ -302,7 +302,17 @@ public final class SimulatedRun extends SimulatedEntity<RunState, RunEventBatch>
           for (int i = 0; i < batch.size(); i++) {
             RunInterpreter.Decision decision = decided.decisions().get(i);
             cluster.onDecided(id, batch.get(i).input());
-            batch.get(i).replyTo().ifPresent(it -> it.accept(reply(decision)));
+            RunInput input = batch.get(i).input();
+            batch
+                .get(i)
+                .replyTo()
+                .ifPresent(
+                    it ->
+                        it.accept(
+                            (input instanceof RunInput.Delivered delivered
+                                    && decision.refusal().isEmpty())
+                                ? RunResponder.replyToDelivery(delivered, before, events)
+                                : reply(decision)));
           }
           afterBatch(
               rules, decided.decisions().stream().anyMatch(RunInterpreter.Decision::unfinished));

@@ -37,14 +37,14 @@ record SimulatedRunEffects(SimulatedCluster cluster, SimulatedRun run) {
                       .run(it.child().id())
                       .ask(control(RunCommand.Verb.CANCEL, it.unstarted()), replyTo),
               reply -> ChildRunClient.onCancelReply(it, reply.orElse(null)));
+      case RunEffect.Subscribe it -> cluster.events.subscribe(run.id, it);
+      case RunEffect.Unsubscribe it -> cluster.events.unsubscribe(run.id, it.subscription());
       case RunEffect.Publish _,
-          RunEffect.Subscribe _,
-          RunEffect.Unsubscribe _,
           RunEffect.LoadInput _,
           RunEffect.AnswerFromRecording _,
           RunEffect.SkipPublication _ ->
           throw new IllegalArgumentException(
-              "Events, blobs and replays are not simulated: " + effect);
+              "Emitted events, blobs and replays are not simulated: " + effect);
     }
   }
 
