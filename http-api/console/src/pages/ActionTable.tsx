@@ -1,4 +1,5 @@
 import { Link } from '@tanstack/react-router'
+import type { ReactNode } from 'react'
 import type { Schemas } from '../api/gateway'
 import { StatusBadge, type State } from '../ui/StatusBadge'
 import { Table } from '../ui/Table'
@@ -12,6 +13,8 @@ export const ACTION_STATES: Record<Action['state'], [State, string]> = {
   awaitingDecision: ['asks', 'Awaiting a decision'],
   unknown: ['unknown', 'Outcome unknown'],
   failed: ['failed', 'Failed'],
+  reversed: ['skipped', 'Reversed'],
+  compensated: ['caution', 'Compensated, still counted'],
   denied: ['skipped', 'Denied'],
   rejected: ['skipped', 'Rejected'],
   expired: ['skipped', 'Expired'],
@@ -30,14 +33,15 @@ export function describeHiddenActions(counts: Record<string, number> = {}): stri
   return states.length > 0 ? `Related actions that you may not see: ${states.join('; ')}.` : ''
 }
 
-export function ActionTable({ label, actions, empty, more }: { label: string; actions: Action[]; empty: string; more?: (() => void) | undefined }) {
+export function ActionTable({ label, actions, empty, more, control }: { control?: (action: Action) => ReactNode; label: string; actions: Action[]; empty: string; more?: (() => void) | undefined }) {
   return (
     <Table label={label} rows={actions} of={({ id }) => id} empty={empty} more={more} columns={[
       { name: 'Time', show: ({ at, run }) => <Link to="/runs/$id" params={{ id: run }}>{timestamp(at)}</Link> },
       { name: 'Tool', show: ({ tool, agent }) => <>{tool}{agent && <span className="quiet"> by {agent}</span>}</> },
       { name: 'For', wraps: true, show: ({ endUser, owner }) => endUser ?? owner },
-      { name: 'Amount', figures: true, show: ({ amount }) => amount },
-      { name: 'State', show: ({ state, unreported }) => <><StatusBadge small state={ACTION_STATES[state][0]} word={ACTION_STATES[state][1]} />{unreported && <div className="quiet">Not reported to the requester</div>}</> },
+      { name: 'Amount', figures: true, show: ({ amount, unit }) => amount !== undefined && <>{amount}{unit && ` ${unit}`}</> },
+      { name: 'State', wraps: true, show: ({ state, unreported, correction }) => <><StatusBadge small state={ACTION_STATES[state][0]} word={ACTION_STATES[state][1]} />{unreported && <div className="quiet">Not reported to the requester</div>}{correction && <div className="quiet">Recorded by {correction.by.startsWith('run:') ? 'a compensation' : correction.by}{correction.reason && `: ${correction.reason}`}</div>}</> },
+      ...(control ? [{ name: 'Correction', acts: true, show: control }] : []),
     ]} />
   )
 }

@@ -6,6 +6,7 @@ import { Toolbar } from '../ui/Table'
 import { SelectField } from '../ui/TextInput'
 import { useAddress } from '../ui/useAddress'
 import { ACTION_STATES, ActionTable, type Action } from './ActionTable'
+import { CorrectAction } from './CorrectAction'
 
 const REFRESH_MS = 10_000
 const ANY_STATE = 'any'
@@ -24,7 +25,7 @@ export default function ActionsPage() {
         <SearchBox label="Tool" placeholder="Exact name" words={tool ?? ''} find={(words) => change({ tool: words })} />
         <SelectField label="State" value={state ?? ANY_STATE} options={STATE_OPTIONS} onChange={(chosen) => change({ state: chosen === ANY_STATE ? '' : chosen })} />
       </Toolbar>
-      {actions.ready && <ActionTable label="Actions" actions={actions.rows} empty={empty} more={actions.more} />}
+      {actions.ready && <ActionTable label="Actions" actions={actions.rows} empty={empty} more={actions.more} control={(action) => <CorrectAction action={action} />} />}
     </Page>
   )
 }

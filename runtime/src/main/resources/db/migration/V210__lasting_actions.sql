@@ -8,6 +8,7 @@ alter table action
 
 -- What remains of an action after its run is deleted or erased. It names no run, tool or person.
 create table action_identity (
+  id         bigint generated always as identity primary key,
   tenant     text not null,
   identity   text not null,
   kept_since date not null
@@ -20,7 +21,7 @@ create index action_identity_by_age on action_identity (kept_since);
 -- A trigger also covers the deletions of older nodes.
 create function keep_action_identity() returns trigger language plpgsql as $$
 begin
-  insert into action_identity values (old.tenant, old.identity, current_date);
+  insert into action_identity (tenant, identity, kept_since) values (old.tenant, old.identity, current_date);
   return null;
 end $$;
 

@@ -6,7 +6,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /** The {@code actions} command, which lists the calls of tools that are not read-only. */
-@CommandLine.Command(name = "actions", description = "List what agents and workflows have changed.")
+@CommandLine.Command(
+    name = "actions",
+    description = "List what agents and workflows have changed.",
+    subcommands = ActionsCommand.CorrectActionCommand.class)
 final class ActionsCommand extends PageCommand {
   @Option(names = "--tool", paramLabel = "NAME", description = "Filter by tool.")
   private Optional<String> tool = Optional.empty();
@@ -31,16 +34,50 @@ final class ActionsCommand extends PageCommand {
   }
 
   static TextTable table(JsonNode actions) {
-    TextTable table = new TextTable("TIME", "TOOL", "STATE", "AMOUNT", "FOR", "RUN");
+    TextTable table = new TextTable("TIME", "TOOL", "STATE", "AMOUNT", "FOR", "RUN", "ACTION");
     for (JsonNode it : actions) {
       table.row(
           DisplayFormat.dateTime(it.path("at").asText()),
           it.path("tool").asText(),
           it.path("state").asText() + (it.path("unreported").asBoolean() ? " (unreported)" : ""),
-          it.path("amount").asText(),
+          (it.path("amount").asText() + " " + it.path("unit").asText()).strip(),
           it.path("endUser").asText(it.path("owner").asText()),
-          it.path("run").asText());
+          it.path("run").asText(),
+          it.path("id").asText());
     }
     return table;
+  }
+
+  @CommandLine.Command(
+      name = "correct",
+      description = "Record what has become of an action. No tool is called.")
+  static final class CorrectActionCommand extends ServerCommand {
+    @CommandLine.Parameters(
+        index = "0",
+        paramLabel = "ACTION",
+        description = "The ID of the action.")
+    private String id = "";
+
+    @CommandLine.Parameters(
+        index = "1",
+        paramLabel = "OUTCOME",
+        description = "One of succeeded, failed or reversed.")
+    private String outcome = "";
+
+    @Option(
+        names = "--reason",
+        required = true,
+        paramLabel = "TEXT",
+        description = "How you determined the outcome.")
+    private String reason = "";
+
+    @Override
+    protected int execute(GatewayClient client) throws CliException {
+      JsonNode action =
+          client.post(
+              "/v1/actions/" + CliPathEncoder.encode(id) + "/corrections",
+              CliJson.object().put("outcome", outcome).put("reason", reason));
+      return show(action, () -> table(CliJson.object().arrayNode().add(action)).print(out));
+    }
   }
 }

@@ -34,7 +34,7 @@ final class ResolveCommand extends ServerCommand {
   @Option(
       names = "--call",
       paramLabel = "KEY",
-      description = "The call to resolve, if the run is waiting for several.")
+      description = "The call to resolve, if the run is waiting for several or for none.")
   private Optional<String> call = Optional.empty();
 
   @Option(
@@ -68,6 +68,10 @@ final class ResolveCommand extends ServerCommand {
             .filter(it -> it.path("kind").asText().equals("outcome"))
             .filter(it -> call.isEmpty() || call.get().equals(it.path("id").asText()))
             .toList();
+    if (candidates.isEmpty() && call.isPresent()) {
+      // An action that its run no longer waits for is found by its ID alone.
+      return CliJson.object().put("task", "/do").put("id", call.get());
+    }
     if (candidates.size() == 1) {
       return candidates.getFirst();
     }

@@ -311,4 +311,24 @@ class ActionStoreTest {
         .toCompletableFuture()
         .join();
   }
+
+  @Test
+  void anIdentityOutlivesItsActionForTheStatedTime() throws SQLException {
+    claim("gone", "kept", Instant.now()).join();
+    claim("refused", "free", Instant.now()).join();
+    var database = DATABASE.database();
+    for (String sql :
+        List.of(
+            "update action set state = 'succeeded' where run = 'gone'",
+            "update action set state = 'failed' where run = 'refused'",
+            "delete from action where run in ('gone', 'refused')",
+            "update action_identity set kept_since = current_date - 10")) {
+      database.callBlocking(it -> Sql.update(it, sql));
+    }
+    database.callBlocking(it -> ActionStore.forgetIdentities(it, Duration.ofDays(12), 10));
+    assertThat(claim("early", "kept", Instant.now()).join()).isFalse();
+    assertThat(claim("other", "free", Instant.now()).join()).isTrue();
+    database.callBlocking(it -> ActionStore.forgetIdentities(it, Duration.ofDays(8), 10));
+    assertThat(claim("afterwards", "kept", Instant.now()).join()).isTrue();
+  }
 }

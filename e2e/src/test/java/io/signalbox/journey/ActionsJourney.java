@@ -223,10 +223,10 @@ class ActionsJourney {
     putRule("ask", "history.sum(tool.name, duration('1h')) > 500");
 
     decide(held("{amount: 1}"), "reject");
-    call(tool, "{order: a, amount: much}").expect(200);
 
-    JsonNode approval = admin.get("/v1/approvals/" + held("{order: b, amount: 1}")).json();
-    assertThat(approval.at("/details/reasons/0/why").asText()).contains("no valid amount");
+    JsonNode approval = admin.get("/v1/approvals/" + held("{order: a, amount: much}")).json();
+    assertThat(approval.at("/details/reasons/0/why").asText()).contains("not a number");
+    call(tool, "{order: b, amount: 1}").expect(200);
   }
 
   @Test
@@ -614,5 +614,135 @@ class ActionsJourney {
     Client.Reply refused = app.as(token).post(agent + "/sessions/s/messages", "content: forbidden");
 
     assertThat(refused.problem(403).path("detail").asText()).startsWith("This chat cannot help");
+  }
+
+  private void redeclare(String name, String more) throws Exception {
+    assertThat(
+            admin
+                .put(
+                    "/v1/tools/" + name,
+                    "kind: http\ndescription: Pays.\nrisk: write\nconfig: {method: post, url: '%s/%s', body: arguments}\n%s"
+                        .formatted(SHOP.url(), tool, more))
+                .status())
+        .isIn(200, 201);
+  }
+
+  /** A repetition that still waits would hold the next one by itself, so it is rejected. */
+  private JsonNode rejectRepeat(String name, String arguments) throws Exception {
+    String id = call(name, arguments).expect(202).json().path("approvalId").asText();
+    JsonNode approval = admin.get("/v1/approvals/" + id).json();
+    decide(id, "reject");
+    return approval;
+  }
+
+  @Test
+  void anIdentityOutlivesEditsASecondNameAndItsRun() throws Exception {
+    putTool(tool, "action: {identity: [/customer, /order]}");
+    String first = "{customer: 1, order: 2, line: 3}";
+    String swapped = "{customer: 2, order: 1, line: 3}";
+    String erased = call(tool, first).expect(200).json().path("run").asText();
+    redeclare(tool, "action: {identity: [/order, /customer]}");
+    rejectRepeat(tool, first);
+    String deleted = call(tool, swapped).expect(200).json().path("run").asText();
+    String renamed = tool + "-new";
+    redeclare(renamed, "action: {identity: [/line, /order, /customer]}");
+    admin.send("DELETE", "/v1/tools/" + tool, "").expect(204);
+    assertThat(rejectRepeat(renamed, first).at("/relatedActions/0/run").asText()).isEqualTo(erased);
+
+    awaitActions("succeeded", 2);
+    admin.post("/v1/audit/erasures", "{runs: [%s], reason: asked}".formatted(erased));
+    admin.send("DELETE", "/v1/runs/" + deleted, "").expect(204);
+    awaitActions("succeeded", 0);
+    assertThat(rejectRepeat(renamed, first).path("relatedActions")).isEmpty();
+    rejectRepeat(renamed, swapped);
+    call(renamed, "{customer: 1, order: 9, line: 3}").expect(200);
+  }
+
+  @Test
+  void aPersonSettlesAndReversesActions() throws Exception {
+    putTool(tool, DECLARED + "\nonUnknownOutcome: fail");
+    SHOP.on("/" + tool, it -> Said.json(it.body().contains("lost") ? 500 : 200, "{}"));
+    putRule("deny", "history.sum(tool.name, duration('1h')) + action.amount > 500");
+    call(tool, "{order: lost, amount: 400}");
+    awaitActions("unknown", 1);
+    String order = "{order: a, amount: 300}";
+    call(tool, order).expect(403);
+    String resolve = "/v1/runs/" + list("&state=unknown").at("/items/0/run").asText() + "/resolve";
+    String failed = "{task: /do/0/call, outcome: failed, reason: looked}";
+    admin.post(resolve, failed).expect(202);
+    admin.post(resolve, failed).expect(409);
+    String run = call(tool, order).expect(200).json().path("run").asText();
+
+    String path = "/v1/actions/%s/corrections";
+    String reversed = "{outcome: reversed, reason: returned}";
+    admin.keyFor("user:" + tool, "member").post(path.formatted(run + "-2"), reversed).expect(403);
+    awaitActions("denied", 1);
+    admin
+        .post(path.formatted(list("&state=denied").at("/items/0/id").asText()), reversed)
+        .expect(409);
+    admin.post(path.formatted(run + "-2"), reversed).expect(200);
+    assertThat(list("&state=reversed").at("/items/0/correction/reason").asText())
+        .isEqualTo("returned");
+    call(tool, order).expect(200);
+    assertThat(
+            rejectRepeat(tool, "{order: a, amount: 1}")
+                .path("relatedActions")
+                .findValuesAsText("state"))
+        .contains("reversed", "succeeded");
+    Eventually.get(
+        "the correction is audited",
+        () -> admin.get("/v1/audit?action=action.corrected").json().toString(),
+        it -> it.contains(run));
+  }
+
+  @Test
+  void onlyATrustedCompensationThatMadeItsCallReversesAnAction() throws Exception {
+    putTool(tool, DECLARED);
+    putTool(tool + "-undo", "");
+    admin.deploy(
+        tool, "do: [pay: {call: tool, with: {tool: %s, arguments: '${ . }'}}]".formatted(tool));
+    String saga =
+        """
+     do:
+       - group:
+           do: [child: {run: {workflow: {namespace: journey, name: %s, version: latest, input: {order: %s, amount: 1}}}}]
+           metadata: {signalbox: {compensate: [undo: %s]}}
+       - stop: {raise: {error: {type: 'https://example.com/e', status: 400}}}
+     """;
+    String undo = "{call: tool, with: {tool: %s-undo}}".formatted(tool);
+    admin.deploy(tool + "a", saga.formatted(tool, "a", undo));
+    admin.deploy(tool + "b", saga.formatted(tool, "b", "{set: {done: true}}"));
+    admin.keyFor("user:" + tool, "member").deploy(tool + "c", saga.formatted(tool, "c", undo));
+    for (String order : List.of("a", "b", "c")) {
+      app.start(tool + order, "");
+    }
+    awaitActions("reversed", 1);
+    awaitActions("compensated", 2);
+    call(tool, "{order: a, amount: 1}").expect(200);
+    rejectRepeat(tool, "{order: b, amount: 1}");
+    rejectRepeat(tool, "{order: c, amount: 1}");
+  }
+
+  @Test
+  void amountsAreValidatedAndSummedByUnit() throws Exception {
+    putTool(tool, "");
+    call(tool, "{amount: 400, currency: usd}").expect(200);
+    awaitActions("succeeded", 1);
+    redeclare(tool, "action: {amount: /amount, unit: /currency}");
+    putRule("ask", "history.sum(tool.name, duration('1h')) + arguments.amount > 500");
+    call(tool, "{amount: '19.99', currency: USD}").expect(200);
+    call(tool, "{amount: 450, currency: JPY}").expect(200);
+    for (String invalid :
+        List.of(
+            "{amount: -9000, currency: USD}",
+            "{amount: '-1', currency: USD}",
+            "{currency: USD}",
+            "{amount: 1}")) {
+      String approval = held(invalid);
+      decide(approval, "approve");
+      admin.completed(runOf(approval));
+    }
+    call(tool, "{amount: 80, currency: USD}").expect(200);
+    held("{amount: '0.02', currency: USD}");
   }
 }

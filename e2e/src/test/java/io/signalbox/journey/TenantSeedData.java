@@ -459,6 +459,7 @@ final class TenantSeedData {
           case "POST /v1/events" -> "{specversion: '1.0', id: e1, source: s, type: t}";
           case "POST /v1/hooks/{name}", "POST /v1/links/{token}" -> "{}";
           case "POST /v1/audit/erasures" -> "{runs: [nobody-knows], reason: why}";
+          case "POST /v1/actions/{id}/corrections" -> "{outcome: reversed, reason: undone}";
           case "POST /v1/affected-runs/dismiss" -> "{all: true}";
           case "PUT /v1/audit/retention" -> "{modelCalls: forever}";
           case "PUT /v1/audit/holds/{name}" ->

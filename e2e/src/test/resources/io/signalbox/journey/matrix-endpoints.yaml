@@ -241,6 +241,7 @@ unrelated:
     /v1/blobs/{digest}: GET
     /v1/affected-runs: GET
     /v1/affected-runs/dismiss: POST
+    /v1/actions/{id}/corrections: POST
     /v1/dead-letters: GET
     /v1/mailboxes: GET
     /v1/usage: GET

@@ -681,7 +681,7 @@ paths:
     post:
       operationId: resolveCall
       summary: Resolve an unknown outcome
-      description: Marks a call with an unknown outcome as succeeded or failed, or sends it again.
+      description: Marks a call with an unknown outcome as succeeded or failed, or sends it again. If the run no longer waits for the call, only its action is settled.
       tags: [runs]
       parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/Resolution"}}}}
@@ -1298,6 +1298,26 @@ paths:
         - {$ref: "#/components/parameters/Cursor"}
       responses:
         "200": {description: A page of schedules., content: {application/json: {schema: {$ref: "#/components/schemas/SchedulePage"}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/actions/{id}/corrections:
+    parameters: [{name: id, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: correctAction
+      summary: Correct an action
+      description: Records what has become of an action that was sent and has ended. A failed or reversed action counts for no identity and no limit. No tool is called.
+      tags: [runs]
+      parameters: [{$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [outcome, reason]
+              properties: {outcome: {enum: [succeeded, failed, reversed]}, reason: {type: string, minLength: 1, maxLength: 2000}}
+      responses:
+        "200": {description: The corrected action., content: {application/json: {schema: {$ref: "#/components/schemas/Action"}}}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/actions:
     get:
@@ -5434,7 +5454,7 @@ components:
               action: {type: string}
               target: {type: string}
               result: {enum: [done, refused, failed]}
-              callState: {$ref: "#/components/schemas/ActionState", description: "For an entry about a call, the present state of that call. `result` describes only the entry's own step."}
+              callState: {$ref: "#/components/schemas/CallState", description: "For an entry about a call, the present state of that call. `result` describes only the entry's own step."}
               run: {type: string}
               rule: {type: string}
               detail: {type: object}
@@ -5820,7 +5840,7 @@ components:
         type: {type: string, examples: [workflow.started, task.completed, approval.requested]}
         task: {type: string, format: json-pointer}
         data: {}
-        callState: {$ref: "#/components/schemas/ActionState", description: "For an event of a call, the state of that call after the event. `data.id` identifies the call."}
+        callState: {$ref: "#/components/schemas/CallState", description: "For an event of a call, the state of that call after the event. `data.id` identifies the call."}
     HistoryPage:
       type: object
       required: [items]
@@ -5850,7 +5870,8 @@ components:
         dataschema: {type: string}
         data: {}
         data_base64: {type: string, contentEncoding: base64}
-    ActionState: {enum: [requested, awaitingDecision, held, sent, resent, withClient, unknown, resultHeld, succeeded, failed, denied, rejected, expired, withdrawn]}
+    CallState: {enum: [requested, awaitingDecision, held, sent, resent, withClient, unknown, resultHeld, succeeded, failed, denied, rejected, expired, withdrawn]}
+    ActionState: {enum: [requested, awaitingDecision, held, sent, resent, withClient, unknown, resultHeld, succeeded, failed, denied, rejected, expired, withdrawn, reversed, compensated]}
     Action:
       type: object
       required: [id, run, tool, state, unreported, at, owner]
@@ -5866,6 +5887,12 @@ components:
         endUser: {type: string}
         agent: {type: string, description: The hosted agent that requested it.}
         amount: {type: number, description: "The declared amount. It is left out of other people's actions while teams are separated."}
+        unit: {type: string, description: The unit of the amount.}
+        correction:
+          type: object
+          description: What a person or a compensation has recorded. The state reflects it.
+          required: [outcome, by, at]
+          properties: {outcome: {enum: [succeeded, failed, reversed, compensated]}, by: {type: string}, reason: {type: string}, at: {type: string, format: date-time}}
     ActionPage:
       type: object
       required: [items]
@@ -5876,6 +5903,8 @@ components:
       properties:
         identity: {type: array, maxItems: 8, description: The arguments that identify the effect. A second call with the same values needs approval., items: {type: string, format: json-pointer}}
         amount: {type: string, format: json-pointer, description: The argument that `history.sum` adds up.}
+        unit: {type: string, description: "The amount's unit, such as `USD`, or a JSON pointer to it. Each unit has its own sum."}
+        name: {type: string, description: Tools with the same name here share their identities. The default is the tool's name.}
     ApprovalStatus: {enum: [open, approved, rejected, expired, withdrawn]}
     Approval:
       type: object
@@ -5938,7 +5967,7 @@ components:
           properties:
             ifApproved: {type: string}
             ifRejected: {type: string}
-            data: {type: object, additionalProperties: true, description: 'The planned tool call and the inputs, if an approval task has no `details`. Only the approvers and the readers of the run get it.'}
+            data: {type: object, additionalProperties: true, description: 'The planned tool call, and with `onReject` the inputs, if an approval task has no `details`. Only the approvers and the readers of the run get it.'}
         claim: {type: object, properties: {by: {type: string}, until: {type: string, format: date-time}}}
         delegations: {type: array, items: {type: object, properties: {by: {type: string}, to: {type: string}, reason: {type: string}}}}
     GrantDefinition:

@@ -13,6 +13,7 @@ import io.signalbox.protocol.support.concurrent.BackgroundLoops;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.runtime.access.JdbcPersonDirectory;
 import io.signalbox.runtime.account.JdbcUserConnectionStore;
+import io.signalbox.runtime.action.ActionCorrector;
 import io.signalbox.runtime.action.ActionStore;
 import io.signalbox.runtime.action.McpRequestTable;
 import io.signalbox.runtime.action.McpUpgradeBridge;
@@ -66,6 +67,8 @@ public final class SharedServicesModule {
     CallLog callLog = new PostgresCallLog(database, keys, pricing);
     ActionStore actions = new ActionStore(database, keys);
     scheduleMaintenance(system, "the record of actions", actions::sweep);
+    scheduleMaintenance(
+        system, "compensated actions", new ActionCorrector(database, keys)::applyCompensations);
     var mcpRequests =
         new McpUpgradeBridge(
             new McpRequestRecorder(new McpRequestTable(database, keys, actions), NodeClock.SOURCE),

@@ -136,6 +136,8 @@ class SessionLoadOrderTest {
         CallState.SUCCEEDED,
         false,
         SessionFixtures.NOW,
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

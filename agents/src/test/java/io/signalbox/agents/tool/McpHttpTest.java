@@ -490,6 +490,8 @@ class McpHttpTest {
                 CallState.SUCCEEDED,
                 false,
                 Instant.EPOCH,
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
     assertThat(marksOnANewNode(false, chat)).containsExactly(true, false);
   }

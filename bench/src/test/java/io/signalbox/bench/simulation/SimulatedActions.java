@@ -6,6 +6,7 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.action.Action;
+import io.signalbox.protocol.action.ActionCorrection;
 import io.signalbox.protocol.action.ActionLog;
 import io.signalbox.protocol.action.McpRequestLog;
 import io.signalbox.protocol.run.ActionScope;
@@ -17,6 +18,7 @@ import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.action.ActionTable;
 import io.signalbox.runtime.run.action.ActionLedger;
 import io.signalbox.runtime.run.action.ActionLedger.Facts;
+import io.signalbox.runtime.run.action.ActionLineage;
 import io.signalbox.runtime.run.action.ActionQuery;
 import io.signalbox.runtime.run.action.ActionRow;
 import io.signalbox.runtime.run.action.ActionRow.Report;
@@ -24,6 +26,7 @@ import io.signalbox.runtime.run.action.McpRequestRecorder;
 import io.signalbox.runtime.run.entity.SimulatedRun;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +43,7 @@ import java.util.stream.Stream;
  */
 public final class SimulatedActions implements ActionLog {
   private final SimulatedCluster cluster;
+  private final Set<ActionLineage.Version> declared = new LinkedHashSet<>();
   private final Map<String, Entry> entries = new LinkedHashMap<>();
 
   /**
@@ -71,7 +75,17 @@ public final class SimulatedActions implements ActionLog {
             Sets.filter(entries.keySet(), it -> rowOf(it).progress().state().isPresent()),
             it -> withDetails(run.tenant(), List.of(rowOf(it).toAction())).getFirst());
     return new ActionLedger(
-        run.id(), new Facts(Facts.NONE.key(), rows, Map.of(), Set.of(), details));
+        run.id(), new Facts(Facts.NONE.key(), rows, Map.of(), Set.of(), details, lineage()));
+  }
+
+  /** Returns every declaration under which a batch has been decided. */
+  private ActionLineage lineage() {
+    cluster
+        .rules()
+        .tools()
+        .values()
+        .forEach(it -> ActionLineage.Version.of(it, false).ifPresent(declared::add));
+    return new ActionLineage(List.copyOf(declared));
   }
 
   private ActionRow rowOf(String id) {
@@ -111,10 +125,7 @@ public final class SimulatedActions implements ActionLog {
                           claimed.delivery()));
       boolean renews = call.content().arguments().isEmpty();
       var content =
-          new ActionRow.Content(
-              (renews ? old.call() : call).content().arguments(),
-              call.content().identity(),
-              call.content().amount());
+          call.content().withArguments((renews ? old.call() : call).content().arguments());
       var progress =
           new ActionRow.Progress(
               old.progress().state(),
@@ -346,5 +357,25 @@ public final class SimulatedActions implements ActionLog {
   @Override
   public List<Action> findRelated(String tenant, String id, Visibility visibility, int limit) {
     throw new UnsupportedOperationException("Views are not simulated.");
+  }
+
+  @Override
+  public Optional<Action> find(String tenant, String id) {
+    return current().filter(it -> it.call().id().equals(id)).map(ActionRow::toAction).findFirst();
+  }
+
+  @Override
+  public List<Action> findUnknown(RunId run) {
+    throw new UnsupportedOperationException("Views are not simulated.");
+  }
+
+  @Override
+  public Action correct(
+      String tenant, Action seen, ActionCorrection correction, Runnable beforeCommit) {
+    catchUp();
+    entries.computeIfPresent(
+        seen.id(), (_, it) -> it.with(it.row().corrected(correction).orElseThrow(), it.seen()));
+    beforeCommit.run();
+    return rowOf(seen.id()).toAction();
   }
 }

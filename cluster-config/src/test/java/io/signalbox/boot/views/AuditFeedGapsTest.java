@@ -51,7 +51,14 @@ class AuditFeedGapsTest {
           _ -> new CompletableFuture<>(),
           new PostgresCallRetention(
               database,
-              new RetentionSettings(Duration.ofHours(1), 1, List.of(), empty(), empty(), empty()),
+              new RetentionSettings(
+                  Duration.ofHours(1),
+                  1,
+                  List.of(),
+                  empty(),
+                  empty(),
+                  empty(),
+                  Optional.of(Duration.ofDays(400))),
               _ -> {}));
   private Optional<String> cursor = empty();
 

@@ -25,7 +25,8 @@ class ExpiredRunsTest {
           List.of(new RetentionSettings.Rule(Optional.empty(), "completed", Duration.ofDays(1))),
           Optional.empty(),
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          Optional.of(Duration.ofDays(400)));
 
   /** All that ended before July is archived; what ended in the first quarter is elsewhere. */
   @BeforeAll

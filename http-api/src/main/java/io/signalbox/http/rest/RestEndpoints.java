@@ -160,7 +160,7 @@ public record RestEndpoints(
             new ChangeRoutes(system, modules, streamLimiter, timeouts.heartbeat()).endpoints(),
             new RunHistoryRoutes(modules, modelContent, timeouts, streamLimiter).endpoints(),
             new BlobRoutes(modules, blobs).endpoints(),
-            new RunControlRoutes(modules, audit).endpoints(),
+            new RunControlRoutes(modules, audit, sharedServices.actions()).endpoints(),
             new RunMigrationRoutes(modules, modelRuns, clock).endpoints(),
             new EventRoutes(modules, clock).endpoints(),
             new ActionRoutes(modules, sharedServices.actions()).endpoints(),

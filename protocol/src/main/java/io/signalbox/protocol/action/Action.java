@@ -10,7 +10,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * One call of a tool that is not read-only. Its only content is the amount.
+ * One call of a tool that is not read-only. Its only content is the amount and the reason of a
+ * correction.
  *
  * @param call the call's number in its run
  * @param agent the hosted agent that requested it; empty for any other call
@@ -18,6 +19,7 @@ import java.util.Optional;
  * @param unreported whether its requester has gone, and its conversation has not been told of it
  * @param at the time at which it was last released for sending, or until then requested
  * @param amount present if the tool declares an amount and the call has a valid one
+ * @param correction the correction that {@code state} reflects
  */
 public record Action(
     String run,
@@ -29,15 +31,33 @@ public record Action(
     CallState state,
     boolean unreported,
     Instant at,
-    Optional<BigDecimal> amount) {
+    Optional<BigDecimal> amount,
+    Optional<String> unit,
+    Optional<ActionCorrection> correction) {
   /** Returns the action's id, which is also the id of its approval. */
   public String id() {
     return run + "-" + call;
   }
 
-  public Action withoutAmount() {
+  /** Returns the state as people read it, which also tells a reversal from a success. */
+  public String stateText() {
+    return correction.map(it -> it.outcome().text()).orElse(state.text());
+  }
+
+  public Action withoutContent() {
     return new Action(
-        run, call, tool, agent, owner, request, state, unreported, at, Optional.empty());
+        run,
+        call,
+        tool,
+        agent,
+        owner,
+        request,
+        state,
+        unreported,
+        at,
+        Optional.empty(),
+        Optional.empty(),
+        correction.map(ActionCorrection::withoutReason));
   }
 
   /**

@@ -3,7 +3,6 @@ package io.signalbox.protocol.action;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.run.ActionScope;
-import io.signalbox.protocol.run.CallState;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -48,13 +47,28 @@ public interface ActionLog {
       String tenant, Visibility visibility, Filter filter, int limit, Optional<String> cursor);
 
   /**
-   * Returns the visible earlier actions of a call's tool that took effect or still may, and that
-   * share its identity, its conversation or its end user. The newest comes first.
+   * Returns the visible earlier actions of a call's tool that took effect or still may, or were
+   * corrected, and that share its identity, its conversation or its end user. The newest comes
+   * first.
    */
   List<Action> findRelated(String tenant, String id, Visibility visibility, int limit);
 
-  /** The conditions of a list. */
-  record Filter(Optional<String> tool, Optional<CallState> state, Optional<String> endUser) {}
+  /** Returns the action with this id, as of its run's journal. */
+  Optional<Action> find(String tenant, String id);
+
+  /** Returns some of a run's actions whose outcome is still unknown. */
+  List<Action> findUnknown(RunId run);
+
+  /**
+   * Corrects an action and returns it. It is refused if the action was never sent, is in flight or
+   * has changed.
+   *
+   * @param beforeCommit runs once the correction is accepted, and cancels it by throwing
+   */
+  Action correct(String tenant, Action seen, ActionCorrection correction, Runnable beforeCommit);
+
+  /** The conditions of a list. The state is as {@link Action#stateText} gives it. */
+  record Filter(Optional<String> tool, Optional<String> state, Optional<String> endUser) {}
 
   /** A page of a list. */
   record Page(List<Action> items, Optional<String> nextCursor) {}

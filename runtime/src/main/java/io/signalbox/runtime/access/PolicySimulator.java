@@ -39,6 +39,7 @@ import io.signalbox.runtime.policy.condition.RuleEvaluation;
 import io.signalbox.runtime.replay.PolicyReplayer;
 import io.signalbox.runtime.run.action.ActionLedger;
 import io.signalbox.runtime.run.action.ActionLedger.Facts;
+import io.signalbox.runtime.run.action.ActionLineage;
 import io.signalbox.runtime.run.action.ActionRow;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.thread.CallLogBarrier;
@@ -204,7 +205,8 @@ record PolicySimulator(
               Optional.of(CallState.SUCCEEDED), request.at().minus(it.age()), true, false);
       rows.add(new ActionRow(row.call(), done, row.delivery()));
     }
-    return new ActionLedger("", new Facts(Facts.NONE.key(), rows, Map.of(), Set.of(), Map.of()))
+    return new ActionLedger(
+            "", new Facts(Facts.NONE.key(), rows, Map.of(), Set.of(), Map.of(), ActionLineage.NONE))
         .history(
             action(request, 0, request.tool(), request.arguments()),
             request.historyWindows(),
@@ -229,7 +231,15 @@ record PolicySimulator(
         request
             .rules()
             .tool(tool)
-            .map(it -> Facts.NONE.content(it, arguments))
+            .map(
+                it ->
+                    Facts.NONE
+                        .with(
+                            new ActionLineage(
+                                request.rules().tools().values().stream()
+                                    .flatMap(one -> ActionLineage.Version.of(one, false).stream())
+                                    .toList()))
+                        .content(it, arguments, true))
             .orElse(ActionRow.Content.NONE));
   }
 

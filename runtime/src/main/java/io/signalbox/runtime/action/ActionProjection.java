@@ -37,6 +37,7 @@ public final class ActionProjection {
   private final Map<RunId, TreeMap<Long, RunEventBatch>> journals = new HashMap<>();
   private final List<Sent> sent = new ArrayList<>();
   private final Set<RunId> newForks = new HashSet<>();
+  private final Set<RunId> compensated = new HashSet<>();
 
   /** The first attempt of an action, or an attempt under another run's key, in this journal row. */
   private record Sent(RunId run, long row, RunEventBatch batch, RunEvent.CallDispatched event) {}
@@ -47,6 +48,8 @@ public final class ActionProjection {
     for (RunEvent event : batch.facts()) {
       if (event instanceof RunEvent.RunForked) {
         newForks.add(run);
+      } else if (event instanceof RunEvent.CompensationCompleted && batch.copiedFrom().isEmpty()) {
+        compensated.add(run);
       } else if (event instanceof RunEvent.CallDispatched it
           && batch.copiedFrom().isEmpty()
           && it.kind() == CallKind.TOOL
@@ -61,6 +64,13 @@ public final class ActionProjection {
 
   /** Stores the changes. The list of runs must be up to date, because it has their owners. */
   public void store(Connection connection, ContentKeyStore keys) throws SQLException {
+    for (RunId run : compensated) {
+      Sql.update(
+          connection,
+          "insert into action_reversal_due (tenant, run) values (?, ?)",
+          run.tenant(),
+          run.id());
+    }
     List<RunId> runs =
         journals.entrySet().stream()
             .filter(
@@ -76,7 +86,12 @@ public final class ActionProjection {
     ActionTable table = new ActionTable(connection, keys);
     Map<String, Stored> rows = new HashMap<>();
     for (Stored stored : table.selectOfRuns(runs, OPEN)) {
-      rows.put(stored.tenant() + "|" + stored.row().call().id(), advance(table, stored));
+      Stored next = advance(table, stored);
+      rows.put(stored.tenant() + "|" + stored.row().call().id(), next);
+      // A call that was sent again may be back in the state that was corrected.
+      if (!next.row().progress().correction().equals(stored.row().progress().correction())) {
+        ActionCorrector.store(connection, stored.tenant(), next.row());
+      }
     }
     List<Sent> unclaimed =
         sent.stream()

@@ -4,9 +4,11 @@ import com.google.common.util.concurrent.Striped;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.action.Action;
+import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.mcp.McpRunIds;
 import io.signalbox.protocol.outage.NodeClock;
+import io.signalbox.protocol.tool.ActionDeclaration;
 import io.signalbox.runtime.action.ActionTable.Stored;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.policy.condition.ActionHistory.Totals;
@@ -54,6 +56,9 @@ public final class ActionStore {
   /** A query with more open actions than this counts as unknown. */
   private static final int MAX_OPEN = 1_000;
 
+  /** The most actions of a window whose amounts one claim reads from their journals. */
+  private static final int MAX_FILLED = 100;
+
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final int KEY_BYTES = 32;
   private static final String KEY_ID = "action|key";
@@ -67,8 +72,10 @@ public final class ActionStore {
       """
           .formatted(LOCK_TIMEOUT.toMillis());
 
+  private static final String KEPT_IDENTITY =
+      "select 1 from action_identity where tenant = ? and identity = any (?)";
   private static final String IDENTITY =
-      "where tenant = ? and identity = ? and %s order by at limit %d"
+      "where tenant = ? and identity = any (?) and %s order by at limit %d"
           .formatted(ActionTable.EFFECTIVE, MAX_OPEN);
 
   /** The person of an action, as the index {@code action_by_person} has it. */
@@ -102,6 +109,7 @@ public final class ActionStore {
 
   private final Database database;
   private final ContentKeyStore keys;
+  private final ActionDeclarationCache declarations = new ActionDeclarationCache();
   private final Striped<Lock> localLocks = Striped.lock(1024);
   private final AtomicReference<CompletableFuture<?>> reports =
       new AtomicReference<>(CompletableFuture.completedFuture(true));
@@ -114,7 +122,8 @@ public final class ActionStore {
 
   /** Returns the ledger for a batch's first attempt, which only shows what the batch needs. */
   public ActionLedger firstLedger(RunId run) {
-    return new ActionLedger(run.id(), empty.orElse(Facts.NONE));
+    return new ActionLedger(
+        run.id(), empty.orElse(Facts.NONE).with(declarations.cached(run.tenant()).lineage()));
   }
 
   /**
@@ -148,7 +157,10 @@ public final class ActionStore {
     for (int attempt = 0; attempt <= 2 * MAX_CLAIMS; attempt++) {
       Optional<T> decided =
           inTurn(
-              queries.stream().map(it -> run.tenant() + "|" + it.lock()).toList(),
+              queries.stream()
+                  .flatMap(it -> it.locks().stream())
+                  .map(it -> run.tenant() + "|" + it)
+                  .toList(),
               connection -> {
                 ActionTable table = new ActionTable(connection, keys);
                 var ledger = new ActionLedger(run.id(), load(connection, table, run, key, queries));
@@ -200,10 +212,23 @@ public final class ActionStore {
     String tenant = run.tenant();
     Map<String, Stored> stored = new LinkedHashMap<>();
     Set<ActionQuery> overflowed = new HashSet<>();
+    var declared =
+        queries.stream().allMatch(ActionQuery.Owed.class::isInstance)
+            ? declarations.cached(tenant)
+            : declarations.read(connection, tenant);
     for (ActionQuery query : queries) {
+      if (query instanceof ActionQuery.History it) {
+        ActionDeclaration action = declared.amounts().get(it.window().tool());
+        if (action != null) {
+          fillAmounts(connection, table, tenant, it, action);
+        }
+      }
       List<Stored> found = select(table, tenant, query);
       found.forEach(it -> stored.put(it.row().call().id(), it));
-      if (found.size() == MAX_OPEN) {
+      // A deletion moves an identity to the other table, which is therefore read second.
+      if (found.size() == MAX_OPEN
+          || (query instanceof ActionQuery.Identity it
+              && Sql.exists(connection, KEPT_IDENTITY, tenant, it.digests()))) {
         overflowed.add(query);
       }
     }
@@ -231,14 +256,46 @@ public final class ActionStore {
     Map<String, Action.Details> details =
         table.withDetails(tenant, owed).stream()
             .collect(Collectors.toMap(it -> it.action().id(), it -> it));
-    return new Facts(key, rows, settled, overflowed, details);
+    return new Facts(key, rows, settled, overflowed, details, declared.lineage());
+  }
+
+  /** Reads the amounts of the calls that were made before their tool declared one. */
+  private static void fillAmounts(
+      Connection connection,
+      ActionTable table,
+      String tenant,
+      ActionQuery.History query,
+      ActionDeclaration action)
+      throws SQLException {
+    List<Stored> rows =
+        table.select(
+            "%s and amount is null and unit is null and state is not null and %s limit %d for update skip locked"
+                .formatted(WINDOW.formatted(column(query)), ActionTable.EFFECTIVE, MAX_FILLED),
+            tenant,
+            query.subject(),
+            query.window().tool(),
+            query.since());
+    for (Action.Details it :
+        table.withDetails(tenant, rows.stream().map(one -> one.row().toAction()).toList())) {
+      Optional<String> amount = action.amountOf(it.arguments()).map(BigDecimal::toPlainString);
+      if (amount.isPresent() || BlobExternalizer.findReferences(it.arguments()).isEmpty()) {
+        Sql.update(
+            connection,
+            "update action set amount = cast(? as numeric), unit = ? where tenant = ? and run = ? and call = ?",
+            amount,
+            action.unitOf(it.arguments()),
+            tenant,
+            it.action().run(),
+            it.action().call());
+      }
+    }
   }
 
   /** Returns the stored rows that may match a query, except a window's settled ones. */
   private static List<Stored> select(ActionTable table, String tenant, ActionQuery query)
       throws SQLException {
     return switch (query) {
-      case ActionQuery.Identity it -> table.select(IDENTITY, tenant, it.digest());
+      case ActionQuery.Identity it -> table.select(IDENTITY, tenant, it.digests());
       case ActionQuery.History it -> {
         String tool = it.window().tool();
         Instant since = it.since();
@@ -295,8 +352,9 @@ public final class ActionStore {
       throws SQLException {
     return Sql.single(
         connection,
-        "select count(*) as actions, count(amount) as amounts, coalesce(sum(amount), 0) as total"
-            + " from action %s and state = 'succeeded' and id <> all (?)"
+        "select count(*) as actions, count(coalesce(amount::text, unit)) as amounts,"
+            + " coalesce(sum(amount) filter (where ? in ('', unit) or coalesce(unit, '') = ''), 0) as total"
+            + " from action %s and coalesce(correction, state) in ('succeeded', 'compensated') and id <> all (?)"
                 .formatted(WINDOW.formatted(column(query))),
         row ->
             new Totals(
@@ -304,6 +362,7 @@ public final class ActionStore {
                 row.getLong("amounts") == row.getLong("actions")
                     ? Optional.of(row.getBigDecimal("total"))
                     : Optional.<BigDecimal>empty()),
+        query.unit(),
         tenant,
         query.subject(),
         query.window().tool(),
@@ -432,5 +491,19 @@ public final class ActionStore {
             : key.getBytes(StandardCharsets.UTF_8),
         keys.isEnabled());
     return key;
+  }
+
+  /**
+   * Deletes a batch of the identities that have outlived their runs by this time, and returns
+   * whether more may be due.
+   */
+  public static boolean forgetIdentities(Connection connection, Duration age, int batch)
+      throws SQLException {
+    return Sql.update(
+            connection,
+            "delete from action_identity where id = any (array(select id from action_identity where kept_since < cast(? as date) limit ?))",
+            NodeClock.now().minus(age),
+            batch)
+        == batch;
   }
 }

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,7 @@ public final class ActionTable {
   /** The columns that {@link #read} needs besides {@code id} and {@code at}. */
   public static final String COLUMNS =
       "tenant, run, call, tool, agent, owner, owner_team, end_user, request, conversation, delegates,"
+          + " unit, aliases, correction, corrected_by, corrected_at, correction_reason,"
           + " arguments, identity, amount, state, cleared, abandoned, seen_row, claimed_row,"
           + " claimed_state, report, told_in, caused_by, answer_run, answer_news, invitation, told_elsewhere, told_at";
 
@@ -60,18 +62,19 @@ public final class ActionTable {
           .collect(Collectors.joining(", ", "(state is null or state in (", "))"));
 
   /** Selects the rows whose stored state does not rule out an effect. */
-  public static final String EFFECTIVE = "(state = 'succeeded' or " + UNSETTLED + ")";
+  public static final String EFFECTIVE =
+      "(state = 'succeeded' or correction is not null or " + UNSETTLED + ")";
 
   private static final String INSERT =
       """
-      insert into action (tenant, run, call, tool, agent, owner, owner_team, end_user, request,
+      insert into action (unit, aliases, tenant, run, call, tool, agent, owner, owner_team, end_user, request,
         conversation, delegates, arguments, identity, amount, state, at, cleared, abandoned,
         seen_row, claimed_row, claimed_state, report, caused_by, answer_run, answer_news, invitation)
-      select tenant, run, call::bigint, tool, agent, owner, owner_team, end_user, request,
+      select unit, aliases::text[], tenant, run, call::bigint, tool, agent, owner, owner_team, end_user, request,
         conversation, delegates::bigint[], arguments, identity, amount::numeric, state,
         at::timestamptz, cleared::boolean, abandoned::boolean, seen_row::bigint,
         claimed_row::bigint, claimed_state, report, caused_by::jsonb, answer_run, answer_news, invitation
-      from %s as row (tenant, run, call, tool, agent, owner, owner_team, end_user, request,
+      from %s as row (unit, aliases, tenant, run, call, tool, agent, owner, owner_team, end_user, request,
         conversation, delegates, arguments, identity, amount, state, at, cleared, abandoned,
         seen_row, claimed_row, claimed_state, report, caused_by, answer_run, answer_news, invitation)
       order by tenant, run, call
@@ -84,7 +87,7 @@ public final class ActionTable {
           + """
           agent = excluded.agent, delegates = excluded.delegates, identity = excluded.identity,
           amount = excluded.amount, claimed_row = excluded.claimed_row,
-          claimed_state = excluded.claimed_state,
+          claimed_state = excluded.claimed_state, unit = excluded.unit, aliases = excluded.aliases,
           arguments = coalesce(nullif(excluded.arguments, ''), action.arguments),
           at = case when excluded.cleared or excluded.arguments <> '' then excluded.at else action.at end,
           cleared = excluded.cleared or (action.cleared and excluded.arguments = '')
@@ -94,6 +97,7 @@ public final class ActionTable {
       INSERT
           + """
           state = excluded.state, seen_row = excluded.seen_row, abandoned = excluded.abandoned,
+          correction = case when excluded.state = action.state then action.correction end,
           at = greatest(action.at, excluded.at), cleared = action.cleared or excluded.cleared
           where action.seen_row < excluded.seen_row
           """;
@@ -110,7 +114,7 @@ public final class ActionTable {
         and id = substr(wanted.id, strpos(wanted.id, '|') + 1) offset 0) v on true
       """;
 
-  private static final int WIDTH = 26;
+  private static final int WIDTH = 28;
   private static final int PAGE_SIZE = 200;
 
   private final Connection connection;
@@ -144,7 +148,8 @@ public final class ActionTable {
 
     private Stored withState(Optional<CallState> state) {
       ActionRow.Progress it = row.progress();
-      var progress = new ActionRow.Progress(state, it.at(), it.cleared(), it.abandoned());
+      var progress =
+          new ActionRow.Progress(state, it.at(), it.cleared(), it.abandoned(), it.correction());
       return with(new ActionRow(row.call(), progress, row.delivery()));
     }
 
@@ -205,13 +210,16 @@ public final class ActionTable {
             new ActionRow.Content(
                 row.getString("arguments"),
                 Sql.optionalText(row, "identity"),
-                Optional.ofNullable(row.getBigDecimal("amount"))));
+                Optional.ofNullable(row.getBigDecimal("amount")),
+                Sql.optionalText(row, "unit"),
+                row.getArray("aliases") == null ? List.of() : Sql.texts(row, "aliases")));
     var progress =
         new ActionRow.Progress(
             Sql.optionalText(row, "state").map(CallState::parse),
             Sql.instant(row, "at"),
             row.getBoolean("cleared"),
-            row.getBoolean("abandoned"));
+            row.getBoolean("abandoned"),
+            ActionCorrector.read(row));
     Report report = Report.valueOf(row.getString("report").toUpperCase(Locale.ROOT));
     return new Stored(
         row.getString("tenant"),
@@ -357,6 +365,25 @@ public final class ActionTable {
     }
   }
 
+  /** Gives each event of a run to the reader, without its content. */
+  void readEvents(RunId run, Consumer<RunEvent> events) throws SQLException {
+    String id = "run|" + run.text();
+    for (long next = 1; ; ) {
+      List<byte[]> page = EntityJournalReader.readFrom(connection, id, next, PAGE_SIZE);
+      for (byte[] payload : page) {
+        RunEventBatch batch = reader.readMetadata(id, payload, RunEventBatch.class);
+        // The children in a fork's copied rows belong to its source.
+        batch.facts().stream()
+            .filter(it -> batch.copiedFrom().isEmpty() || !(it instanceof RunEvent.ChildPinned))
+            .forEach(events);
+      }
+      if (page.isEmpty()) {
+        return;
+      }
+      next += page.size();
+    }
+  }
+
   /** Returns an action with the content of its call. */
   public static Action.Details details(Action action, CallTimeline.Call call, boolean sensitive) {
     return new Action.Details(
@@ -394,6 +421,8 @@ public final class ActionTable {
     ActionRow.Progress progress = stored.row().progress();
     McpReceipt receipt = stored.row().delivery().receipt();
     values.add(
+        call.content().unit().orElse(null),
+        "{" + String.join(",", call.content().aliases()) + "}",
         stored.tenant(),
         call.run(),
         Long.toString(call.number()),

@@ -8,6 +8,7 @@ import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.support.concurrent.BackgroundLoops;
 import io.signalbox.protocol.support.concurrent.BackgroundLoops.PacedRound;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.runtime.action.ActionStore;
 import io.signalbox.runtime.audit.CheckpointSigner;
 import io.signalbox.runtime.blob.BlobGarbageCollector;
 import io.signalbox.runtime.blob.BlobSettings;
@@ -128,6 +129,14 @@ public final class RetentionService {
           settings.idleConversations().ifPresent(idle::deleteConversations);
           return interval;
         });
+    settings
+        .actionIdentities()
+        .ifPresent(
+            age ->
+                expire(
+                    interval,
+                    batches(
+                        interval, it -> ActionStore.forgetIdentities(it, age, settings.batch()))));
     if (settings.archiveAfter().isPresent()) {
       Duration age = settings.archiveAfter().get();
       expire(

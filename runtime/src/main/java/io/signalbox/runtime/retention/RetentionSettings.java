@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param archiveAfter when the journal of an ended run is archived; never if absent
  * @param idleSessions how long an unused named session is kept; forever if absent
  * @param idleConversations how long an unused conversation is kept; forever if absent
+ * @param actionIdentities how long an action's identity outlives its run; forever if absent
  */
 public record RetentionSettings(
     Duration checkEvery,
@@ -23,7 +24,8 @@ public record RetentionSettings(
     List<Rule> rules,
     Optional<Duration> archiveAfter,
     Optional<Duration> idleSessions,
-    Optional<Duration> idleConversations) {
+    Optional<Duration> idleConversations,
+    Optional<Duration> actionIdentities) {
   static final List<String> STATUSES = List.of("completed", "faulted", "cancelled");
 
   /**
@@ -67,7 +69,8 @@ public record RetentionSettings(
             .filter(it -> !it.getString("archive-after").equals("never"))
             .map(it -> it.getDuration("archive-after")),
         period(retention, "idle-sessions"),
-        period(retention, "idle-conversations"));
+        period(retention, "idle-conversations"),
+        period(retention, "action-identities"));
   }
 
   private static Optional<Duration> period(Config retention, String key) {

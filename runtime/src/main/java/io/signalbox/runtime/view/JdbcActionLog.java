@@ -3,9 +3,12 @@ package io.signalbox.runtime.view;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.action.Action;
+import io.signalbox.protocol.action.ActionCorrection;
 import io.signalbox.protocol.action.ActionLog;
 import io.signalbox.protocol.action.McpRequestLog;
 import io.signalbox.protocol.run.ActionScope;
+import io.signalbox.protocol.run.CallState;
+import io.signalbox.runtime.action.ActionCorrector;
 import io.signalbox.runtime.action.ActionTable;
 import io.signalbox.runtime.action.ActionTable.Stored;
 import io.signalbox.runtime.encryption.ContentKeyStore;
@@ -94,7 +97,10 @@ public record JdbcActionLog(Database database, ContentKeyStore keys, McpRequestL
     query.where(OwnerColumns.SQL.listed(visibility));
     query.where("state is not null and call > 0");
     filter.tool().ifPresent(it -> query.where("tool = ?", it));
-    filter.state().ifPresent(it -> query.where("state = ?", it.text()));
+    filter
+        .state()
+        .ifPresent(
+            it -> query.where("((state = ? and correction is null) or correction = ?)", it, it));
     filter.endUser().ifPresent(it -> query.where("end_user = ?", it));
     return database.callOrRefuse(
         connection -> {
@@ -114,7 +120,7 @@ public record JdbcActionLog(Database database, ContentKeyStore keys, McpRequestL
           return new Page(
               current(table, rows)
                   .map(it -> shown(it, visibility))
-                  .filter(it -> filter.state().map(it.state()::equals).orElse(true))
+                  .filter(it -> filter.state().map(it.stateText()::equals).orElse(true))
                   .toList(),
               next);
         });
@@ -143,12 +149,45 @@ public record JdbcActionLog(Database database, ContentKeyStore keys, McpRequestL
                     OwnerColumns.parameters(listed, values.toArray())));
           }
           return current(table, related.stream().distinct().toList())
-              .filter(ActionRow::mayTakeEffect)
+              .filter(it -> it.mayTakeEffect() || it.progress().correction().isPresent())
               .limit(limit)
               .map(it -> shown(it, visibility))
               .sorted(Comparator.comparing(Action::at).reversed())
               .toList();
         });
+  }
+
+  @Override
+  public Optional<Action> find(String tenant, String id) {
+    return select(
+            "where tenant = ? and run = ? and id = ? and call > 0", tenant, ActionRow.runOf(id), id)
+        .stream()
+        .findFirst();
+  }
+
+  @Override
+  public List<Action> findUnknown(RunId run) {
+    return select(
+            "where tenant = ? and run = ? and correction is null and coalesce(state, 'sent') in ('sent', 'resent', 'unknown') limit 100",
+            run.tenant(),
+            run.id())
+        .stream()
+        .filter(it -> it.state() == CallState.UNKNOWN)
+        .toList();
+  }
+
+  private List<Action> select(String rest, Object... parameters) {
+    return database.callOrRefuse(
+        connection -> {
+          ActionTable table = table(connection);
+          return current(table, table.select(rest, parameters)).map(ActionRow::toAction).toList();
+        });
+  }
+
+  @Override
+  public Action correct(
+      String tenant, Action seen, ActionCorrection correction, Runnable beforeCommit) {
+    return new ActionCorrector(database, keys).correct(tenant, seen, correction, beforeCommit);
   }
 
   /** Returns the conditions of the related actions, the closest relation first. */
@@ -162,7 +201,10 @@ public record JdbcActionLog(Database database, ContentKeyStore keys, McpRequestL
     return Stream.of(
             call.content()
                 .identity()
-                .map(it -> new VisibilitySql.Condition("identity = ?", List.of(it))),
+                .map(
+                    _ ->
+                        new VisibilitySql.Condition(
+                            "identity = any (?)", List.of(call.content().aliases()))),
             call.conversation().map(it -> recent.apply("conversation", it.text())),
             call.owner().endUser().map(_ -> recent.apply("subject", call.subject())))
         .flatMap(Optional::stream)
@@ -173,7 +215,7 @@ public record JdbcActionLog(Database database, ContentKeyStore keys, McpRequestL
   private static Action shown(ActionRow row, Visibility visibility) {
     return visibility.listsContentOf(row.call().owner())
         ? row.toAction()
-        : row.toAction().withoutAmount();
+        : row.toAction().withoutContent();
   }
 
   private ActionTable table(Connection connection) throws SQLException {

@@ -28,7 +28,8 @@ class RetentionSettingsTest {
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty()));
+                Optional.empty(),
+                Optional.of(Duration.ofDays(400))));
   }
 
   @Test

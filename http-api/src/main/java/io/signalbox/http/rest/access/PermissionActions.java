@@ -17,6 +17,7 @@ public final class PermissionActions {
   /** The actions of {@code KIND:ACTION} other than {@code read} and {@code write}. */
   private static final Map<String, String> ACTIONS =
       Map.ofEntries(
+          Map.entry("action", "correct"),
           Map.entry("affected-run", "dismiss"),
           Map.entry("approval", "decide claim delegations"),
           Map.entry("audit", "erasures keys"),

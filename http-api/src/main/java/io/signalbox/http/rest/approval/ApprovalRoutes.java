@@ -26,6 +26,7 @@ import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Visibility;
+import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.action.ActionLog;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.approval.UserRequest;
@@ -150,7 +151,7 @@ public record ApprovalRoutes(
         ObjectNode counts = json.putObject("hiddenRelatedActions");
         actions.findRelated(call.tenant(), approval.id(), Visibility.ALL, MAX_COUNTED).stream()
             .filter(it -> visibility.accessTo(it.owner()) == AccessLevel.NONE)
-            .map(it -> it.state().text())
+            .map(Action::stateText)
             .forEach(state -> counts.put(state, counts.path(state).asInt() + 1));
       }
     } catch (RefusalException unavailable) {

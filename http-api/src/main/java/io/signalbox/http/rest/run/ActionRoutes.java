@@ -8,33 +8,63 @@ import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.ListResponses;
 import io.signalbox.http.core.OwnerRule;
+import io.signalbox.http.core.ProblemException;
 import io.signalbox.http.core.QueryParameters;
+import io.signalbox.http.core.Urgency;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.NamespaceScopeGuard;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.action.Action;
+import io.signalbox.protocol.action.ActionCorrection;
 import io.signalbox.protocol.action.ActionLog;
 import io.signalbox.protocol.run.CallState;
+import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The list of actions. A caller sees an action if it may list its run. */
+/** Lists and corrects actions. A caller sees an action if it may list its run. */
 public record ActionRoutes(ModuleClients modules, ActionLog actions) {
   private static final List<String> STATES =
-      Stream.of(CallState.values()).map(CallState::text).toList();
+      Stream.concat(
+              Stream.of(CallState.values()).map(CallState::text),
+              Stream.of("reversed", "compensated"))
+          .toList();
+  private static final List<String> OUTCOMES = List.of("succeeded", "failed", "reversed");
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
         HttpEndpoint.get("/v1/actions", this::list)
             .ownOr("run:read", OwnerRule.HANDLER)
-            .inAnyNamespace());
+            .inAnyNamespace(),
+        HttpEndpoint.post("/v1/actions/{id}/corrections", Urgency.ORDINARY, this::correct)
+            .requires(ActionCorrection.PERMISSION, OwnerRule.OVERSEERS));
+  }
+
+  private ApiResponse correct(ApiCall call) {
+    JsonFieldReader fields = JsonFieldReader.of(call.json());
+    String outcome = fields.requiredChoice("outcome", OUTCOMES);
+    String reason = fields.requiredText("reason");
+    fields.validate();
+    Action action =
+        actions
+            .find(call.tenant(), call.path("id"))
+            .orElseThrow(
+                () -> ProblemException.notFound("There is no action " + call.path("id") + "."));
+    Action corrected =
+        new ActionCorrectionService(modules, actions)
+            .correct(call, action, ActionCorrection.Verdict.parse(outcome), reason);
+    return ApiResponse.ok(
+        toJson(
+            call.visibility().listsContentOf(action.owner())
+                ? corrected
+                : corrected.withoutContent()));
   }
 
   private ApiResponse list(ApiCall call) {
     var filter =
         new ActionLog.Filter(
             call.query("tool"),
-            QueryParameters.choice(call, "state", STATES).map(CallState::parse),
+            QueryParameters.choice(call, "state", STATES),
             call.query("endUser"));
     ActionLog.Page page =
         actions.list(
@@ -59,13 +89,15 @@ public record ActionRoutes(ModuleClients modules, ActionLog actions) {
             .put("id", action.id())
             .put("run", action.run())
             .put("tool", action.tool())
-            .put("state", action.state().text())
+            .put("state", action.stateText())
             .put("unreported", action.unreported())
             .put("at", action.at().toString())
             .put("owner", action.owner().principal());
     action.owner().team().ifPresent(it -> json.put("team", it));
     action.owner().endUser().ifPresent(it -> json.put("endUser", it));
     action.amount().ifPresent(it -> json.put("amount", it));
+    action.unit().ifPresent(it -> json.put("unit", it));
+    action.correction().ifPresent(it -> json.set("correction", Json.tree(it)));
     return action.agent().isEmpty() ? json : json.put("agent", action.agent());
   }
 }

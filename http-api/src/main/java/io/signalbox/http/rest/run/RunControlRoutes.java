@@ -8,24 +8,29 @@ import io.signalbox.http.core.ApiResponse;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.OwnerRule;
 import io.signalbox.http.core.ProblemException;
+import io.signalbox.http.core.ProblemMapper;
 import io.signalbox.http.core.Urgency;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunIds;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.action.ActionCorrection;
+import io.signalbox.protocol.action.ActionLog;
 import io.signalbox.protocol.audit.AuditArchive;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunCommand.Verb;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
  * The routes that suspend, resume, cancel, retry and delete a run, and resolve its unknown
  * outcomes.
  */
-public record RunControlRoutes(ModuleClients modules, AuditArchive audit) {
+public record RunControlRoutes(ModuleClients modules, AuditArchive audit, ActionLog actions) {
   private static final List<String> OUTCOMES = List.of("succeeded", "failed", "retry");
 
   public List<HttpEndpoint> endpoints() {
@@ -109,6 +114,26 @@ public record RunControlRoutes(ModuleClients modules, AuditArchive audit) {
             (storedResult, replyTo) ->
                 new RunCommand.Resolve(
                     task, callId, outcome, storedResult, reason, call.caller().id(), replyTo))
+        // A run forgets a call that it has settled as unknown, but the record of actions still has
+        // it.
+        .exceptionallyCompose(
+            failure ->
+                outcome.equals("retry") || ProblemMapper.toProblem(failure).status() != 409
+                    ? CompletableFuture.failedStage(failure)
+                    : Blocking.runOnVirtualThread(
+                            () ->
+                                new ActionCorrectionService(modules, actions)
+                                    .trySettle(
+                                        call,
+                                        run,
+                                        callId,
+                                        ActionCorrection.Verdict.parse(outcome),
+                                        reason))
+                        .thenCompose(
+                            isSettled ->
+                                isSettled
+                                    ? modules.runs().get(run)
+                                    : CompletableFuture.failedStage(failure)))
         .thenApply(ApiResponse::accepted);
   }
 }

@@ -52,7 +52,8 @@ public final class ActionLedger {
    *
    * @param key the key of the digests
    * @param settled the totals of the successful actions that are not among the rows
-   * @param overflowed the queries that have more open actions than are read
+   * @param overflowed the queries that have more open actions than are read, or whose identity has
+   *     outlived its action
    * @param details the content of the actions that a call is owed, by id
    */
   public record Facts(
@@ -60,20 +61,39 @@ public final class ActionLedger {
       List<ActionRow> rows,
       Map<ActionQuery, Totals> settled,
       Set<ActionQuery> overflowed,
-      Map<String, Action.Details> details) {
+      Map<String, Action.Details> details,
+      ActionLineage lineage) {
     /** The facts of a gateway that has made no action. */
     public static final Facts NONE = empty("none");
 
     public static Facts empty(String key) {
-      return new Facts(key, List.of(), Map.of(), Set.of(), Map.of());
+      return new Facts(key, List.of(), Map.of(), Set.of(), Map.of(), ActionLineage.NONE);
     }
 
-    /** Returns what the record keeps of a call's arguments. */
-    public ActionRow.Content content(ToolDefinition tool, JsonNode arguments) {
+    public Facts with(ActionLineage other) {
+      return new Facts(key, rows, settled, overflowed, details, other);
+    }
+
+    /**
+     * Returns what the record keeps of a call's arguments.
+     *
+     * @param namesFields whether the identity's digest covers its pointers, which release 0.5 would
+     *     not find
+     */
+    public ActionRow.Content content(ToolDefinition tool, JsonNode arguments, boolean namesFields) {
+      List<ActionLineage.Identity> identities = lineage.identitiesOf(tool, arguments);
       return new ActionRow.Content(
           digest(tool.name(), arguments),
-          tool.action().flatMap(it -> it.identityOf(arguments)).map(it -> digest(tool.name(), it)),
-          tool.action().flatMap(it -> it.amountOf(arguments)));
+          identities.stream()
+              .findFirst()
+              .map(it -> digest(it.tool(), namesFields ? it.named() : it.values())),
+          tool.action().flatMap(it -> it.amountOf(arguments)),
+          tool.action().filter(it -> it.amount().isPresent()).map(it -> it.unitOf(arguments)),
+          identities.stream()
+              .flatMap(
+                  it -> Stream.of(digest(it.tool(), it.values()), digest(it.tool(), it.named())))
+              .distinct()
+              .toList());
     }
 
     /** Returns the keyed digest of a tool's arguments or identity. */
@@ -144,8 +164,9 @@ public final class ActionLedger {
       Instant now) {
     Map<Window, Totals> certain = new HashMap<>();
     Map<Window, Totals> possible = new HashMap<>();
+    String unit = call.content().unit().orElse("");
     for (Window window : windows) {
-      ActionQuery query = new ActionQuery.History(call.subject(), false, window, now);
+      var query = new ActionQuery.History(call.subject(), false, window, now, unit);
       List<ActionRow> earlier = find(query, call, events, now, waitsSince).toList();
       boolean countsItself = continues && window.tool().equals(call.tool());
       Totals lower = total(query, earlier.stream().filter(ActionRow::hasTakenEffect));
@@ -153,7 +174,7 @@ public final class ActionLedger {
       boolean isKnown = !facts.overflowed().contains(query);
       if (call.person().isPresent()) {
         // The person's other actions can reach a limit, but they never fulfil a precondition.
-        ActionQuery caused = new ActionQuery.History(call.person().get(), true, window, now);
+        var caused = new ActionQuery.History(call.person().get(), true, window, now, unit);
         upper = upper.max(total(caused, find(caused, call, events, now, waitsSince)));
         isKnown &= !facts.overflowed().contains(caused);
       }
@@ -166,18 +187,18 @@ public final class ActionLedger {
         call.content()
             .identity()
             .filter(_ -> !continues)
-            .map(ActionQuery.Identity::new)
+            .map(_ -> new ActionQuery.Identity(call.content().aliases()))
             .filter(
                 it ->
                     find(it, call, events, now, waitsSince).findAny().isPresent()
                         || facts.overflowed().contains(it))
-            .map(ActionQuery.Identity::digest);
+            .map(ActionQuery.Identity::lock);
     return new ActionHistory(certain, possible, repeated, false);
   }
 
-  private Totals total(ActionQuery query, Stream<ActionRow> earlier) {
+  private Totals total(ActionQuery.History query, Stream<ActionRow> earlier) {
     return earlier
-        .map(it -> Totals.of(it.call().content().amount()))
+        .map(it -> Totals.of(it.call().content().amountIn(query.unit())))
         .reduce(facts.settled().getOrDefault(query, Totals.ZERO), Totals::plus);
   }
 

@@ -4,6 +4,7 @@ import io.signalbox.protocol.mcp.McpRunIds;
 import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.runtime.policy.condition.ActionHistory;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** A set of earlier actions on which a decision depends. */
@@ -11,18 +12,28 @@ public sealed interface ActionQuery {
   /** Returns the name under which the decisions that read this set are serialized. */
   String lock();
 
+  /** Returns every name under which they are serialized. */
+  default List<String> locks() {
+    return List.of(lock());
+  }
+
   boolean matches(ActionRow row);
 
-  /** The actions with this keyed digest of their tool and identity. */
-  record Identity(String digest) implements ActionQuery {
+  /** The actions with one of these keyed digests of their tool and identity. */
+  record Identity(List<String> digests) implements ActionQuery {
     @Override
     public String lock() {
-      return digest;
+      return digests.getFirst();
+    }
+
+    @Override
+    public List<String> locks() {
+      return digests;
     }
 
     @Override
     public boolean matches(ActionRow row) {
-      return row.call().content().identity().equals(Optional.of(digest));
+      return row.call().content().identity().filter(digests::contains).isPresent();
     }
   }
 
@@ -31,8 +42,10 @@ public sealed interface ActionQuery {
    * because it is sent without another approval.
    *
    * @param ofPerson whether the subject is a person, with all that they caused for any end user
+   * @param unit the unit of the sum; empty for all amounts
    */
-  record History(String subject, boolean ofPerson, ActionHistory.Window window, Instant until)
+  record History(
+      String subject, boolean ofPerson, ActionHistory.Window window, Instant until, String unit)
       implements ActionQuery {
     public Instant since() {
       return until.minus(window.duration());
@@ -113,7 +126,8 @@ public sealed interface ActionQuery {
     private boolean mayReword(ActionRow row) {
       Optional<String> own = call.content().identity();
       Optional<String> other = row.call().content().identity();
-      return isOwnSession(row) && (own.isEmpty() || other.isEmpty() || own.equals(other));
+      return isOwnSession(row)
+          && (own.isEmpty() || other.isEmpty() || call.content().aliases().contains(other.get()));
     }
 
     public boolean isOwnSession(ActionRow row) {

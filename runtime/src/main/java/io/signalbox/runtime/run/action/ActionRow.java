@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.action;
 import io.signalbox.protocol.access.CausingPerson;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.action.Action;
+import io.signalbox.protocol.action.ActionCorrection;
 import io.signalbox.protocol.action.ActionLog;
 import io.signalbox.protocol.action.ActionNews;
 import io.signalbox.protocol.run.ActionScope;
@@ -15,6 +16,7 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** One row of the record of actions. All methods are pure. */
 public record ActionRow(Call call, Progress progress, Delivery delivery) {
@@ -68,9 +70,39 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
    * The keyed digests of the arguments and of the identity, and the amount.
    *
    * @param arguments empty in a claim after a wait, because the requested arguments stay
+   * @param unit absent if the tool declared no amount, and empty if the amount has no unit
+   * @param aliases the digests of the identity under every declaration; the first names its
+   *     approval
    */
-  public record Content(String arguments, Optional<String> identity, Optional<BigDecimal> amount) {
+  public record Content(
+      String arguments,
+      Optional<String> identity,
+      Optional<BigDecimal> amount,
+      Optional<String> unit,
+      List<String> aliases) {
     public static final Content NONE = new Content("", Optional.empty(), Optional.empty());
+
+    public Content {
+      aliases = aliases.isEmpty() ? identity.stream().toList() : List.copyOf(aliases);
+    }
+
+    public Content(String arguments, Optional<String> identity, Optional<BigDecimal> amount) {
+      this(arguments, identity, amount, Optional.empty(), List.of());
+    }
+
+    public Content withArguments(String digest) {
+      return new Content(digest, identity, amount, unit, aliases);
+    }
+
+    /**
+     * Returns what the action adds to a sum in this unit, if that is known. An invalid amount adds
+     * nothing, because it passes no limit by itself. {@code ActionStore} has the same rule in SQL.
+     */
+    Optional<BigDecimal> amountIn(String wanted) {
+      boolean isOtherUnit =
+          !wanted.isEmpty() && unit.filter(it -> !it.isEmpty() && !it.equals(wanted)).isPresent();
+      return amount.filter(_ -> !isOtherUnit).or(() -> unit.map(_ -> BigDecimal.ZERO));
+    }
   }
 
   /**
@@ -80,9 +112,18 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
    * @param at the time at which the call was last released to its executor, or until then requested
    * @param cleared whether the policies have let it pass, even if it has waited since
    * @param abandoned whether one of its delegates has failed
+   * @param correction overrules the state until that changes
    */
   public record Progress(
-      Optional<CallState> state, Instant at, boolean cleared, boolean abandoned) {}
+      Optional<CallState> state,
+      Instant at,
+      boolean cleared,
+      boolean abandoned,
+      Optional<ActionCorrection> correction) {
+    public Progress(Optional<CallState> state, Instant at, boolean cleared, boolean abandoned) {
+      this(state, at, cleared, abandoned, Optional.empty());
+    }
+  }
 
   /** Whether the conversation has the action's outcome. */
   public enum Report {
@@ -200,9 +241,11 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
     boolean cleared = progress.cleared();
     boolean abandoned = progress.abandoned();
     boolean isReleased = false;
+    boolean hasChanged = false;
     for (RunEvent event : events) {
       boolean wasUnsent = isUnsent(state);
       state = next(state, event);
+      hasChanged |= !state.equals(progress.state());
       isReleased |= wasUnsent && state.equals(Optional.of(CallState.SENT));
       cleared |= state.filter(CallState::mayHaveTakenEffect).isPresent();
       abandoned |=
@@ -211,7 +254,15 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
               && !(it.outcome() instanceof Outcome.Succeeded);
     }
     Instant since = cleared == progress.cleared() && !isReleased ? progress.at() : at;
-    return new ActionRow(call, new Progress(state, since, cleared, abandoned), delivery);
+    return new ActionRow(
+        call,
+        new Progress(
+            state,
+            since,
+            cleared,
+            abandoned,
+            hasChanged ? Optional.empty() : progress.correction()),
+        delivery);
   }
 
   private static boolean isUnsent(Optional<CallState> state) {
@@ -300,11 +351,17 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
 
   /** Returns whether the action took effect or still may. */
   public boolean mayTakeEffect() {
+    if (progress.correction().isPresent()) {
+      return progress.correction().get().outcome().counts();
+    }
     return progress.state().filter(it -> !it.isFinal() || it == CallState.SUCCEEDED).isPresent();
   }
 
   /** Returns whether the action certainly took effect. */
   boolean hasTakenEffect() {
+    if (progress.correction().isPresent()) {
+      return progress.correction().get().outcome().counts();
+    }
     return progress
         .state()
         .filter(it -> it == CallState.SUCCEEDED || it == CallState.RESULT_HELD)
@@ -325,7 +382,11 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
   private boolean hasEnded(boolean runEnded) {
     return progress
         .state()
-        .filter(it -> it.isFinal() || (it == CallState.UNKNOWN && runEnded))
+        .filter(
+            it ->
+                it.isFinal()
+                    || (it == CallState.UNKNOWN && runEnded)
+                    || progress.correction().isPresent())
         .isPresent();
   }
 
@@ -338,11 +399,32 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
         call.agent(),
         call.owner().withoutCauses(),
         call.request(),
-        progress.state().orElseThrow(),
+        progress.correction().map(ActionCorrection::state).or(progress::state).orElseThrow(),
         delivery.report() == Report.UNREPORTED
             && mayTakeEffect()
             && !delivery.receipt().toldElsewhere(),
         progress.at(),
-        call.content().amount());
+        call.content().amount(),
+        call.content().unit().filter(it -> !it.isEmpty()),
+        progress.correction());
+  }
+
+  /** Returns the corrected row, or nothing if the call was never sent or is still in flight. */
+  public Optional<ActionRow> corrected(ActionCorrection correction) {
+    return progress
+        .state()
+        .filter(Set.of(CallState.SUCCEEDED, CallState.FAILED, CallState.UNKNOWN)::contains)
+        .filter(_ -> progress.cleared())
+        .map(
+            _ ->
+                new ActionRow(
+                    call,
+                    new Progress(
+                        progress.state(),
+                        progress.at(),
+                        true,
+                        progress.abandoned(),
+                        Optional.of(correction)),
+                    delivery));
   }
 }

@@ -19,6 +19,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.match.EventFilterResolver;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
+import io.signalbox.runtime.run.interpreter.authorization.ApprovalPreviewer;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.call.CallGate;
 import io.signalbox.runtime.run.interpreter.call.CallRecorder;
@@ -290,7 +291,10 @@ record RunForkHandler(
                             step.at().plus(elapsed), step.to(), step.channels()))
                 .toList(),
             List.of(),
-            approval.terms().map(ApprovalTerms::withoutGranted)));
+            approval
+                .terms()
+                .map(ApprovalTerms::withoutGranted)
+                .map(it -> new ApprovalPreviewer(context).addTo(it, execution))));
   }
 
   /** Returns the arguments of an approval task, so that the approver sees the fork's own data. */

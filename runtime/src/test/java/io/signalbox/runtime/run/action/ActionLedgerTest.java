@@ -43,7 +43,9 @@ class ActionLedgerTest {
 
   /** Returns the earlier action's next report, or nothing if the next call is sent. */
   private static Optional<Report> answer(ActionRow earlier, String arguments) {
-    var facts = new ActionLedger.Facts("key", List.of(earlier), Map.of(), Set.of(), Map.of());
+    var facts =
+        new ActionLedger.Facts(
+            "key", List.of(earlier), Map.of(), Set.of(), Map.of(), ActionLineage.NONE);
     ActionLedger ledger = new ActionLedger("second", facts);
     ActionRow.Call next = call("second", earlier.call().conversation().orElseThrow(), arguments);
     List<ActionRow> owed = ledger.findOwed(new ActionQuery.Owed(next), List.of(), Instant.EPOCH);
@@ -122,7 +124,7 @@ class ActionLedgerTest {
   void aCallThatABudgetDelaysStaysInTheWindowAndIsDatedWhenItIsSent() {
     Instant now = Instant.EPOCH.plus(Duration.ofDays(1));
     var hour =
-        new ActionQuery.History("user:ann", false, new Window("pay", Duration.ofHours(1)), now);
+        new ActionQuery.History("user:ann", false, new Window("pay", Duration.ofHours(1)), now, "");
     ActionRow held = earlier(MCP, CallState.HELD, Report.PENDING, RunStatus.WAITING);
     ActionRow sent = earlier(MCP, CallState.SENT, Report.PENDING, RunStatus.RUNNING);
     RunEvent release =

@@ -179,7 +179,10 @@ class RejectionTest {
     assertThat(preview.ifApproved()).contains("call the tool pay");
     assertThat(preview.ifRejected()).startsWith("The run fails");
     assertThat(preview.data().orElseThrow().toString())
-        .contains("\"amount\":14", "not known yet", "\"order\":7");
+        .contains("\"amount\":14", "not known yet")
+        .doesNotContain("order");
+    assertThat(request(start(tasks, ", onReject: fail")).terms().toString())
+        .contains("\"order\":7");
     ApprovalPreview chosen =
         request(start(tasks, ", details: {}, onReject: continue"))
             .terms()

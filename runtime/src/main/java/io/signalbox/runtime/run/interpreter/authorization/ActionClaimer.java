@@ -206,7 +206,8 @@ public record ActionClaimer(DecisionContext context) {
   private ActionRow.Call call(
       long number, TaskExecution parent, String agent, ToolDefinition tool, JsonNode arguments) {
     RunState state = context.state();
-    ActionRow.Content content = context.actions().facts().content(tool, arguments);
+    ActionRow.Content content =
+        context.actions().facts().content(tool, arguments, context.formatAtLeast(9));
     return new ActionRow.Call(
         context.run().id(),
         number,
@@ -218,9 +219,7 @@ public record ActionClaimer(DecisionContext context) {
         Stream.iterate(parent, it -> it.asked().isPresent(), it -> state.get(it.parent()))
             .map(TaskExecution::id)
             .toList(),
-        isWaiting(number)
-            ? new ActionRow.Content("", content.identity(), content.amount())
-            : content);
+        isWaiting(number) ? content.withArguments("") : content);
   }
 
   /**
@@ -325,7 +324,7 @@ public record ActionClaimer(DecisionContext context) {
     Optional<Action.Details> details =
         Optional.ofNullable(context.actions().facts().details().get(row.call().id()))
             .filter(_ -> query.isOwnSession(row));
-    CallState state = row.progress().state().orElseThrow();
+    CallState state = row.toAction().state();
     // The reason for withholding a result is not meant for an end user.
     Optional<String> result =
         details

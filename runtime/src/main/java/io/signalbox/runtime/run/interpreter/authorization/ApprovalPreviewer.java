@@ -83,6 +83,11 @@ public record ApprovalPreviewer(DecisionContext context) {
         .findFirst()
         .flatMap(it -> plannedCall(execution, step, it))
         .ifPresent(it -> show(data, "plannedCall", it));
+    // An approver may not read the run, and older definitions rely on that to keep their inputs
+    // private.
+    if (!RejectionRule.isDeclared(step)) {
+      return data;
+    }
     show(data, "workflowInput", runInput);
     if (!execution.input().equals(runInput)) {
       show(data, "stepInput", execution.input());

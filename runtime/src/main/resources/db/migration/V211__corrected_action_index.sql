@@ -1,0 +1,3 @@
+drop index concurrently if exists action_by_correction;
+create index concurrently action_by_correction on action (tenant, correction, at, id)
+  where correction is not null;
