@@ -214,7 +214,7 @@ class CredentialPermissionJourney {
             "{rules: [{effect: ask, tools: ['call:http'], when: \"arguments.path == '/late'\", approvers: ['user:lea']}]}")
         .expect(201);
     String run = ann.start("late", "");
-    String approval = admin.waiting(run, "approval").at("/waitingFor/0/approval").asText();
+    String approval = admin.waiting(run, "approval").at("/waitingFor/0/id").asText();
     admin.put("/v1/reservations/late", "{tools: [other]}").expect(201);
     lea.post("/v1/approvals/" + approval + "/decisions", "{decision: approve}").expect(200);
     assertThat(admin.ended(run).path("error").toString()).contains("is reserved");
