@@ -72,6 +72,9 @@ interface AuditFeedScenarios {
               "the search has the call",
               () -> client.get("/v1/audit?run=" + run).json().path("items").valueStream().toList(),
               it -> it.size() >= 2);
+      // Only the search has the present state of a call, because an item of the feed never changes.
+      assertThat(searched).anyMatch(it -> it.has("callState"));
+      searched.forEach(it -> ((ObjectNode) it).remove("callState"));
       assertThat(reader.await("entry", run, searched.size()))
           .<JsonNode>map(it -> it.<ObjectNode>deepCopy().without("kind"))
           .containsExactlyInAnyOrderElementsOf(searched);
