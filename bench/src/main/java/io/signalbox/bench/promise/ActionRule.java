@@ -36,16 +36,15 @@ final class ActionRule {
 
   static List<Violation> check(Evidence evidence, List<BookingEvidence> bookings) {
     ActionRule rule = new ActionRule(evidence);
-    // An erasure removes the actions of its runs.
-    List<BookingEvidence> kept = bookings.stream().filter(it -> !it.mayBeErased()).toList();
-    for (BookingEvidence booking : kept) {
+    for (BookingEvidence booking : bookings) {
       List<BookingEvidence> ofTool =
-          kept.stream().filter(it -> it.payment().tool() == booking.payment().tool()).toList();
-      for (Delivery effect : booking.effects()) {
-        rule.checkIdentity(booking, ofTool, effect.at());
-        rule.checkLimit(booking, ofTool, effect.at());
+          bookings.stream().filter(it -> it.payment().tool() == booking.payment().tool()).toList();
+      booking.effects().forEach(it -> rule.checkIdentity(booking, ofTool, it.at()));
+      // An erasure leaves only the identities of its caller's actions.
+      if (!booking.mayBeErased()) {
+        booking.effects().forEach(it -> rule.checkLimit(booking, ofTool, it.at()));
+        evidence.reports().actions().ifPresent(it -> rule.checkRecord(booking, it));
       }
-      evidence.reports().actions().ifPresent(it -> rule.checkRecord(booking, it));
     }
     return rule.found;
   }

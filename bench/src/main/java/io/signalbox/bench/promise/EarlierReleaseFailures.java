@@ -25,6 +25,13 @@ public final class EarlierReleaseFailures {
           case "chat-doubts-answer" -> entrance.equals(Optional.of(Entrance.AGENT));
           // It takes an outcome as told although the MCP client has not received it.
           case "paid-twice" -> isMcp && wasAskedAgain(violation, evidence);
+          // Its notices also refuse calls with another identity, and an erasure forgets identities.
+          case "permitted-but-not-made" ->
+              entrance.filter(it -> !it.isWorkflow()).isPresent()
+                  && evidence.history().setup().tools().stream()
+                      .anyMatch(HistorySetup.Tool::hasIdentity);
+          case "identity-paid-twice" ->
+              evidence.attempts().stream().anyMatch(it -> it.request() instanceof Step.Erase);
           default -> false;
         };
     return hasCause ? Optional.of("earlier-release-" + violation.name()) : Optional.empty();
