@@ -7,7 +7,6 @@ import io.signalbox.runtime.action.ActionTable.Stored;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.run.action.ActionQuery;
 import io.signalbox.runtime.run.action.ActionRow;
-import io.signalbox.runtime.run.action.McpRequestRecorder;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.SQLException;

@@ -96,7 +96,7 @@ public sealed interface ActionQuery {
     }
 
     /** Returns whether the call may repeat the row's, whose outcome its caller has not learned. */
-    boolean isOwed(ActionRow row) {
+    public boolean isOwed(ActionRow row) {
       if (!concerns(row)) {
         return false;
       }
@@ -108,7 +108,7 @@ public sealed interface ActionQuery {
               && (report == ActionRow.Report.UNREPORTED || (isNewer && mayBeOvertaken()));
     }
 
-    boolean concerns(ActionRow row) {
+    public boolean concerns(ActionRow row) {
       return row.call().tool().equals(call.tool())
           && row.call().conversation().equals(call.conversation())
           && (isOwnSession(row) || !row.delivery().receipt().toldElsewhere() || wasToldLater(row));

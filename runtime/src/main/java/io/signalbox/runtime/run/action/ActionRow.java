@@ -157,7 +157,7 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
       };
     }
 
-    Delivery with(Report other) {
+    public Delivery with(Report other) {
       return new Delivery(other, toldIn, runEnded, receipt);
     }
 
@@ -165,14 +165,14 @@ public record ActionRow(Call call, Progress progress, Delivery delivery) {
       return new Delivery(report, toldIn, runEnded, other);
     }
 
-    Delivery offering(String run, ActionNews news) {
+    public Delivery offering(String run, ActionNews news) {
       return with(receipt.withOffer(Optional.of(new McpReceipt.Offer(run, news))));
     }
 
     /**
      * A model may have sent an equal call at the same time, so only that call uses up an outcome.
      */
-    Delivery after(ActionNews news) {
+    public Delivery after(ActionNews news) {
       Delivery mentioned = report == Report.UNREPORTED ? with(Report.MENTIONED) : this;
       return switch (news) {
         case NONE -> this;

@@ -26,7 +26,7 @@ public record McpReceipt(
   /** The news that the response to the request with this run carries. */
   public record Offer(String run, ActionNews news) {}
 
-  Optional<ActionNews> newsOf(String run) {
+  public Optional<ActionNews> newsOf(String run) {
     return offer.filter(it -> it.run().equals(run)).map(Offer::news);
   }
 
@@ -34,16 +34,16 @@ public record McpReceipt(
     return new McpReceipt(other, invitation, toldElsewhere, toldAt);
   }
 
-  McpReceipt withInvitation(Optional<String> other) {
+  public McpReceipt withInvitation(Optional<String> other) {
     return new McpReceipt(offer, other, toldElsewhere, toldAt);
   }
 
-  McpReceipt withToldElsewhere(boolean other) {
+  public McpReceipt withToldElsewhere(boolean other) {
     return new McpReceipt(offer, invitation, other, toldAt);
   }
 
   /** The time has the precision of a request's time, with which it is compared. */
-  McpReceipt withToldAt(Instant time) {
+  public McpReceipt withToldAt(Instant time) {
     return new McpReceipt(
         offer, invitation, toldElsewhere, Optional.of(time.truncatedTo(ChronoUnit.MILLIS)));
   }

@@ -1,12 +1,15 @@
-package io.signalbox.runtime.run.action;
+package io.signalbox.runtime.action;
 
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.action.ActionNews;
 import io.signalbox.protocol.action.McpRequestLog;
 import io.signalbox.protocol.run.ActionScope;
 import io.signalbox.protocol.run.CallState;
+import io.signalbox.runtime.run.action.ActionQuery;
+import io.signalbox.runtime.run.action.ActionRow;
 import io.signalbox.runtime.run.action.ActionRow.Delivery;
 import io.signalbox.runtime.run.action.ActionRow.Report;
+import io.signalbox.runtime.run.action.McpReceipt;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
