@@ -33,9 +33,10 @@ import java.util.function.Consumer;
  */
 final class CausingPersonTheme implements Theme {
   private static final String NAME = "caused";
-  
-/** The general player takes the number of a caller from the name of each run's owner. */
-private static final String PERSON = "user:causing-caller0";
+
+  /** The general player takes the number of a caller from the name of each run's owner. */
+  private static final String PERSON = "user:causing-caller0";
+
   private static final int VOTES = 3;
 
   record Trigger(boolean bySchedule) implements Step.Themed {}
@@ -54,8 +55,7 @@ private static final String PERSON = "user:causing-caller0";
 
   @Override
   public Player open(SimulatedCluster cluster, OutsideWorld world, History history) {
-    Principal author =
-        cluster.catalog.authenticate("user:authoring-caller0", Set.of(Role.MEMBER));
+    Principal author = cluster.catalog.authenticate("user:authoring-caller0", Set.of(Role.MEMBER));
     ObjectNode asks = Json.object().put("call", "approval");
     asks.putObject("with").put("title", "Pay").putArray("approvers").add("role:" + Role.ADMIN);
     cluster.catalog.deploy(workflow("child", asks), author);

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.blob.JsonMemoryEstimator;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
@@ -13,6 +15,7 @@ import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.definition.DataSchemaValidator;
 import io.signalbox.runtime.definition.DslDurations;
 import io.signalbox.runtime.run.action.ActionLedger;
+import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -138,7 +141,7 @@ public final class DecisionContext {
       append(new RunEvent.ApprovalExpired(it.id(), it.task(), it.approvalId()));
       schedule(it.id());
     } else if (event instanceof RunEvent.ApprovalRequested it) {
-      append(RunCallers.excludePeople(this, it));
+      append(excludePeople(it));
     } else {
       append(event);
     }
@@ -189,6 +192,38 @@ public final class DecisionContext {
         new RunEvent.CallSettled(
             execution.id(), execution.task(), keyOf(execution), outcome, settledBy));
     schedule(execution.id());
+  }
+
+  /**
+   * Returns the request with the people behind it barred from deciding, unless it is a question.
+   */
+  private RunEvent.ApprovalRequested excludePeople(RunEvent.ApprovalRequested it) {
+    Caller caller =
+        Optional.ofNullable(state.live().get(it.id()))
+            .flatMap(JobCallCaller::of)
+            .orElseGet(state.startInfo()::starter);
+    List<String> people =
+        caller.peopleNames().stream().filter(name -> !name.equals(it.requestedBy())).toList();
+    if (people.isEmpty() || it.requestedBy().startsWith("run:")) {
+      return it;
+    }
+    return new RunEvent.ApprovalRequested(
+        it.id(),
+        it.task(),
+        it.approvalId(),
+        it.title(),
+        it.details(),
+        it.tool(),
+        it.arguments(),
+        it.argumentsHash(),
+        it.risk(),
+        it.requestedBy(),
+        it.approvers(),
+        it.quorum(),
+        it.expires(),
+        it.escalate(),
+        it.channels(),
+        Optional.of(it.terms().orElse(ApprovalTerms.NONE).excluding(people)));
   }
 
   private void append(RunEvent event) {

@@ -5,11 +5,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.CausingPerson;
 import io.signalbox.protocol.access.Owner;
-import io.signalbox.protocol.approval.ApprovalTerms;
 import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.EventAudience;
 import io.signalbox.protocol.reference.ResourceId;
-import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.runtime.run.state.JobCallCaller;
 import io.signalbox.runtime.run.state.RunStartInfo;
@@ -60,39 +58,6 @@ public final class RunCallers {
   /** Returns the event as the run publishes it, with its audience and the run's people. */
   public static CloudEvent publish(DecisionContext context, CloudEvent event) {
     return audience(context).address(event).publishedBy(context.state().startInfo().starter());
-  }
-
-  /**
-   * Returns the request with the people behind it barred from deciding, unless it is a question.
-   */
-  static RunEvent.ApprovalRequested excludePeople(
-      DecisionContext context, RunEvent.ApprovalRequested it) {
-    Caller caller =
-        Optional.ofNullable(context.state().live().get(it.id()))
-            .map(execution -> of(context, execution))
-            .orElseGet(() -> starter(context));
-    List<String> people =
-        caller.peopleNames().stream().filter(name -> !name.equals(it.requestedBy())).toList();
-    if (people.isEmpty() || it.requestedBy().startsWith("run:")) {
-      return it;
-    }
-    return new RunEvent.ApprovalRequested(
-        it.id(),
-        it.task(),
-        it.approvalId(),
-        it.title(),
-        it.details(),
-        it.tool(),
-        it.arguments(),
-        it.argumentsHash(),
-        it.risk(),
-        it.requestedBy(),
-        it.approvers(),
-        it.quorum(),
-        it.expires(),
-        it.escalate(),
-        it.channels(),
-        Optional.of(it.terms().orElse(ApprovalTerms.NONE).excluding(people)));
   }
 
   /** Returns the runs with which this run exchanges events. */
