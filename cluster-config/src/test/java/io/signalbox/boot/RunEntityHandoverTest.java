@@ -8,6 +8,7 @@ import io.signalbox.boot.catalog.TestCatalogs;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.event.EventCommand;
+import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.QuotaPrefetcher;
@@ -31,6 +32,7 @@ import io.signalbox.runtime.run.entity.RunEntity;
 import io.signalbox.runtime.run.entity.SlowDecisionExecutor;
 import io.signalbox.runtime.run.interpreter.RunInterpreter;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -42,11 +44,13 @@ import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
+import org.apache.pekko.persistence.journal.inmem.InmemJournal;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -129,6 +133,11 @@ class RunEntityHandoverTest {
 
   @Test
   void aRunThatIsRetriedJustBeforePassivationContinuesAtOnce() {
+    TestProbe<InmemJournal.Write> rows = KIT.createTestProbe();
+    KIT.system()
+        .classicSystem()
+        .eventStream()
+        .subscribe(Adapter.toClassic(rows.ref()), InmemJournal.Write.class);
     ActorRef<RunCommand> entity = spawn();
     Perform call = start(entity);
     var failure =
@@ -139,6 +148,7 @@ class RunEntityHandoverTest {
     assertThat(caller.expectMessageClass(RunReply.Is.class).run().status())
         .isEqualTo(RunStatus.FAULTED);
     shard.receiveMessage();
+    rows.receiveSeveralMessages(2).forEach(this::copyToDatabase);
     stopBeforeTheNextOutcome(entity);
 
     entity.tell(
@@ -294,5 +304,24 @@ class RunEntityHandoverTest {
         settings.memory().newAccounting(),
         settings.memory().newDecisionLimiter(),
         settings.runs());
+  }
+
+  /** A retry reads the run's rows from the database, but this test's journal is in memory. */
+  private void copyToDatabase(InmemJournal.Write row) {
+    dependencies
+        .journal()
+        .database()
+        .callOrRefuse(
+            it ->
+                Sql.update(
+                    it,
+                    """
+    insert into event_journal (persistence_id, sequence_number, writer, write_timestamp,
+      adapter_manifest, event_ser_id, event_ser_manifest, event_payload)
+    values (?, ?, 'test', 0, '', 7001, 'turn', ?)
+    """,
+                    row.persistenceId(),
+                    row.sequenceNr(),
+                    ((JournalRow<?>) row.event()).bytes()));
   }
 }
