@@ -6,6 +6,7 @@ import io.signalbox.incidents.diagnosis.RunDiagnosis.Kind;
 import io.signalbox.incidents.diagnosis.UsedPaths.Path;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallTimeline.Recorded;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
@@ -63,7 +64,7 @@ final class RootCauseAnalyzer {
         .ifPresent(it -> explain(it, depth + 1));
     if (raised) {
       traceConditions(execution, depth);
-    } else if (dependsOnValues(kind, reason)) {
+    } else if (dependsOnValues(kind, reason) && !hasFailedOnOutput(execution)) {
       String expressionDetail =
           reason.errorCode() == ErrorCode.EXPRESSION_FAILED ? reason.detail().orElse("") : "";
       for (Path path : UsedPaths.find(definition.at(execution.task), expressionDetail, isLoose())) {
@@ -148,6 +149,12 @@ final class RootCauseAnalyzer {
       }
     }
     return Optional.empty();
+  }
+
+  /** The expressions that follow a task's work read its output, so its input is not to blame. */
+  private static boolean hasFailedOnOutput(TaskRecord execution) {
+    return execution.isIn(CallState.SUCCEEDED)
+        || (execution.call.isEmpty() && !execution.children.isEmpty());
   }
 
   private boolean isLoose() {

@@ -262,10 +262,10 @@ class DiagnosisTest {
   @Test
   void aMistakeAfterAWriteIsNotReportedAsAFailedCall() {
     RunSimulator play =
-        RunSimulator.of("- pay: { call: tool, with: { tool: pay }, output: { as: '{} + 1' } }")
+        RunSimulator.of("- pay: { call: tool, with: { tool: pay }, output: { as: '.id + {}' } }")
             .tool("pay", OnUnknownOutcome.ASK)
             .start("{}");
-    play.succeed(play.lastSent().key(), 1, "{}");
+    play.succeed(play.lastSent().key(), 1, "{\"id\":7}");
     assertThat(of(play).causes().getFirst().why()).startsWith("pay succeeded");
     assertThat(of(play).retryFrom()).isEmpty();
   }
