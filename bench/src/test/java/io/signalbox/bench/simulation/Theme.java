@@ -25,6 +25,7 @@ interface Theme {
           new AftermathTheme(),
           new McpTheme(),
           new EventTheme(),
+          new CausingPersonTheme(),
           new PermissionTheme(),
           new PermissionTheme());
 
