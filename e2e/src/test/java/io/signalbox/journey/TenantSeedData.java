@@ -268,6 +268,8 @@ final class TenantSeedData {
     it.values.put(".well-known/toolset", MARKER + "-address");
     it.values.put("teams/name", MARKER + "-team");
     it.values.put("people/id", "user:" + MARKER + "-person");
+    it.values.put("schedules/namespace", ns);
+    it.values.put("schedules/name", "timed");
     it.values.put("me/id", key);
     it.plantSignOn(admin);
     it.plantSuite(admin, outside);
@@ -452,7 +454,7 @@ final class TenantSeedData {
                   + "do: [{a: {set: {b: 1}}}]";
           case "POST /v1/runs" ->
               "workflow: {namespace: " + run + ", name: " + values.get("workflows/name") + "}";
-          case "POST /v1/runs/{id}/retry" -> "{}";
+          case "POST /v1/runs/{id}/retry", "POST /v1/schedules/{namespace}/{name}/adopt" -> "{}";
           case "POST /v1/runs/{id}/resolve" -> "{action: retry}";
           case "POST /v1/runs/{id}/migrate" -> "{workflowVersion: '1.0.0', dryRun: true}";
           case "POST /v1/runs/{id}/fork" -> "{atSeq: 1}";
