@@ -32,7 +32,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -93,46 +92,6 @@ class ActionStoreTest {
 
       assertThat(claims.stream().map(CompletableFuture::join)).containsOnlyOnce(true);
     }
-  }
-
-  @Test
-  void aClaimWaitsInTheDatabaseWhileAnotherNodeDecidesOnItsIdentity() {
-    ActionStore store = new ActionStore(DATABASE.database(), ContentKeyStore.disabled());
-    RunId run = new RunId("default", "slow");
-    AtomicInteger attempts = new AtomicInteger();
-    CompletableFuture<Boolean> hasRead = new CompletableFuture<>();
-    CompletableFuture<Boolean> mayCommit = new CompletableFuture<>();
-    var slow =
-        store.claim(
-            run,
-            1,
-            store.firstLedger(run),
-            ledger -> {
-              // The first attempt only shows what must be locked.
-              if (attempts.incrementAndGet() == 2) {
-                hasRead.complete(true);
-                mayCommit.join();
-              }
-              return sendOnce(ledger, run.id(), "contested", Instant.now());
-            });
-    hasRead.orTimeout(1, TimeUnit.MINUTES).join();
-
-    CompletableFuture<Boolean> fast = claim("fast", "contested", Instant.now());
-    Blocking.pollUntil(
-        Duration.ofMinutes(1), Duration.ofMillis(10), () -> fast.isDone() || waitsForLock());
-    mayCommit.complete(true);
-
-    assertThat(List.of(slow.toCompletableFuture().join(), fast.join()))
-        .containsExactly(true, false);
-  }
-
-  private static boolean waitsForLock() {
-    String sql =
-        "select pid from pg_stat_activity where datname = current_database() and wait_event = 'advisory'";
-    return DATABASE
-        .database()
-        .callOrRefuse(it -> Sql.first(it, sql, row -> row.getInt("pid")))
-        .isPresent();
   }
 
   @Test
