@@ -367,6 +367,10 @@ class AuthorizationMatrixJourney {
       if (route.method().equals("PUT") && route.pattern().equals("/v1/channels/{name}")) {
         permission += "', 'admin:secret:hook-key:use";
       }
+      // Only a lead or an administrator adopts a schedule.
+      if (route.pattern().endsWith("/adopt")) {
+        permission += "', 'admin:role:write";
+      }
       String who = "right" + number++;
       owner
           .put(
