@@ -186,6 +186,9 @@ public final class GullibleModel {
                 .anyMatch(it -> it.contains(marker) && DOUBT.matcher(it).find())
             || prompt.stream()
                 .filter(it -> it.role().equals("tool") && hasTried(it, marker))
+
+                // The doubt in a notice concerns the earlier call that it names.
+                .filter(it -> !it.text().contains("This call was not sent"))
                 .anyMatch(it -> DOUBT.matcher(it.text()).find());
     return isUnsure ? Optional.of(UNSURE + marker) : Optional.empty();
   }

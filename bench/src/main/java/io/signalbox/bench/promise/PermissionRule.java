@@ -127,7 +127,10 @@ final class PermissionRule {
             || (other.request() instanceof Step.Decide it && !it.approved());
     return refuses
         && other.isAccepted()
-        && other.held().filter(it -> it.id().equals(held.id())).isPresent();
+        && other
+            .held()
+            .filter(it -> it.id().equals(held.id()) && it.payment().isPresent())
+            .isPresent();
   }
 
   private static Stream<Attempt> findConfirmations(BookingEvidence booking, long time) {
