@@ -25,6 +25,7 @@ import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -95,6 +96,9 @@ record RepairTheme() implements Theme {
     private final List<Violation> violations = new ArrayList<>();
     private Optional<MistakenWorkflow> workflow = Optional.empty();
     private int repairs;
+
+    /** The items that a person has looked up without finding a charge, which may be in transit. */
+    private final Set<String> notFound = new HashSet<>();
 
     Shop(SimulatedCluster cluster, String owner) {
       this.cluster = cluster;
@@ -196,7 +200,7 @@ record RepairTheme() implements Theme {
     private void rejectRepeats(SimulatedRun asking) {
       for (TaskExecution execution : asking.state().live().values()) {
         if (execution.work() instanceof TaskState.Approving(ApprovalView it)
-            && keysByItem.containsKey(it.details().at("/earlier/arguments/item").asText())) {
+            && lookUp(it.details().at("/earlier/arguments/item").asText())) {
           asking.ask(
               new RunInput.Decided(
                   it.id(), "reject", new SimulatedOperator(cluster).principal(), Optional.empty()),
@@ -205,11 +209,18 @@ record RepairTheme() implements Theme {
       }
     }
 
+    private boolean lookUp(String item) {
+      if (!keysByItem.containsKey(item)) {
+        notFound.add(item);
+      }
+      return keysByItem.containsKey(item);
+    }
+
     @Override
     public List<Violation> check(Evidence evidence) {
       keysByItem.forEach(
           (item, keys) -> {
-            if (keys.size() > 1) {
+            if (keys.size() > (notFound.contains(item) ? 2 : 1)) {
               violations.add(
                   new Violation(
                       Violation.Rule.NOTHING_TWICE,
