@@ -201,6 +201,7 @@ final class TenantSeedData {
             Map.entry("v1beta/model", MARKER + "-route"),
             Map.entry("jobs/model", MARKER + "-route"),
             Map.entry("approvals/id", approval),
+            Map.entry("actions/id", approval),
             Map.entry("dead-letters/id", letter),
             Map.entry("blobs/digest", digest.group(1)),
             Map.entry("cluster/address", "127.0.0.1:4"),

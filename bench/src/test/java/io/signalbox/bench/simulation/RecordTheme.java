@@ -1,6 +1,8 @@
 package io.signalbox.bench.simulation;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.signalbox.bench.promise.Evidence;
 import io.signalbox.bench.promise.Evidence.Reply;
 import io.signalbox.bench.promise.Evidence.Status;
@@ -20,6 +22,7 @@ import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.StartRun;
+import io.signalbox.runtime.run.action.ActionRow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,8 +37,8 @@ import java.util.stream.Stream;
 
 /**
  * Credits a few invoices under two tool names, while their identities are edited and a person
- * reverses credits. No repetition is approved, so an invoice never has two standing credits, and
- * the first request after a reversal is not held.
+ * reverses credits. At most one standing credit of an invoice was made without asking, and the
+ * first request after a reversal is not held.
  */
 final class RecordTheme implements Theme {
   private static final List<String> TOOLS = List.of("credit", "credit-again");
@@ -90,7 +93,7 @@ final class RecordTheme implements Theme {
     private final SimulatedCluster cluster;
     private final HistoryResources resources;
     private final Set<String> keys = new HashSet<>();
-    private final Map<Integer, String> standing = new HashMap<>();
+    private final ListMultimap<Integer, String> standing = ArrayListMultimap.create();
     private final Map<Integer, Integer> unreversedRequests = new HashMap<>();
     private final Map<Integer, String> loneRequests = new HashMap<>();
     private final List<Violation> violations = new ArrayList<>();
@@ -127,13 +130,19 @@ final class RecordTheme implements Theme {
       tool.putObject("config")
           .put("method", "post")
           .put("url", resources.serviceUrl() + "/credits");
-      tool.putObject("action").set("identity", Json.tree(IDENTITIES.get(step.identity())));
+      // Each simulated tool has its own credential, so only a shared name relates the two.
+      tool.putObject("action")
+          .put("name", "credit")
+          .set("identity", Json.tree(IDENTITIES.get(step.identity())));
       return new Definition("tool", TOOLS.get(step.tool()), tool);
     }
 
     private OutsideWorld.ServiceAnswer serve(Perform call) {
       int invoice = call.arguments().path("invoice").asInt();
-      if (keys.add(call.key()) && standing.put(invoice, call.key()) != null) {
+      if (keys.add(call.key())
+          && standing.put(invoice, call.key())
+          && standing.get(invoice).stream().filter(it -> !wasHeld(ActionRow.runOf(it))).count()
+              > 1) {
         violations.add(
             new Violation(
                 Violation.Rule.NOTHING_TWICE,
@@ -182,7 +191,8 @@ final class RecordTheme implements Theme {
 
     private Reply reverse(int invoice) {
       Optional<Action> made =
-          Optional.ofNullable(standing.get(invoice))
+          standing.get(invoice).stream()
+              .findFirst()
               .flatMap(it -> cluster.actions.find(SimulatedCluster.TENANT, it))
               .filter(it -> it.state() == CallState.SUCCEEDED);
       if (made.isEmpty()) {
@@ -195,28 +205,25 @@ final class RecordTheme implements Theme {
               Optional.empty(),
               cluster.queue.instant());
       cluster.actions.correct(
-          SimulatedCluster.TENANT, made.get(), correction, () -> standing.remove(invoice));
+          SimulatedCluster.TENANT,
+          made.get(),
+          correction,
+          () -> standing.remove(invoice, made.get().id()));
       unreversedRequests.merge(invoice, -1, Integer::sum);
       return new Reply(Status.ACCEPTED, "", "");
     }
 
-    @Override
-    public boolean settle() {
-      Principal approver = cluster.catalog.authenticate("user:clerk", Set.of("admin"));
-      List<SimulatedCluster.OpenApproval> open = cluster.openApprovals();
-      open.forEach(it -> it.run().ask(it.vote(approver, false), _ -> {}));
-      return open.isEmpty();
+    private boolean wasHeld(String run) {
+      return cluster.run(run).batches().stream()
+          .flatMap(it -> it.facts().stream())
+          .anyMatch(RunEvent.ApprovalRequested.class::isInstance);
     }
 
     @Override
     public List<Violation> check(Evidence evidence) {
       Stream<Violation> held =
           loneRequests.values().stream()
-              .filter(
-                  run ->
-                      cluster.run(run).batches().stream()
-                          .flatMap(it -> it.facts().stream())
-                          .anyMatch(RunEvent.ApprovalRequested.class::isInstance))
+              .filter(this::wasHeld)
               .map(
                   run ->
                       new Violation(

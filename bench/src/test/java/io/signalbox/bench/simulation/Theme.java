@@ -21,6 +21,7 @@ interface Theme {
       List.of(
           new RepairTheme(),
           new RejectionTheme(),
+          new RecordTheme(),
           new AftermathTheme(),
           new AftermathTheme(),
           new McpTheme(),
