@@ -15,7 +15,7 @@ public record PermissionKinds(Set<String> names) {
   public static final PermissionKinds BUILT_IN =
       new PermissionKinds(
           Set.of(
-              ("act-for affected-run agent approval audit blob budget change channel cluster"
+              ("act-for action affected-run agent approval audit blob budget change channel cluster"
                       + " connection connector dead-letter event freeze grant guardrail incident key mailboxe mcp mcp-server"
                       + " memory metric model model-call model-route"
                       + " openapi-service people policy price-list provider provider-tool"
