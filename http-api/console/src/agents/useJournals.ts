@@ -1,6 +1,6 @@
 import { useQueries } from '@tanstack/react-query'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
-import { runOfOpenCalls, runsOfUnapprovedCalls, type Journals } from '../conversation/fromSession'
+import { runOfOpenCalls, runsOfUnsuccessfulCalls, type Journals } from '../conversation/fromSession'
 import type { Turn } from '../conversation/model'
 import { journalCalls } from '../conversation/journal'
 import type { HistoryEvent } from '../run/history'
@@ -14,14 +14,15 @@ const PAGE_SIZE = 500
 export function useJournals(turns: Turn[]): Journals {
   const open = runOfOpenCalls(turns) ?? ''
   const live = useHistory(open, true).events
-  const unapproved = runsOfUnapprovedCalls(turns)
-  const runs = [...new Set(unapproved)].slice(-MAX_RUNS)
+  const unsuccessful = runsOfUnsuccessfulCalls(turns)
+  const runs = [...new Set(unsuccessful)].slice(-MAX_RUNS)
   const loaded = useQueries({
     queries: runs.map((id) => ({
-      // A run is read again after each further call that was not approved.
-      queryKey: ['journal-calls', id, unapproved.filter((run) => run === id).length],
+      // A run is read again after each further call that did not succeed.
+      queryKey: ['journal-calls', id, unsuccessful.filter((run) => run === id).length],
       queryFn: async ({ signal }: { signal: AbortSignal }) => journalCalls(await fetchHistory(id, signal)),
-      staleTime: 'static' as const,
+      // A late answer can still settle a call.
+      staleTime: 30_000,
       retry: false,
     })),
   })

@@ -26,7 +26,6 @@ const OUTCOMES: Record<Outcome, { state: State; label: string; explanation?: str
   rejected: { state: 'failed', label: 'Rejected' },
   expired: { state: 'failed', label: 'Approval expired' },
   denied: { state: 'failed', label: 'Denied' },
-  cancelled: { state: 'skipped', label: 'Cancelled' },
   withdrawn: { state: 'skipped', label: 'Withdrawn' },
   declined: { state: 'skipped', label: 'Declined by the user' },
   unknown: { state: 'unknown', label: 'Outcome unknown', explanation: 'The call may or may not have taken effect.' },

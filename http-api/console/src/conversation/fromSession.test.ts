@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { fromSession, restoreContent, runOfOpenCalls, runsOfUnapprovedCalls } from './fromSession'
+import { fromSession, restoreContent, runOfOpenCalls, runsOfUnsuccessfulCalls } from './fromSession'
 import type { JournalCall } from './journal'
 import { toolCalls, type Turn } from './model'
 import { filesOfEvent, type SessionFiles } from './sessionFiles'
@@ -20,10 +20,6 @@ it('does not show the result of an earlier message for a call that waits', () =>
 it.each([
   [{}, 'succeeded'],
   [{ outcome: 'failed' }, 'failed'],
-  [{ outcome: 'failed', code: 'approval_denied' }, 'rejected'],
-  [{ outcome: 'failed', code: 'policy_denied' }, 'denied'],
-  [{ outcome: 'failed', code: 'call_withdrawn' }, 'withdrawn'],
-  [{ outcome: 'failed', code: 'call_declined' }, 'declined'],
   [{ outcome: 'unknown' }, 'unknown'],
   [{ outcome: 'of a later version' }, 'unknown'],
 ])('shows a call whose result has %o as %s', (result, outcome) => {
@@ -41,12 +37,15 @@ it('takes the state of an open call from the same message in the journal', () =>
   expect(outcomes([], [recorded(2, 'succeeded'), recorded(9, 'approval')])).toEqual(['succeeded', 'approval'])
 })
 
-it('tells an expired approval from a rejected one by the journal', () => {
-  const denied = [turn('tool', 'r-9', { outcome: 'failed', code: 'approval_denied' })]
-  const expired = (parent: number) => [{ parent, callId: 'm0001t001', call: { outcome: 'expired' } }] as JournalCall[]
-  expect([runsOfUnapprovedCalls(FIRST), runsOfUnapprovedCalls([...FIRST, ...denied])]).toEqual([[], ['r']])
-  expect(outcomes(denied, expired(9))).toEqual(['succeeded', 'expired'])
-  expect(outcomes(denied, expired(2))).toEqual(['succeeded', 'rejected'])
+it.each([
+  ['expired', turn('tool', 'r-9', { outcome: 'failed' }), 'failed'],
+  ['succeeded', turn('tool', 'r-9', { outcome: 'unknown' }), 'unknown'],
+  ['withdrawn', { ...turn('agent', 'r-9', { failed: true }), tool: undefined }, 'unknown'],
+])('shows a call as %s if its journal says so, whatever the agent was told', (outcome, end, told) => {
+  const recorded = (parent: number) => [{ parent, callId: 'm0001t001', call: { type: 'tool', outcome } }] as JournalCall[]
+  expect([runsOfUnsuccessfulCalls(FIRST), runsOfUnsuccessfulCalls([...FIRST, end])]).toEqual([[], ['r']])
+  expect(outcomes([end], recorded(9))).toEqual(['succeeded', outcome])
+  expect(outcomes([end], recorded(2))).toEqual(['succeeded', told])
 })
 
 it('shows the text and the calls of one response together, and its usage once', () => {

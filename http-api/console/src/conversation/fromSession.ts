@@ -1,14 +1,14 @@
 import type { Schemas } from '../api/gateway'
 import { heading } from '../workflow/names'
 import type { JournalCall } from './journal'
-import { outcomeOfFailure, parseJson, toPart, type Entry, type ToolCall, type Turn, type Usage } from './model'
+import { parseJson, toPart, type Entry, type ToolCall, type Turn, type Usage } from './model'
 import { fileParts, type SessionFiles } from './sessionFiles'
 
 type Waits = NonNullable<Schemas['Session']['waiting']>
 
 interface Metadata {
   key?: string; run?: string; from?: string; answeredBy?: string; editedBy?: string; failed?: boolean; truncated?: boolean
-  callId?: string; outcome?: string; code?: string; editedArguments?: string
+  callId?: string; outcome?: string; editedArguments?: string
   modelCall?: number; purpose?: string; model?: string; thoughts?: string; priced?: boolean
   usage?: { inputTokens: number; outputTokens: number; costMicros: number }
   tokens?: { input: number; output: number; cachedInput: number }
@@ -21,7 +21,7 @@ const metadata = (turn?: Turn): Metadata => (turn?.metadata ?? {}) as Metadata
 /** The tool calls in the history of each run, by the run's ID. */
 export type Journals = Record<string, JournalCall[]>
 
-/** Converts the transcript of an agent's session. The journals tell what an open call waits for, and whether an approval expired. */
+/** Converts the transcript of an agent's session. The journals have the state of each call that did not plainly succeed. */
 export function fromSession(agent: string, transcript: Turn[], journal: Journals = {}, files: SessionFiles = {}, waits: Waits = []): Entry[] {
   const turns = inAnswerOrder(transcript)
   const entries: Entry[] = []
@@ -67,10 +67,12 @@ export function runOfOpenCalls(turns: Turn[]): string | undefined {
   return metadata(turns.findLast((turn, i) => turn.role === 'agent' && turn.tool && !resultOf(turns, i))).run
 }
 
-/** Returns the run of each call that was not approved. A transcript has the same code for a rejection and an expiry. */
-export function runsOfUnapprovedCalls(turns: Turn[]): string[] {
-  const unapproved = turns.filter((turn, i) => turn.role === 'agent' && turn.tool && metadata(resultOf(turns, i)).code === 'approval_denied')
-  return unapproved.flatMap((turn) => metadata(turn).run ?? [])
+/** Returns the run of each call that ended without a success. A transcript has only what the agent was told of it. */
+export function runsOfUnsuccessfulCalls(turns: Turn[]): string[] {
+  return turns.flatMap((turn, i) => {
+    const { outcome, failed } = metadata(turn.role === 'agent' && turn.tool ? resultOf(turns, i) : undefined)
+    return outcome || failed ? metadata(turn).run ?? [] : []
+  })
 }
 
 export const isTruncated = (turn: Turn): boolean => metadata(turn).truncated === true
@@ -130,10 +132,11 @@ function toolCall(turns: Turn[], index: number, journal: Journals, waits: Waits)
   const wait = waits.find((it) => it.key === key && it.callId === callId && !it.sent)
   if (!result && wait) return { ...call, ...recorded, approval: wait.approvalId, outcome: wait.approvalId ? 'approval' : wait.for === 'confirmation' ? 'confirmation' : 'held' }
   if (!result) return { ...call, outcome: 'running', ...recorded }
-  const { outcome, code, editedArguments } = metadata(result)
+  if (result.role !== 'tool') return { ...call, outcome: 'unknown', ...recorded }
+  const { outcome, editedArguments } = metadata(result)
   const edited = { ...call, editedArguments: parseJson(editedArguments) }
-  if (result.role !== 'tool') return { ...call, outcome: 'unknown' }
   if (outcome === undefined) return { ...edited, outcome: 'succeeded', result: [toPart(result.content)] }
-  const failure = recorded?.outcome === 'expired' ? 'expired' : outcomeOfFailure(code)
-  return { ...edited, outcome: outcome === 'failed' ? failure : 'unknown', result: [{ type: failure === 'withdrawn' || failure === 'declined' ? 'note' : 'error', text: result.content }] }
+  if (recorded?.outcome === 'succeeded') return recorded
+  const state = recorded?.outcome ?? (outcome === 'failed' ? 'failed' : 'unknown')
+  return { ...edited, outcome: state, result: [{ type: state === 'withdrawn' || state === 'declined' ? 'note' : 'error', text: result.content }] }
 }

@@ -82,7 +82,8 @@ describe('a job', () => {
     ['expired', [asked, failed('approval_denied', 'expired')]],
     ['denied', [failed('policy_denied', 'denied')]],
     ['failed', [failed('tool_failed', 'failed')]],
-    ['cancelled', [event('tool.called', 5, {}, 'sent'), asked, event('task.cancelled', 5, {}, 'withdrawn')]],
+    ['failed', [failed('budget_exceeded', 'failed')]],
+    ['withdrawn', [event('tool.called', 5, {}, 'sent'), asked, event('task.cancelled', 5, {}, 'withdrawn')]],
     ['unknown', [event('tool.called', 5, {}, 'sent'), event('task.cancelled', 5, {}, 'unknown')]],
     ['succeeded', [event('tool.returned', 5, { settledBy: 'answer', outcome: { outcome: 'succeeded' } }, 'succeeded')]],
   ])('shows a call as %s if the journal says so, whatever the client reported', (outcome, events) => {
@@ -90,7 +91,7 @@ describe('a job', () => {
   })
 
   it('shows a call that no response asked for by itself', () => {
-    expect(outcomes(event('tool.refused', 9, { tool: 'shop.delete' }))).toEqual(['reported', 'requested', 'denied'])
+    expect(outcomes(event('tool.refused', 9, { tool: 'shop.delete' }, 'denied'))).toEqual(['reported', 'requested', 'denied'])
   })
 })
 

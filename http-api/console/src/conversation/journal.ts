@@ -1,5 +1,5 @@
 import { callStateOf, type CallState, type HistoryEvent } from '../run/history'
-import { outcomeOfFailure, toPart, type Outcome, type ToolCall } from './model'
+import { toPart, type Outcome, type ToolCall } from './model'
 
 /** A tool call of an agent or a job, as the history of its run records it. */
 export interface JournalCall {
@@ -22,7 +22,7 @@ interface ModelResult { storedResponse?: { id: string }; choices?: { message?: {
 
 const OUTCOMES: Record<CallState, Outcome> = {
   requested: 'running', sent: 'running', resent: 'running', held: 'held', withClient: 'held', awaitingDecision: 'approval', resultHeld: 'approval',
-  unknown: 'unknown', succeeded: 'succeeded', failed: 'failed', denied: 'denied', rejected: 'rejected', expired: 'expired', withdrawn: 'cancelled',
+  unknown: 'unknown', succeeded: 'succeeded', failed: 'failed', denied: 'denied', rejected: 'rejected', expired: 'expired', withdrawn: 'withdrawn',
 }
 
 /** Identifies a tool call in a model response by the response's ID in the call log, its position and its name. */
@@ -76,8 +76,8 @@ function apply(call: ToolCall, event: HistoryEvent): void {
   else if (settlement) call.result = [{ type: 'error', text: settlement.detail ?? 'The call did not take effect.' }]
 }
 
-/** Words a state. The event only says who is awaited, or why the call had no effect. */
+/** Words a state. The event only says who is awaited, or who has refused. */
 function label(state: CallState, type: string, code?: string): Outcome {
   if (state === 'awaitingDecision' && type === 'tool.held') return 'confirmation'
-  return code && ['failed', 'rejected', 'withdrawn'].includes(state) ? outcomeOfFailure(code) : OUTCOMES[state]
+  return state === 'rejected' && code === 'call_declined' ? 'declined' : OUTCOMES[state]
 }

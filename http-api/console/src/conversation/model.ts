@@ -8,7 +8,7 @@ export type Turn = Schemas['Session']['transcript'][number]
  * `reported` and `reportedError` are claims of a client, and `requested` means that nothing else is known.
  */
 export type Outcome =
-  | 'succeeded' | 'failed' | 'rejected' | 'expired' | 'denied' | 'cancelled' | 'withdrawn' | 'declined' | 'unknown'
+  | 'succeeded' | 'failed' | 'rejected' | 'expired' | 'denied' | 'withdrawn' | 'declined' | 'unknown'
   | 'approval' | 'confirmation' | 'held' | 'running' | 'reported' | 'reportedError' | 'requested'
 
 export interface ToolCall {
@@ -90,13 +90,6 @@ export function toPart(value: unknown): Part {
 }
 
 export const toolCalls = (parts: Part[]): ToolCall[] => parts.filter((part) => part.type === 'tool')
-
-const REFUSALS: Record<string, Outcome> = {
-  approval_denied: 'rejected', policy_denied: 'denied', egress_denied: 'denied', budget_exceeded: 'denied', call_withdrawn: 'withdrawn', call_declined: 'declined',
-}
-
-/** Returns the outcome of a call that failed with this error code. */
-export const outcomeOfFailure = (code: unknown): Outcome => REFUSALS[String(code)] ?? 'failed'
 
 /** Inserts entries among others by time. Both lists keep their own order. */
 export function mergeByTime(entries: Entry[], others: Entry[]): Entry[] {

@@ -1,29 +1,34 @@
 import { describe, expect, it } from 'vitest'
-import { isOver, summarize, type HistoryEvent } from './history'
+import { isOver, summarize, type CallState, type HistoryEvent } from './history'
 import { describeEvent } from './describe'
 
 const at = (second: number) => new Date(Date.UTC(2026, 11, 22, 9, 0, second)).toISOString()
-const events = (...given: [string, string, Record<string, unknown>?][]): HistoryEvent[] => given.map(([type, task, data = {}], i) => ({ seq: i + 1, time: at(i), type, task, data }))
+const events = (...given: [string, string, Record<string, unknown>?, CallState?][]): HistoryEvent[] => given.map(([type, task, data = {}, callState], i) => ({ seq: i + 1, time: at(i), type, task, data, callState }))
 
 describe('a history summarized as steps', () => {
   it('shows a step as awaiting approval until the quorum is reached', () => {
-    const asked = events(['task.started', '/do/0/ask'], ['approval.requested', '/do/0/ask', { approvalId: 'a' }], ['approval.decided', '/do/0/ask', { approvalId: 'a', settled: false }])
+    const asked = events(['task.started', '/do/0/ask'], ['approval.requested', '/do/0/ask', { approvalId: 'a' }, 'awaitingDecision'], ['approval.decided', '/do/0/ask', { approvalId: 'a', settled: false }, 'awaitingDecision'])
     expect(summarize(asked).steps.get('/do/0/ask')?.state).toBe('asks')
-    const agreed = [...asked, { ...events(['approval.decided', '/do/0/ask', { approvalId: 'a', settled: true }])[0]!, time: at(9) }]
+    const agreed = [...asked, { ...events(['approval.decided', '/do/0/ask', { approvalId: 'a', settled: true }, 'requested'])[0]!, time: at(9) }]
     expect(summarize(agreed).steps.get('/do/0/ask')?.state).toBe('running')
     expect(summarize(agreed).people).toBe(8_000)
   })
 
   it('never shows a rejected or expired approval as completed', () => {
-    const after = (type: string, data: object) => summarize(events(['task.started', '/do/0/ask', { id: 2 }], [type, '/do/0/ask', { id: 2, settled: true, ...data }], ['task.completed', '/do/0/ask', { id: 2 }])).steps.get('/do/0/ask')?.state
-    expect(after('approval.decided', { vote: { decision: 'reject' } })).toBe('rejected')
-    expect(after('approval.expired', {})).toBe('rejected')
-    expect(after('approval.decided', { vote: { decision: 'approve' } })).toBe('done')
-    expect(after('approval.expired', { id: 3 })).toBe('done')
+    const after = (state: CallState, id = 2) => summarize(events(['task.started', '/do/0/ask', { id: 2 }], ['approval.decided', '/do/0/ask', { id }, state], ['task.completed', '/do/0/ask', { id: 2 }])).steps.get('/do/0/ask')?.state
+    expect([after('rejected'), after('expired'), after('requested'), after('expired', 3)]).toEqual(['rejected', 'rejected', 'done', 'done'])
+  })
+
+  it('shows a step in the state of the call for which it waits', () => {
+    const history = events(
+      ['task.started', '/do/0/ask', { id: 2 }], ['tool.held', '/do/0/ask', { id: 4 }, 'unknown'],
+      ['tool.returned', '/do/0/ask', { id: 5, settledBy: 'answer' }, 'succeeded'], ['tool.unknown', '/do/0/ask', { id: 4, settledBy: 'policy' }, 'unknown'],
+    )
+    expect([2, 3, 4].map((length) => summarize(history.slice(0, length)).steps.get('/do/0/ask')?.state)).toEqual(['unknown', 'unknown', 'running'])
   })
 
   it('ignores a late result for a step that has ended', () => {
-    const { steps } = summarize(events(['task.started', '/do/0/pay'], ['task.cancelled', '/do/0/pay'], ['tool.unknown', '/do/0/pay', { key: 'k', why: 'lost' }]))
+    const { steps } = summarize(events(['task.started', '/do/0/pay'], ['task.cancelled', '/do/0/pay'], ['tool.unknown', '/do/0/pay', { key: 'k', why: 'lost' }, 'unknown']))
     expect(steps.get('/do/0/pay')?.state).toBe('skipped')
   })
 

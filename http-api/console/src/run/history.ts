@@ -25,9 +25,11 @@ export const isOver = (events: HistoryEvent[]) => [...ENDS, 'workflow.erased'].i
 
 const STATES: Record<string, State> = {
   'task.started': 'running', 'task.entered': 'running', 'task.iterated': 'running', 'task.retried': 'running', 'task.completed': 'done', 'task.faulted': 'failed', 'task.cancelled': 'skipped', 'task.skipped': 'skipped',
-  'retry.scheduled': 'waits', 'wait.started': 'waits', 'event.awaited': 'waits', 'event.received': 'running', 'tool.held': 'waits', 'tool.unknown': 'unknown', 'tool.called': 'running', 'model.called': 'running', 'message.sent': 'running', 'tool.resolved': 'running', 'tool.answered': 'running',
-  'approval.requested': 'asks', 'approval.expired': 'running',
+  'retry.scheduled': 'waits', 'wait.started': 'waits', 'event.awaited': 'waits', 'event.received': 'running',
 }
+
+/** How a step looks while its call has a state. Only the task's own events end the step. */
+const CALL_STEPS: Partial<Record<CallState, State>> = { awaitingDecision: 'asks', resultHeld: 'asks', held: 'waits', unknown: 'unknown' }
 
 /** Reduces a run's history to the current state of each step and the list of external calls. */
 export function summarize(events: HistoryEvent[]): HistorySummary {
@@ -36,7 +38,8 @@ export function summarize(events: HistoryEvent[]): HistorySummary {
   const keys = new Map<unknown, string>()
   const asked = new Map<string, number>()
   const flow = new Flow()
-  const rejected = new Set<string>()
+  const callStates = new Map<unknown, CallState>()
+  const waiting = new Map<string, Map<unknown, State>>()
   for (const event of events) {
     const { type, task, time, data } = event
     const at = Date.parse(time)
@@ -49,9 +52,9 @@ export function summarize(events: HistoryEvent[]): HistorySummary {
     const value = flow.take(event)
     if (task === '') continue
     const step = told.steps.get(task)
-    // An approval step completes with any decision. The held calls of an agent have other numbers than its step.
-    if (type === 'approval.expired' || (type === 'approval.decided' && (data.vote as { decision?: string } | undefined)?.decision === 'reject')) rejected.add(`${task} ${String(data.id)}`)
-    const state = type === 'approval.decided' ? (data.settled ? 'running' : 'asks') : type === 'tool.unknown' && data.outcome ? 'running' : STATES[type]
+    if (event.callState) callStates.set(data.id, event.callState)
+    const ofCalls = stepOfCalls(event, waiting)
+    const state = STATES[type] ?? ofCalls
     if (!state) continue
     if (!step || type === 'task.started') {
       told.steps.set(task, { state, from: step?.from ?? at, times: (step?.times ?? 0) + 1, input: type === 'task.started' ? value : undefined })
@@ -59,7 +62,8 @@ export function summarize(events: HistoryEvent[]): HistorySummary {
     }
     // A late result of a call must not reopen a step that has ended.
     if (step.to !== undefined && !type.startsWith('task.')) continue
-    step.state = state === 'done' && rejected.has(`${task} ${String(data.id)}`) ? 'rejected' : state
+    // An approval step completes with any decision. The held calls of an agent have other numbers than its step.
+    step.state = state === 'done' && ['rejected', 'expired'].includes(callStates.get(data.id) ?? '') ? 'rejected' : state
     if (state === 'done' || state === 'failed' || state === 'skipped') step.to = at
     else delete step.to
     if (type === 'task.completed') { step.output = value; delete step.error }
@@ -67,6 +71,18 @@ export function summarize(events: HistoryEvent[]): HistorySummary {
   }
   told.calls = [...calls.values()]
   return told
+}
+
+/** Returns how a step looks after an event of one of its calls. `waiting` has the calls for which each step waits. */
+function stepOfCalls({ type, task, callState, data }: HistoryEvent, waiting: Map<string, Map<unknown, State>>): State | undefined {
+  if (!callState) return undefined
+  const calls = waiting.get(task) ?? new Map<unknown, State>()
+  waiting.set(task, calls)
+  const look = CALL_STEPS[callState] ?? (type === 'tool.held' ? 'waits' : undefined)
+  // A step stops waiting once it has an outcome, even an unknown one.
+  if (look && !data.settledBy && !type.startsWith('task.')) calls.set(data.id, look)
+  else calls.delete(data.id)
+  return calls.values().next().value ?? 'running'
 }
 
 /** `keys` has the key of each task execution's call, because an approval or a cancellation names only the execution. */
