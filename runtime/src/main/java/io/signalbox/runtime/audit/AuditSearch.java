@@ -186,7 +186,8 @@ final class AuditSearch {
       callStates.clear();
     }
     CallStateReader states =
-        callStates.computeIfAbsent(entry.source(), it -> new CallStateReader(runs, rows, it));
+        callStates.computeIfAbsent(
+            entry.source(), it -> new CallStateReader(runs::readFrom, rows, it));
     return UnreadableRows.read(
             "event_journal",
             entry.source(),

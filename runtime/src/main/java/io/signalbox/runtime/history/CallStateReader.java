@@ -22,14 +22,23 @@ public final class CallStateReader {
   private static final int MAX_ROWS = 20_000;
   private static final long MAX_BYTES = 64 << 20;
 
-  private final RunRowReader stored;
+  /** A call's task completes soon after its outcome, whereas a loop may span the whole run. */
+  private static final int MAX_COMPLETION_DISTANCE = 1_000;
+
+  private final Rows stored;
   private final DecryptingRowReader reader;
   private final String persistenceId;
   private CallStateTracker calls = CallStateTracker.from(Long.MAX_VALUE);
   private long nextRow;
   private boolean isAtEnd;
+  private long rowsFollowed;
 
-  public CallStateReader(RunRowReader stored, DecryptingRowReader reader, String persistenceId) {
+  /** Reads rows as {@link RunRowReader#readFrom} does. */
+  public interface Rows {
+    List<byte[]> readFrom(String persistenceId, long row, int max) throws SQLException;
+  }
+
+  public CallStateReader(Rows stored, DecryptingRowReader reader, String persistenceId) {
     this.stored = stored;
     this.reader = reader;
     this.persistenceId = persistenceId;
@@ -43,6 +52,10 @@ public final class CallStateReader {
     long oldest =
         batches.stream()
             .flatMap(it -> it.facts().stream())
+            .filter(
+                it ->
+                    !(it instanceof RunEvent.TaskCompleted end
+                        && end.id() < firstSeq - MAX_COMPLETION_DISTANCE))
             .flatMap(it -> CallTimeline.callId(it).stream())
             .reduce(firstSeq, Math::min);
     if (oldest < firstSeq) {
@@ -59,12 +72,18 @@ public final class CallStateReader {
       return Optional.empty();
     }
     if (!calls.covers(id.get()) || row > nextRow + PAGE_SIZE) {
-      // A search asks about the neighbouring calls next.
-      rewind(id.get(), row, PAGE_SIZE);
+      // A search asks about the earlier calls next. Going back as far as open calls were followed
+      // keeps a search from reading the rest of the journal again for each of them.
+      rewind(id.get(), row, Math.clamp(rowsFollowed, PAGE_SIZE, MAX_ROWS));
+      rowsFollowed = 0;
     }
     BooleanSupplier isKnown =
         () -> isAtEnd || (nextRow > row && calls.find(event).filter(it -> !it.isFinal()).isEmpty());
-    read(Long.MAX_VALUE, isKnown);
+    long from = Math.max(row, nextRow);
+    read(row + MAX_ROWS, isKnown);
+    if (nextRow > from) {
+      rowsFollowed = Math.max(rowsFollowed, nextRow - row);
+    }
     return calls.find(event).filter(_ -> isKnown.getAsBoolean());
   }
 
@@ -81,11 +100,10 @@ public final class CallStateReader {
   }
 
   private void read(long untilRow, BooleanSupplier isDone) throws SQLException {
-    long end = Math.min(untilRow, nextRow + 2L * MAX_ROWS);
     long bytes = 0;
-    while (nextRow < end && bytes < MAX_BYTES && !isAtEnd && !isDone.getAsBoolean()) {
+    while (nextRow < untilRow && bytes < MAX_BYTES && !isAtEnd && !isDone.getAsBoolean()) {
       List<byte[]> page =
-          stored.readFrom(persistenceId, nextRow, (int) Math.min(PAGE_SIZE, end - nextRow));
+          stored.readFrom(persistenceId, nextRow, (int) Math.min(PAGE_SIZE, untilRow - nextRow));
       for (byte[] payload : page) {
         RunEventBatch batch = decode(payload);
         if (nextRow == 1) {

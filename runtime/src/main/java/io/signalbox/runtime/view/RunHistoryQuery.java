@@ -141,7 +141,7 @@ public final class RunHistoryQuery {
     // A client that follows a quiet run causes no further reads.
     if (count > 0) {
       CallStateTracker calls =
-          new CallStateReader(stored, reader, persistenceId).trackUpTo(firstRow, batches);
+          new CallStateReader(stored::readFrom, reader, persistenceId).trackUpTo(firstRow, batches);
       for (RunEventBatch batch : batches) {
         HistoryEventMapper.of(batch, calls).stream()
             .filter(it -> it.seq() > after)
