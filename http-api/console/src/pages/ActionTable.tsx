@@ -14,7 +14,6 @@ export const ACTION_STATES: Record<Action['state'], [State, string]> = {
   unknown: ['unknown', 'Outcome unknown'],
   failed: ['failed', 'Failed'],
   reversed: ['skipped', 'Reversed'],
-  compensated: ['caution', 'Compensated, still counted'],
   denied: ['skipped', 'Denied'],
   rejected: ['skipped', 'Rejected'],
   expired: ['skipped', 'Expired'],
@@ -40,7 +39,7 @@ export function ActionTable({ label, actions, empty, more, control }: { control?
       { name: 'Tool', show: ({ tool, agent }) => <>{tool}{agent && <span className="quiet"> by {agent}</span>}</> },
       { name: 'For', wraps: true, show: ({ endUser, owner }) => endUser ?? owner },
       { name: 'Amount', figures: true, show: ({ amount, unit }) => amount !== undefined && <>{amount}{unit && ` ${unit}`}</> },
-      { name: 'State', wraps: true, show: ({ state, unreported, correction }) => <><StatusBadge small state={ACTION_STATES[state][0]} word={ACTION_STATES[state][1]} />{unreported && <div className="quiet">Not reported to the requester</div>}{correction && <div className="quiet">Recorded by {correction.by.startsWith('run:') ? 'a compensation' : correction.by}{correction.reason && `: ${correction.reason}`}</div>}</> },
+      { name: 'State', wraps: true, show: ({ state, unreported, correction }) => <><StatusBadge small state={ACTION_STATES[state][0]} word={ACTION_STATES[state][1]} />{unreported && <div className="quiet">Not reported to the requester</div>}{correction && <div className="quiet">{correction.outcome === 'compensated' ? 'Compensated, but still counted' : `Recorded by ${correction.by.startsWith('run:') ? 'a compensation' : correction.by}`}{correction.reason && `: ${correction.reason}`}</div>}</> },
       ...(control ? [{ name: 'Correction', acts: true, show: control }] : []),
     ]} />
   )

@@ -5,7 +5,7 @@ import type { Action } from './ActionTable'
 
 type Outcome = 'reversed' | 'succeeded' | 'failed'
 const OUTCOMES: Outcome[] = ['reversed', 'succeeded', 'failed']
-const ENDED: Action['state'][] = [...OUTCOMES, 'compensated', 'unknown']
+const ENDED: Action['state'][] = [...OUTCOMES, 'unknown']
 
 /** Lets a person record what has become of an action. Only an administrator can overrule a known outcome. */
 export function CorrectAction({ action: { id, run, tool, state } }: { action: Action }) {

@@ -39,7 +39,8 @@ final class ActionsCommand extends PageCommand {
       table.row(
           DisplayFormat.dateTime(it.path("at").asText()),
           it.path("tool").asText(),
-          it.path("state").asText() + (it.path("unreported").asBoolean() ? " (unreported)" : ""),
+          it.at("/correction/outcome").asText(it.path("state").asText())
+              + (it.path("unreported").asBoolean() ? " (unreported)" : ""),
           (it.path("amount").asText() + " " + it.path("unit").asText()).strip(),
           it.path("endUser").asText(it.path("owner").asText()),
           it.path("run").asText(),

@@ -717,7 +717,10 @@ class ActionsJourney {
       app.start(tool + order, "");
     }
     awaitActions("reversed", 1);
-    awaitActions("compensated", 2);
+    Eventually.get(
+        "two actions are compensated, and still listed as successes",
+        () -> list("&state=succeeded").findValuesAsText("outcome"),
+        List.of("compensated", "compensated")::equals);
     call(tool, "{order: a, amount: 1}").expect(200);
     rejectRepeat(tool, "{order: b, amount: 1}");
     rejectRepeat(tool, "{order: c, amount: 1}");

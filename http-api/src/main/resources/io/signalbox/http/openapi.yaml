@@ -5871,7 +5871,7 @@ components:
         data: {}
         data_base64: {type: string, contentEncoding: base64}
     CallState: {enum: [requested, awaitingDecision, held, sent, resent, withClient, unknown, resultHeld, succeeded, failed, denied, rejected, expired, withdrawn]}
-    ActionState: {enum: [requested, awaitingDecision, held, sent, resent, withClient, unknown, resultHeld, succeeded, failed, denied, rejected, expired, withdrawn, reversed, compensated]}
+    ActionState: {enum: [requested, awaitingDecision, held, sent, resent, withClient, unknown, resultHeld, succeeded, failed, denied, rejected, expired, withdrawn, reversed]}
     Action:
       type: object
       required: [id, run, tool, state, unreported, at, owner]

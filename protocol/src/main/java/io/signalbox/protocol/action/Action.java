@@ -39,9 +39,13 @@ public record Action(
     return run + "-" + call;
   }
 
-  /** Returns the state as people read it, which also tells a reversal from a success. */
+  /** Returns the state that the API shows. An action that still counts has succeeded. */
   public String stateText() {
-    return correction.map(it -> it.outcome().text()).orElse(state.text());
+    return correction
+        .map(ActionCorrection::outcome)
+        .filter(it -> !it.counts())
+        .map(ActionCorrection.Verdict::text)
+        .orElse(state.text());
   }
 
   public Action withoutContent() {

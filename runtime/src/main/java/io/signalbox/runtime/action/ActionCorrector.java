@@ -86,7 +86,7 @@ public record ActionCorrector(Database database, ContentKeyStore keys) {
     ActionTable table = new ActionTable(connection, keys);
     CompensatedCalls calls = new CompensatedCalls();
     try {
-      table.readEvents(run, calls::add);
+      table.readJournal(run, calls::add);
     } catch (RefusalException unreadable) {
       return; // The reader has reported the run, and its actions still count.
     }

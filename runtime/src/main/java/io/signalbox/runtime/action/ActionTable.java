@@ -347,35 +347,22 @@ public final class ActionTable {
   }
 
   private CallTimeline readTimeline(String tenant, String run) throws SQLException {
-    String id = "run|" + tenant + "|" + run;
     CallTimeline timeline = new CallTimeline();
     try {
-      List<byte[]> page = EntityJournalReader.readFrom(connection, id, 1, PAGE_SIZE);
-      for (long next = 1;
-          !page.isEmpty();
-          page = EntityJournalReader.readFrom(connection, id, next, PAGE_SIZE)) {
-        for (byte[] payload : page) {
-          timeline.add(reader.readBatch(id, payload, RunEventBatch.class));
-          next++;
-        }
-      }
+      readJournal(new RunId(tenant, run), timeline::add);
       return timeline;
     } catch (RefusalException unreadable) {
       return new CallTimeline(); // The reader has reported the run, and its row still counts.
     }
   }
 
-  /** Gives each event of a run to the reader, without its content. */
-  void readEvents(RunId run, Consumer<RunEvent> events) throws SQLException {
+  /** Gives each batch of a run to the consumer, oldest first. */
+  void readJournal(RunId run, Consumer<RunEventBatch> batches) throws SQLException {
     String id = "run|" + run.text();
     for (long next = 1; ; ) {
       List<byte[]> page = EntityJournalReader.readFrom(connection, id, next, PAGE_SIZE);
       for (byte[] payload : page) {
-        RunEventBatch batch = reader.readMetadata(id, payload, RunEventBatch.class);
-        // The children in a fork's copied rows belong to its source.
-        batch.facts().stream()
-            .filter(it -> batch.copiedFrom().isEmpty() || !(it instanceof RunEvent.ChildPinned))
-            .forEach(events);
+        batches.accept(reader.readBatch(id, payload, RunEventBatch.class));
       }
       if (page.isEmpty()) {
         return;

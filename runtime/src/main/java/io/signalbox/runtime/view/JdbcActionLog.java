@@ -100,7 +100,12 @@ public record JdbcActionLog(Database database, ContentKeyStore keys, McpRequestL
     filter
         .state()
         .ifPresent(
-            it -> query.where("((state = ? and correction is null) or correction = ?)", it, it));
+            it ->
+                query.where(
+                    "((state = ? and correction is null) or correction in (?, ?))",
+                    it,
+                    it,
+                    it.equals("succeeded") ? "compensated" : it));
     filter.endUser().ifPresent(it -> query.where("end_user = ?", it));
     return database.callOrRefuse(
         connection -> {

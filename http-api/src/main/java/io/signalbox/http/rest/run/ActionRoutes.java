@@ -25,9 +25,7 @@ import java.util.stream.Stream;
 /** Lists and corrects actions. A caller sees an action if it may list its run. */
 public record ActionRoutes(ModuleClients modules, ActionLog actions) {
   private static final List<String> STATES =
-      Stream.concat(
-              Stream.of(CallState.values()).map(CallState::text),
-              Stream.of("reversed", "compensated"))
+      Stream.concat(Stream.of(CallState.values()).map(CallState::text), Stream.of("reversed"))
           .toList();
   private static final List<String> OUTCOMES = List.of("succeeded", "failed", "reversed");
 

@@ -3,6 +3,7 @@ package io.signalbox.runtime.run.action;
 import io.signalbox.protocol.action.ActionCorrection;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.RunEventBatch;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,8 +20,14 @@ public final class CompensatedCalls {
   private final Map<Long, ActionCorrection.Verdict> verdicts = new HashMap<>();
   private final Map<String, Long> children = new LinkedHashMap<>();
 
-  /** Applies the run's next event. */
-  public void add(RunEvent event) {
+  /** Applies the run's next batch. The children in a fork's copied rows belong to its source. */
+  public void add(RunEventBatch batch) {
+    batch.facts().stream()
+        .filter(it -> batch.copiedFrom().isEmpty() || !(it instanceof RunEvent.ChildPinned))
+        .forEach(this::add);
+  }
+
+  private void add(RunEvent event) {
     switch (event) {
       case RunEvent.TaskStarted it -> parents.put(it.id(), it.parent());
       case RunEvent.ItemStarted it -> parents.put(it.id(), it.parent());
