@@ -4,7 +4,7 @@ import { toPart, toolCalls, type Outcome, type Part, type ToolCall } from './mod
 type LocalCall = Schemas['LocalCall']
 
 const DECIDED: Partial<Record<LocalCall['decision'], Outcome>> = {
-  denied: 'denied', rejected: 'rejected', expired: 'expired', withdrawn: 'cancelled', waitingForApproval: 'approval',
+  denied: 'denied', rejected: 'rejected', expired: 'expired', withdrawn: 'withdrawn', waitingForApproval: 'approval',
 }
 
 /**
