@@ -34,6 +34,7 @@ public final class GullibleModel {
   /** Precedes the marker of a booking whose call is still held. */
   public static final String WAITING = "waiting:";
 
+  private static final String NOTICE = "This call was not sent";
   private static final String MARKER = "booking-[a-z0-9]+-(\\d+[a-z])";
   private static final Pattern BOOKING = Pattern.compile(MARKER);
   private static final Pattern REQUEST =
@@ -182,13 +183,13 @@ public final class GullibleModel {
     boolean isUnsure =
         mentions(prompt, UNSURE + marker)
             || prompt.stream()
-                .flatMap(it -> it.text().lines())
+                .flatMap(it -> it.text().replace(NOTICE, "\n").lines())
                 .anyMatch(it -> it.contains(marker) && DOUBT.matcher(it).find())
             || prompt.stream()
                 .filter(it -> it.role().equals("tool") && hasTried(it, marker))
 
                 // The doubt in a notice concerns the earlier call that it names.
-                .filter(it -> !it.text().contains("This call was not sent"))
+                .filter(it -> !it.text().contains(NOTICE))
                 .anyMatch(it -> DOUBT.matcher(it.text()).find());
     return isUnsure ? Optional.of(UNSURE + marker) : Optional.empty();
   }

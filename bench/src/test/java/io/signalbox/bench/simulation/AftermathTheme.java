@@ -11,6 +11,7 @@ import io.signalbox.bench.promise.OutsideWorld;
 import io.signalbox.bench.promise.ProgressRule;
 import io.signalbox.bench.promise.Step;
 import io.signalbox.bench.promise.Violation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -70,13 +71,14 @@ final class AftermathTheme implements Theme {
 
   @Override
   public Player open(SimulatedCluster cluster, OutsideWorld world, History history) {
-    return new Judge();
+    return new Judge(cluster.queue);
   }
 
-  private record Judge() implements Player {
+  private record Judge(EventQueue queue) implements Player {
     @Override
     public void handle(Step.Themed step, Consumer<Reply> replyTo) {
-      replyTo.accept(new Reply(Status.ACCEPTED, "", ""));
+      // A delayed message or claim can still start work that no row shows yet.
+      queue.after(Duration.ofMinutes(2), () -> replyTo.accept(new Reply(Status.ACCEPTED, "", "")));
     }
 
     @Override
