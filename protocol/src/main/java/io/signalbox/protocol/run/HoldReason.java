@@ -65,6 +65,7 @@ public sealed interface HoldReason {
     if (tool.isEmpty()) {
       return Review.TASK;
     }
-    return terms.isPresent() ? Review.POLICY : Review.GUARDRAIL;
+    // A guardrail's review has no rules. Its terms, if it has any, only bar people from deciding.
+    return terms.orElse(ApprovalTerms.NONE).rules().isEmpty() ? Review.GUARDRAIL : Review.POLICY;
   }
 }

@@ -95,21 +95,9 @@ public record StartRun(
 
   /** Returns a copy with the given parent span. */
   public StartRun withParentSpan(Optional<SpanId> span) {
-    return new StartRun(
-        workflow,
-        digest,
-        input,
-        labels,
-        startedBy,
-        hidden,
-        parent,
-        caller,
-        catalog,
-        span,
-        replaces,
-        replay,
-        keepsWrites,
-        causedBy);
+    var copy = new Draft();
+    copy.trace = span;
+    return copy.build();
   }
 
   /**
@@ -158,6 +146,7 @@ public record StartRun(
     Map<String, String> labels = StartRun.this.labels;
     Optional<Caller> caller = StartRun.this.caller;
     Optional<Long> catalog = StartRun.this.catalog;
+    Optional<SpanId> trace = StartRun.this.trace;
     Optional<List<String>> replaces = StartRun.this.replaces;
     Optional<ReplayMode> replay = StartRun.this.replay;
     boolean keepsWrites = StartRun.this.keepsWrites;

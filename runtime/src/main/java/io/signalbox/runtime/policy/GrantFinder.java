@@ -1,6 +1,7 @@
 package io.signalbox.runtime.policy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.run.RepeatGrants;
@@ -20,8 +21,9 @@ import java.util.stream.Stream;
  * does not cover its author's own requests.
  *
  * @param requester the principal that started the run
+ * @param people the people who caused the run, who count as requesters too
  */
-public record GrantFinder(TenantRules rules, Instant now, String requester) {
+public record GrantFinder(TenantRules rules, Instant now, String requester, List<String> people) {
 
   /** Returns the grant that covers the call of a gateway tool, if any. */
   public Optional<StandingGrant> find(String agent, ToolDefinition tool, JsonNode arguments) {
@@ -88,6 +90,7 @@ public record GrantFinder(TenantRules rules, Instant now, String requester) {
         .filter(it -> it.agent().map(agent::equals).orElse(true))
         .filter(it -> it.principal().map(caller::equals).orElse(true))
         .filter(it -> it.ownToo() || !it.grantedBy().equals(requester))
+        .filter(it -> it.ownToo() || !Owner.isAmong(it.grantedBy(), people))
         .filter(it -> ArgumentSchemaValidator.matchesExactly(it.arguments(), arguments))
         .sorted(Comparator.comparing(StandingGrant::id));
   }

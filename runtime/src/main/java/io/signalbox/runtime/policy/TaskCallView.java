@@ -61,7 +61,9 @@ final class TaskCallView {
     if (name.equals("call:http")) {
       view.put("method", method(given));
     }
-    if (name.equals("call:http") || name.equals("call:a2a")) {
+    // A redirect or an agent's card can take the request to any address.
+    boolean isDirect = !given.path("redirect").asBoolean() && !given.path("card").asBoolean();
+    if (isDirect && given.has("endpoint")) {
       JsonNode endpoint = given.path("endpoint");
       String url = (endpoint.isTextual() ? endpoint : endpoint.path("uri")).asText();
       view.put("url", url);

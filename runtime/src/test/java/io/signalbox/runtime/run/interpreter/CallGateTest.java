@@ -7,6 +7,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.SessionId;
+import io.signalbox.protocol.access.CausingPerson;
+import io.signalbox.protocol.access.Grant;
+import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.freeze.Freeze;
 import io.signalbox.protocol.guardrail.GuardrailAction;
 import io.signalbox.protocol.guardrail.GuardrailFinding;
@@ -25,6 +29,7 @@ import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
+import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
@@ -36,7 +41,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -164,6 +171,55 @@ class CallGateTest {
   }
 
   @Test
+  void oneReviewByAnybodyButThePublisherReleasesTheCallOfAnEvent() {
+    RunSimulator play = publish(paying(), "user:pia");
+    guard(play);
+    assertThat(play.decide(asked(play), "approve", "user:pia", "privacy").refusal).isPresent();
+    approve(play, "privacy");
+    assertThat(play.facts(RunEvent.CallDispatched.class).getLast().cleared()).isPresent();
+  }
+
+  @Test
+  void aReviewHasNoTermsWhileThePreviousReleaseMayReadIt() {
+    RunSimulator play = publish(paying().atFormatLevel(8), "user:pia");
+    guard(play);
+    assertThat(play.facts(RunEvent.ApprovalRequested.class).getLast().terms()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"model:openai/m:call, 2", "model:openai/other:call, 1"})
+  void aModelCallThatWaitedNeedsItsPermissionAgain(String remaining, int sent) {
+    RunSimulator play =
+        RunSimulator.of("- a: {call: model, with: {model: openai/m, request: {messages: []}}}")
+            .start("{}");
+    var rights = new Permissions(List.of(Set.of(new Grant("*", remaining))));
+    during(
+        Wait.LIMIT,
+        play,
+        () -> play.definition = play.definition.withDelegated(Optional.of(rights)));
+    assertThat(play.sent()).hasSize(sent);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"user:fay, 0", "user:pia, 1"})
+  void aStandingGrantDoesNotCoverTheEventsOfItsAuthor(String publisher, int sent) {
+    RunSimulator play = paying("role:finance");
+    play.grant(
+        new StandingGrant(
+            "g",
+            "pay",
+            Optional.empty(),
+            Map.of("amount", Json.object().put("type", "integer")),
+            Instant.MAX,
+            Optional.empty(),
+            "user:fay",
+            false,
+            Optional.empty(),
+            Optional.empty()));
+    assertThat(publish(play, publisher).sent()).hasSize(sent);
+  }
+
+  @Test
   void aRuleThatHasOtherApproversAsksThem() {
     RunSimulator replaced =
         paying("role:support").start("{}").tool("pay", OnUnknownOutcome.ASK, "role:finance");
@@ -270,6 +326,18 @@ class CallGateTest {
         .hasSize(sent);
   }
 
+  @ParameterizedTest
+  @CsvSource({"post, true, 0", "post, false, 1", "get, true, 1"})
+  void aCallThatFollowsRedirectsMayReachAnyHost(String method, boolean redirect, int sent) {
+    RunSimulator play =
+        RunSimulator.of(
+            "- pay: {call: http, with: {method: %s, endpoint: 'https://shop.example', redirect: %s}}"
+                .formatted(method, redirect));
+    String when = "arguments.host == 'bank.example' && arguments.method != 'GET'";
+    assertThat(play.policies(rule(Effect.DENY, when, "call:http")).start("{}").sent())
+        .hasSize(sent);
+  }
+
   @Test
   void anHttpCallCanBeRejectedButNotEdited() {
     RunSimulator play =
@@ -303,6 +371,19 @@ class CallGateTest {
 
   private static RunSimulator paying(String... approvers) {
     return RunSimulator.of(PAYS).tool("pay", OnUnknownOutcome.ASK, approvers);
+  }
+
+  private static RunSimulator publish(RunSimulator play, String person) {
+    var start =
+        new StartRun(
+            play.definition.ref(),
+            play.definition.digest(),
+            Json.object(),
+            Map.of(),
+            "event:a",
+            false);
+    var publisher = new CausingPerson(person, CausingPerson.Via.EVENT, Optional.empty());
+    return play.give(new RunInput.Start(start.withCausedBy(List.of(publisher)), RunSimulator.TAG));
   }
 
   private static RunSimulator posting(String url) {

@@ -17,7 +17,8 @@ public final class StandingGrantMatcher {
   private StandingGrantMatcher() {}
 
   public static GrantFinder finder(DecisionContext context) {
-    return new GrantFinder(context.rules(), context.now(), context.requester());
+    var people = context.state().startInfo().starter().peopleNames();
+    return new GrantFinder(context.rules(), context.now(), context.requester(), people);
   }
 
   public static void recordUse(

@@ -136,12 +136,12 @@ public final class DecisionContext {
    * approval that no recording decides expires at once and notifies no one.
    */
   public void record(RunEvent event) {
-    if (event instanceof RunEvent.ApprovalRequested it && isReplay()) {
-      append(withoutNotifications(it));
-      append(new RunEvent.ApprovalExpired(it.id(), it.task(), it.approvalId()));
-      schedule(it.id());
-    } else if (event instanceof RunEvent.ApprovalRequested it) {
-      append(excludePeople(it));
+    if (event instanceof RunEvent.ApprovalRequested it) {
+      append(restrict(it));
+      if (isReplay()) {
+        append(new RunEvent.ApprovalExpired(it.id(), it.task(), it.approvalId()));
+        schedule(it.id());
+      }
     } else {
       append(event);
     }
@@ -194,36 +194,20 @@ public final class DecisionContext {
     schedule(execution.id());
   }
 
-  /**
-   * Returns the request with the people behind it barred from deciding, unless it is a question.
-   */
-  private RunEvent.ApprovalRequested excludePeople(RunEvent.ApprovalRequested it) {
+  /** Returns the terms with the people behind the request barred, unless it is a question. */
+  private Optional<ApprovalTerms> excludePeople(RunEvent.ApprovalRequested it) {
     Caller caller =
         Optional.ofNullable(state.live().get(it.id()))
             .flatMap(JobCallCaller::of)
             .orElseGet(state.startInfo()::starter);
     List<String> people =
         caller.peopleNames().stream().filter(name -> !name.equals(it.requestedBy())).toList();
-    if (people.isEmpty() || it.requestedBy().startsWith("run:")) {
-      return it;
-    }
-    return new RunEvent.ApprovalRequested(
-        it.id(),
-        it.task(),
-        it.approvalId(),
-        it.title(),
-        it.details(),
-        it.tool(),
-        it.arguments(),
-        it.argumentsHash(),
-        it.risk(),
-        it.requestedBy(),
-        it.approvers(),
-        it.quorum(),
-        it.expires(),
-        it.escalate(),
-        it.channels(),
-        Optional.of(it.terms().orElse(ApprovalTerms.NONE).excluding(people)));
+    // Release 0.5 would take a guardrail's review with terms for a policy's, and show its held
+    // result.
+    boolean mayHaveTerms = it.terms().isPresent() || formatAtLeast(9);
+    return people.isEmpty() || it.requestedBy().startsWith("run:") || !mayHaveTerms
+        ? it.terms()
+        : Optional.of(it.terms().orElse(ApprovalTerms.NONE).excluding(people));
   }
 
   private void append(RunEvent event) {
@@ -303,8 +287,7 @@ public final class DecisionContext {
         .orElseThrow(() -> new IllegalArgumentException("not a duration: " + value));
   }
 
-  /** Returns the request without the people and channels that it would notify. */
-  private static RunEvent.ApprovalRequested withoutNotifications(RunEvent.ApprovalRequested it) {
+  private RunEvent.ApprovalRequested restrict(RunEvent.ApprovalRequested it) {
     return new RunEvent.ApprovalRequested(
         it.id(),
         it.task(),
@@ -319,9 +302,9 @@ public final class DecisionContext {
         it.approvers(),
         it.quorum(),
         it.expires(),
-        List.of(),
-        List.of(),
-        it.terms());
+        isReplay() ? List.of() : it.escalate(),
+        isReplay() ? List.of() : it.channels(),
+        excludePeople(it));
   }
 
   public WorkflowStep step(String pointer) {
