@@ -68,6 +68,32 @@ final class McpRepeatScenarios {
     awaitActions("state", "denied", 2);
   }
 
+  void readTwins() throws Exception {
+    define("read");
+    try (var _ = begin("/mcp", params(workflow(), "a"), "Mcp-Session-Id", client.session())) {
+      CompletableFuture<Boolean> first = mayAnswer;
+      mayAnswer = CompletableFuture.completedFuture(true);
+      assertThat(text(client, workflow(), "a")).contains("R-7").doesNotContain(NOT_SENT);
+      first.complete(true);
+    }
+    assertThat(effects()).isEqualTo(2);
+  }
+
+  void startTwinTasks() throws Exception {
+    define("write");
+    mayAnswer = new CompletableFuture<Boolean>().completeOnTimeout(true, 1, TimeUnit.MINUTES);
+    McpClient session = McpClient.open(caller, "2025-11-25", "{}");
+    String request = "{name: %s, task: {}}".formatted(workflow());
+    String task = session.ask("tools/call", request).at("/result/task/taskId").asText();
+    assertThat(session.ask("tools/call", request).at("/error/message").asText())
+        .startsWith(NOT_SENT)
+        .contains(task);
+    mayAnswer.complete(true);
+    admin.completed(task);
+    admin.completed(session.ask("tools/call", request).at("/result/task/taskId").asText());
+    assertThat(effects()).isEqualTo(2);
+  }
+
   void shareKey() throws Exception {
     define("write");
     begin("/mcp", params(tool, "private"), "Mcp-Session-Id", client.session()).close();

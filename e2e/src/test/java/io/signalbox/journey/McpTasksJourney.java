@@ -229,6 +229,12 @@ class McpTasksJourney {
   @Test
   void anEqualWriteGetsANoticeWhileItsTwinIsInFlight() throws Exception {
     new McpRepeatScenarios(admin, outside, "twin").sendTwins();
+    new McpRepeatScenarios(admin, outside, "tasked").startTwinTasks();
+  }
+
+  @Test
+  void aWorkflowThatOnlyReadsRunsBesideItsTwin() throws Exception {
+    new McpRepeatScenarios(admin, outside, "lookup").readTwins();
   }
 
   @Test

@@ -186,10 +186,18 @@ record McpCallHandler(
             || !join(catalog.view(request.call())).addressCovers(request.target()))) {
       throw McpRequestException.invalid("Unknown tool: " + request.target());
     }
-    // A request for a task must get a task, so only its run can refuse it.
+    // The run of a direct call refuses it, so that a request for a task still gets one.
     return switch (request.isTaskRequest()
+            && !catalog.mayWriteIndirectly(request.call(), request.target())
         ? new Decision.Start()
         : decider(request).decide(NodeClock.now())) {
+      case Decision.Follow(RunView run) when request.isTaskRequest() ->
+          refuseTask(
+              request,
+              "This call was not sent, because the task %s is an equal call. Fetch its result."
+                  .formatted(run.id()));
+      case Decision.Refuse(JsonNode result) when request.isTaskRequest() ->
+          refuseTask(request, result.at("/content/0/text").asText());
       case Decision.Follow(RunView run) -> {
         McpRunProgress progress = follow(request, run);
         JsonNode response = respond(request, progress, converter(request, run));
@@ -206,10 +214,14 @@ record McpCallHandler(
     };
   }
 
+  /** A request for a task can get only a task or an error. */
+  private static JsonNode refuseTask(McpCall request, String notice) {
+    return McpRequestException.invalid(notice).toRpcError(request.id());
+  }
+
   private McpRequestDecider decider(McpCall request) {
     String target = request.target();
-    boolean isIndirect =
-        McpCatalog.isIndirect(target) && join(catalog.view(request.call())).includes(target);
+    boolean isIndirect = catalog.mayWriteIndirectly(request.call(), target);
     return new McpRequestDecider(
         actions,
         new McpRequestLog.Request(

@@ -10,6 +10,7 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.catalog.McpServerCatalog;
 import io.signalbox.protocol.mcp.McpServerStatus;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.tool.InternalTools;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,27 @@ record McpCatalog(ModuleClients modules, McpAccountOffers accounts, Set<String> 
   /** Returns whether the name is that of an agent or a workflow, which makes calls of its own. */
   static boolean isIndirect(String tool) {
     return tool.startsWith(AGENT_PREFIX) || tool.startsWith(WORKFLOW_PREFIX);
+  }
+
+  /**
+   * Returns whether the name is that of the caller's agent, or of a workflow that may write. It
+   * blocks.
+   */
+  boolean mayWriteIndirectly(ApiCall call, String tool) {
+    if (!isIndirect(tool)) {
+      return false;
+    }
+    McpCatalogView view = Blocking.join(view(call));
+    return view.includes(tool)
+        && view.definitions().stream()
+            .filter(
+                it ->
+                    tool.startsWith(WORKFLOW_PREFIX)
+                        && McpCatalogView.canonicalName(it).equals(tool))
+            .allMatch(
+                it ->
+                    Blocking.join(
+                        modules.catalog().workflows().mayWrite(call.tenant(), it.digest())));
   }
 
   CompletionStage<McpCatalogView> view(ApiCall call) {

@@ -33,7 +33,7 @@ public interface McpRequestLog {
    * A request of an MCP client.
    *
    * @param key the digest that equal requests of one caller share
-   * @param indirect whether it calls an agent or a workflow
+   * @param indirect whether it calls an agent, or a workflow that may write
    */
   record Request(RunId run, Owner owner, String tool, String key, boolean indirect) {}
 

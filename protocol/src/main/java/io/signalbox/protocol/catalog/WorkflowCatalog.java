@@ -58,6 +58,9 @@ public interface WorkflowCatalog {
   /** Returns the warnings about the tasks of a stored definition. */
   CompletionStage<List<ValidationError>> lint(String tenant, JsonNode definition);
 
+  /** Returns whether any task of the deployed definition with this digest may write. */
+  CompletionStage<Boolean> mayWrite(String tenant, String digest);
+
   /** Validates a definition without storing it. */
   CompletionStage<Validated> validate(
       String tenant, String text, Permissions rights, Visibility visibility);

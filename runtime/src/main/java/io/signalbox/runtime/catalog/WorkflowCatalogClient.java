@@ -18,6 +18,7 @@ import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.definition.DefinitionReadResult;
+import io.signalbox.runtime.definition.RejectionRule;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -134,6 +135,17 @@ record WorkflowCatalogClient(CatalogClient client, NodeCatalog node) implements 
                     ? DefinitionLinter.findWarnings(
                         valid, Blocking.join(node.catalogs.load(tenant)).rules())
                     : List.of());
+  }
+
+  @Override
+  public CompletionStage<Boolean> mayWrite(String tenant, String digest) {
+    return node.definitions()
+        .byDigest(tenant, digest)
+        .thenCombine(
+            node.catalogs.load(tenant),
+            (definition, known) ->
+                definition.steps().values().stream()
+                    .anyMatch(it -> RejectionRule.mayWrite(it, known.rules()::tool)));
   }
 
   @Override

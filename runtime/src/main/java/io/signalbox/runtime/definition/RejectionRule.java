@@ -95,7 +95,8 @@ public enum RejectionRule {
   }
 
   /** A call counts as a write unless the definition shows that it is none. */
-  static boolean mayWrite(WorkflowStep step, Function<String, Optional<ToolDefinition>> tools) {
+  public static boolean mayWrite(
+      WorkflowStep step, Function<String, Optional<ToolDefinition>> tools) {
     if (!(step.task() instanceof WorkflowTask.Call(CallKind kind, JsonNode with))) {
       return step.task() instanceof WorkflowTask.Emit;
     }
