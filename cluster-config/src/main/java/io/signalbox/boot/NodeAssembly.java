@@ -267,8 +267,6 @@ final class NodeAssembly implements AutoCloseable {
             agents.connections(),
             settings.runtime().tokens().issuers(),
             settings.agents().guardrails().credentials().keySet()),
-        metrics,
-        health::latest,
         JournalLatency.of(system)::delay,
         NodeSafetyCheck.find(
             node.config(),

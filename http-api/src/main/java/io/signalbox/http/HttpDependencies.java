@@ -48,8 +48,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param extensions creates the routes and services of all extensions
  * @param models the models of the configured providers
  * @param externalResources the providers, secrets and roles that exist outside the catalog
- * @param prometheus supplies the metrics in Prometheus text format
- * @param health supplies the readiness checks from memory, without blocking
  * @param journalLatency supplies the current latency of journal writes, also from memory
  * @param unsafeStates the unsafe states of this node's settings and runtime
  */
@@ -72,8 +70,6 @@ public record HttpDependencies(
     DirectModelCalls directCalls,
     ClusterUpgrade upgrade,
     ExternalResources externalResources,
-    Supplier<String> prometheus,
-    Supplier<List<HealthCheck>> health,
     Supplier<Duration> journalLatency,
     List<UnsafeState> unsafeStates) {
   /** Creates clients for the other modules that use the configured request timeout. */

@@ -58,8 +58,6 @@ class AnonymousAdmissionTest {
             dependencies.directCalls(),
             dependencies.upgrade(),
             dependencies.externalResources(),
-            dependencies.prometheus(),
-            dependencies.health(),
             () -> Duration.ofSeconds(10),
             List.of());
     return TestHttpServer.listen(BUSY, slow).binding();

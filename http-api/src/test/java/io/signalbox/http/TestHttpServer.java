@@ -13,8 +13,6 @@ import io.signalbox.protocol.audit.GateCommand;
 import io.signalbox.protocol.calllog.DirectModelCalls;
 import io.signalbox.protocol.cluster.ClusterUpgrade;
 import io.signalbox.protocol.cluster.FormatLevel;
-import io.signalbox.protocol.quota.ModelDirectory;
-import io.signalbox.protocol.reference.ExternalResources;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.ClientPolicy;
 import java.io.IOException;
@@ -94,8 +92,8 @@ final class TestHttpServer {
     return HttpModule.start(
             KIT.system(),
             settings,
-            dependencies.prometheus(),
-            dependencies.health(),
+            () -> "# metrics\n",
+            () -> List.of(new HealthCheck("database", true, "")),
             CompletableFuture.completedStage(dependencies))
         .toCompletableFuture()
         .join();
@@ -122,12 +120,10 @@ final class TestHttpServer {
         TestResourceKinds.builtIn(
             () -> Map.of("ticket", new TicketDetectorSpec()), Set.of("openai")),
         _ -> ApiParts.of(List.of()),
-        ModelDirectory.EMPTY,
+        TestResourceKinds.NO_MODELS,
         DirectModelCalls.NONE,
         new FinalizedUpgrade(),
-        ExternalResources.NONE,
-        () -> "# metrics\n",
-        () -> List.of(new HealthCheck("database", true, "")),
+        (_, _) -> Set.of(),
         () -> Duration.ZERO,
         List.of());
   }

@@ -12,8 +12,6 @@ import java.util.Map;
  * month, day, hour, minute, second, day of the week from Sunday, and zero-based day of the year.
  */
 final class JqDateFunctions {
-  static final String ISO = "%Y-%m-%dT%H:%M:%SZ";
-
   private static final double MAX_EPOCH_SECONDS = 3e11;
 
   static final Map<String, JqNativeFilter.Function> FUNCTIONS =

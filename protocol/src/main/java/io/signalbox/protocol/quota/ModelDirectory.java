@@ -3,34 +3,10 @@ package io.signalbox.protocol.quota;
 import io.signalbox.protocol.llm.ModelApi;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Tells the HTTP API which models exist and which rules apply to them. */
 public interface ModelDirectory {
-  /** A directory without models or routes. */
-  ModelDirectory EMPTY =
-      new ModelDirectory() {
-        @Override
-        public String qualify(String tenant, ModelApi api, String name) {
-          return name;
-        }
-
-        @Override
-        public Set<String> listed(String tenant) {
-          return Set.of();
-        }
-
-        @Override
-        public Optional<ModelFacts> describe(String tenant, String model) {
-          return Optional.empty();
-        }
-
-        @Override
-        public CompletionStage<ModelCallRules> rules(String tenant) {
-          return CompletableFuture.completedStage(ModelCallRules.NONE);
-        }
-      };
 
   /** Returns {@code provider/model} for a name that a client of the API may write without one. */
   String qualify(String tenant, ModelApi api, String name);

@@ -4,8 +4,6 @@ import java.util.Set;
 
 /** The resources that exist outside a tenant's catalog, such as those from the settings. */
 public interface ExternalResources {
-  /** A gateway that has no such resources. */
-  ExternalResources NONE = (_, _) -> Set.of();
 
   /** Returns the names of a tenant's resources of one kind. The method may block. */
   Set<String> names(String tenant, String kind);

@@ -33,7 +33,6 @@ import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.exchange.ExchangeChannel;
-import io.signalbox.protocol.llm.exchange.LiveExchanges;
 import io.signalbox.protocol.llm.wire.ClientRequest;
 import io.signalbox.protocol.local.LocalCallReport;
 import io.signalbox.protocol.local.LocalToolCall;
@@ -82,7 +81,6 @@ final class ClientModelCall implements ModelCall<ObjectNode, RunCommand.Performe
       ModelGuardrails guardrails,
       ModelResponseCache cache,
       ThreadStore threads,
-      LiveExchanges exchanges,
       TranscriptAnalyzer transcripts,
       PlanningCallCache plans) {}
 

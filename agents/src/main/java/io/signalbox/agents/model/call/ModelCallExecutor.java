@@ -65,7 +65,6 @@ public final class ModelCallExecutor {
                 guardrails, (tenant, tool) -> pipeline.rules(tenant).isGatewayTool().test(tool)),
             new ModelResponseCache(),
             threads,
-            exchanges,
             transcripts,
             new PlanningCallCache(
                 pipeline.clock(), it -> execute(it, pipeline.callLog()).outcome()));

@@ -1,7 +1,6 @@
 package io.signalbox.detectors.injection;
 
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -65,21 +64,6 @@ public final class InjectionClassifier {
       vectors.add(vector);
     }
     return vectors;
-  }
-
-  static void writeVectors(DataOutputStream data, List<float[]> vectors) throws IOException {
-    data.writeInt(vectors.size());
-    for (float[] vector : vectors) {
-      float maxMagnitude = 0;
-      for (float component : vector) {
-        maxMagnitude = Math.max(maxMagnitude, Math.abs(component));
-      }
-      float scale = maxMagnitude / 127;
-      data.writeFloat(scale);
-      for (float component : vector) {
-        data.writeByte(Math.round(component / scale));
-      }
-    }
   }
 
   double score(

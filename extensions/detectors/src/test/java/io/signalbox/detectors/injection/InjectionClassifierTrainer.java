@@ -270,9 +270,25 @@ public final class InjectionClassifierTrainer {
       for (float weight : all.weights()) {
         out.writeFloat(weight);
       }
-      InjectionClassifier.writeVectors(out, vectors(samples, true, -1));
-      InjectionClassifier.writeVectors(out, vectors(samples, false, -1));
+      writeVectors(out, vectors(samples, true, -1));
+      writeVectors(out, vectors(samples, false, -1));
     }
     System.out.println("written, " + Files.size(file) + " bytes");
+  }
+
+  private static void writeVectors(DataOutputStream data, List<float[]> vectors)
+      throws IOException {
+    data.writeInt(vectors.size());
+    for (float[] vector : vectors) {
+      float maxMagnitude = 0;
+      for (float component : vector) {
+        maxMagnitude = Math.max(maxMagnitude, Math.abs(component));
+      }
+      float scale = maxMagnitude / 127;
+      data.writeFloat(scale);
+      for (float component : vector) {
+        data.writeByte(Math.round(component / scale));
+      }
+    }
   }
 }
