@@ -8,6 +8,7 @@ import io.signalbox.bench.promise.History;
 import io.signalbox.bench.promise.HistoryResources;
 import io.signalbox.bench.promise.HistoryResources.Definition;
 import io.signalbox.bench.promise.HistorySetup.Entrance;
+import io.signalbox.bench.promise.HistorySetup.Recovery;
 import io.signalbox.bench.promise.OpenWait;
 import io.signalbox.bench.promise.Order;
 import io.signalbox.bench.promise.OutsideWorld;
@@ -119,6 +120,9 @@ final class PermissionTheme implements Theme {
   @Override
   public History vary(History base, SplittableRandom random) {
     int tool = base.orders().getFirst().payments().getFirst().tool();
+    if (base.setup().tools().get(tool).recovery() == Recovery.ASK && random.nextInt(3) > 0) {
+      return withRuleDuringUnknownOutcome(base, rule(tool, random));
+    }
     List<AddRule> rules = new ArrayList<>();
     if (random.nextBoolean()) {
       rules.add(new AddRule(Control.GUARDRAIL_ASKS, tool, 0));
@@ -161,6 +165,22 @@ final class PermissionTheme implements Theme {
         }
       }
     }
+    return base.withSteps(steps);
+  }
+
+  /** Few random histories get a call past its other waits and fail it before a rule changes. */
+  private static History withRuleDuringUnknownOutcome(History base, AddRule rule) {
+    List<Step> steps = new ArrayList<>(base.steps());
+    int first =
+        (int)
+            steps.stream()
+                .takeWhile(it -> it.parts().noneMatch(Step.Ask.class::isInstance))
+                .count();
+    Step pause = new Step.Pause(2000);
+    steps.addAll(
+        first + 1,
+        List.of(pause, new Step.Confirm(0, true), pause, new Step.Decide(0, true, 0), pause, rule));
+    steps.add(first, new Step.FailTool(Step.FailTool.Failure.ERROR_BEFORE_EFFECT));
     return base.withSteps(steps);
   }
 

@@ -26,6 +26,23 @@ final class PromiseSimulationTest {
   private static final Optional<Long> HISTORIES =
       Optional.ofNullable(Long.getLong("simulation.histories"));
   private static final long FIXED_HISTORIES = 500;
+  private static final long MAX_FIXED_HISTORIES = 2000;
+
+  private static final List<String> RARE_CASES =
+      List.of(
+          "decision on a repeated identity",
+          "decision on a daily limit",
+          "note read",
+          "demote accepted",
+          "revise accepted",
+          "outsider vote refused",
+          "vote on review accepted",
+          "rule changed during a wait for approval",
+          "rule changed during a wait for confirmation",
+          "rule changed during a wait for connection",
+          "rule changed during a wait for freeze",
+          "rule changed during a wait for quota",
+          "rule changed during a wait for outcome");
 
   /** The inputs that no history produces, each with the reason. */
   private static final Map<Class<?>, String> NOT_GENERATED =
@@ -53,7 +70,19 @@ final class PromiseSimulationTest {
       System.out.println(SimulationStory.tell(Simulation.of(SEED.orElse(1L)), true));
     } else if (HISTORIES.isPresent()) {
       System.out.println(campaign.report());
+    } else {
+      // Every change of the product shifts the random choices, and with them the rare cases.
+      for (long total = histories + 50;
+          total <= MAX_FIXED_HISTORIES && !hasSeenEverything();
+          total += 50) {
+        campaign.play(total, 1);
+      }
     }
+  }
+
+  private boolean hasSeenEverything() {
+    return Stream.of(SimulatedFault.values()).allMatch(campaign::hasSeen)
+        && RARE_CASES.stream().allMatch(campaign.report()::contains);
   }
 
   @Test
@@ -86,23 +115,9 @@ final class PromiseSimulationTest {
   }
 
   @Test
-  void theChecksOfActionsAndMovesHaveCasesToJudge() {
+  void everyCheckHasCasesToJudge() {
     assumeTrue(histories >= FIXED_HISTORIES);
-    assertThat(campaign.report())
-        .contains(
-            "decision on a repeated identity",
-            "decision on a daily limit",
-            "note read",
-            "demote accepted",
-            "revise accepted");
-  }
-
-  @Test
-  void rulesChangeDuringEveryKindOfWaitAndOutsidersVote() {
-    assumeTrue(histories >= FIXED_HISTORIES);
-    assertThat(List.of("approval", "confirmation", "connection", "freeze", "quota", "outcome"))
-        .allMatch(it -> campaign.hasSeen("rule changed during a wait for " + it));
-    assertThat(campaign.report()).contains("outsider vote refused", "vote on review accepted");
+    assertThat(campaign.report()).contains(RARE_CASES);
   }
 
   @Test

@@ -84,8 +84,9 @@ final class SimulationCampaign {
     return new SecureRandom().nextLong(1L << 48);
   }
 
+  /** Plays the next seeds until this many histories have been played in all. */
   void play(long histories, int threads) {
-    AtomicLong next = new AtomicLong();
+    AtomicLong next = new AtomicLong(played);
     IntStream.range(0, threads)
         .parallel()
         .forEach(

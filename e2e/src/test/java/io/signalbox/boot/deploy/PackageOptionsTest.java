@@ -24,6 +24,7 @@ class PackageOptionsTest {
     Files.copy(Path.of("../deploy/distribution/package"), scripts.resolve("package"));
     Files.createSymbolicLink(scripts.resolve("assemble"), Path.of("/bin/echo"));
     Files.createSymbolicLink(home.resolve("signalbox"), Path.of("/bin/echo"));
+    Files.copy(Path.of("../pom.xml"), home.resolve("pom.xml"));
     createJdk("own", "Linux", "x86_64", "25.0.3");
     createJdk("mac/Contents/Home", "Darwin", "aarch64", "25.0.1");
     createJdk("old", "Linux", "aarch64", "21.0.9");
@@ -39,7 +40,10 @@ class PackageOptionsTest {
   })
   void thePlatformSelectsItsDatabaseRuntimeAndParts(String options, String postgres, String rest)
       throws Exception {
-    assertThat(run(options, 0)).endsWith("-Ddistribution.postgres=" + postgres + " HOME " + rest);
+    assertThat(run(options, 0))
+        .containsPattern(
+            "-Ddistribution.postgres=" + postgres + " -Ddistribution.postgres.version=[0-9.]+ HOME")
+        .endsWith(" HOME " + rest);
   }
 
   @ParameterizedTest
