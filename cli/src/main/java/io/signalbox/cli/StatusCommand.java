@@ -41,10 +41,9 @@ final class StatusCommand extends ServerCommand {
           .getOrEmpty("/v1/unsafe-states")
           .optional("items")
           .ifPresent(it -> status.set("unsafeStates", it));
-      // Released programs read this warning, and an earlier gateway lists no states.
-      if ((isJsonOutput() || !status.has("unsafeStates"))
-          && client.getOrEmpty("/v1/access-settings").path("separation").asText().equals("off")
-          && hasSeveralTeams(client)) {
+      // Released programs read this state as a warning.
+      if (isJsonOutput()
+          && status.path("unsafeStates").findValuesAsText("code").contains("teams_not_separated")) {
         status.put(
             "warning",
             "Separation is off, so members of different teams can read each other's content. See the effect of turning it on with `signalbox separation teams --dry-run`.");
@@ -108,25 +107,6 @@ final class StatusCommand extends ServerCommand {
       out.println("  - and ", state.path("omitted").asText(), " more");
     }
     out.println("  Remedy: ", state.path("remedy").asText());
-  }
-
-  /** A team exists if it is defined, or if it has the key of a service. */
-  private static boolean hasSeveralTeams(GatewayClient client) {
-    return Stream.concat(
-                client
-                    .getOrEmpty("/v1/teams")
-                    .path("items")
-                    .valueStream()
-                    .map(it -> it.path("name")),
-                client
-                    .getOrEmpty("/v1/keys")
-                    .path("items")
-                    .valueStream()
-                    .map(it -> it.path("team")))
-            .filter(JsonNode::isTextual)
-            .distinct()
-            .count()
-        > 1;
   }
 
   /** Returns the IDs of the live processes that have a pid file in the directory. */

@@ -568,27 +568,7 @@ class ActionsJourney {
             .formatted(SHOP.url(), schema);
     assertThat(warningsOf(admin.put("/v1/openapi-services/shop", service)))
         .containsExactly("/tools/pay/action");
-    // This stand-in for an MCP server only lists its tool.
-    SHOP.on(
-        "/mcp",
-        it -> {
-          JsonNode request = Client.yaml(it.body().isEmpty() ? "{}" : it.body());
-          String result =
-              switch (request.path("method").asText()) {
-                case "initialize" ->
-                    "{protocolVersion: '2025-06-18', capabilities: {tools: {}}, serverInfo: {name: s, version: '1'}}";
-                case "tools/list" -> "{tools: [{name: pay, inputSchema: " + schema + "}]}";
-                default -> "";
-              };
-          String outcome =
-              result.isEmpty() ? "error: {code: -32601, message: Unknown}" : "result: " + result;
-          return request.has("id")
-              ? Said.json(
-                  200,
-                  Client.yaml("{jsonrpc: '2.0', id: %s, %s}".formatted(request.path("id"), outcome))
-                      .toString())
-              : Said.json(202, "");
-        });
+    SHOP.on("/mcp", it -> McpClient.answerAsServer(it.body(), schema));
     String server =
         "{transport: http, url: '%s/mcp', tools: {up.pay: {confirm: true}, pya: {confirm: true}, pay: {action: {amount: /amout}}}}"
             .formatted(SHOP.url());

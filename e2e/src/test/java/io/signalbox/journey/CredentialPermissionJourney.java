@@ -6,6 +6,7 @@ import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ class CredentialPermissionJourney {
           signalbox.agents.tools {
             credentials.shop { origin = "%1$s", value = "Bearer made-up-shop" }
             credentials.old { origin = "%1$s", value = "Bearer made-up-old" }
-            secrets.values { CRM_KEY = made-up-crm, mail = made-up-mail, early = made-up-early }
+            secrets.values { CRM_KEY = made-up-crm, mail = made-up-mail, early = made-up-early, every = made-up-every, up = made-up-up }
           }
           signalbox.agents.guardrails.credentials.judge = made-up-judge
           signalbox.http.hooks.github { type = github, secret = it-is-no-secret-in-the-sandbox }
@@ -136,8 +137,8 @@ class CredentialPermissionJourney {
     call(ann, "crm.write").expect(200);
     assertThat(text(call(admin, "twin").expect(403))).contains("is reserved");
     assertThat(errorOf("direct", "")).contains("is reserved");
-    admin.put("/v1/tools/third", tool("/twin", "{secret: crm-key}")).expect(403);
-    admin.put("/v1/tools/third", tool("/twin", "{secret: crm.key}")).expect(403);
+    admin.put("/v1/tools/third", tool("/twin", "{secret: crm.key}")).expect(201);
+    assertThat(text(call(admin, "third").expect(403))).contains("is reserved");
     admin.post("/v1/workflows", workflow("another", "crm_key")).expect(403);
     admin.get("/v1/workflows/journey/another").expect(404);
     assertThat(SHOP.received("/twin")).isEmpty();
@@ -191,6 +192,60 @@ class CredentialPermissionJourney {
   }
 
   @Test
+  void everyOtherKindNeedsThePermissionAndIsListedWhileItsAuthorIsUnknown() throws Exception {
+    Map<String, String> kinds =
+        Map.of(
+            "provider", "{kind: openai, baseUrl: '%s', apiKeySecret: every}",
+            "model-route", "{models: [{model: every/m, secretHeaders: {X-Key: every}}]}",
+            "channel", "{kind: webhook, config: {url: '%s', secret: every}}",
+            "guardrail",
+                "{tools: [none], checks: [{detector: judge, url: '%s', credential: every, 'on': [result], action: flag}]}",
+            "mcp-server", "{transport: http, url: '%s/none', secrets: {X-Key: every}}",
+            "openapi-service", service("every"));
+    for (String kind : kinds.keySet()) {
+      String path = "/v1/" + kind + "s/every";
+      String definition = kinds.get(kind).formatted(SHOP.url());
+      Client author = permit(kind, "admin:" + kind + ":write");
+      assertThat(text(author.put(path, definition).expect(403))).contains("admin:secret:every");
+      admin.put(path, definition).expect(kind.equals("mcp-server") ? 200 : 201);
+      assertThat(unsafeStates(admin)).doesNotContain("uses every");
+
+      String asReleased =
+          kind.equals("mcp-server")
+              ? "update mcp_server set author = null where name = 'every'"
+              : "update resource set author = null where name = 'every' and kind = '" + kind + "'";
+      GATEWAY.database().database().callBlocking(it -> Sql.update(it, asReleased));
+      assertThat(unsafeStates(admin)).contains(kind + " every uses every");
+      admin.put(path, definition).expect(200);
+      assertThat(unsafeStates(admin)).doesNotContain("uses every");
+    }
+    assertThat(text(admin.put("/v1/reservations/every", "{tools: [none]}").expect(201)))
+        .contains("provider every still connects");
+  }
+
+  @Test
+  void aReservationStopsTheToolsOfServersAndServices() throws Exception {
+    SHOP.on("/mcp", it -> McpClient.answerAsServer(it.body(), "{type: object}"));
+    McpClient.federate(
+        admin,
+        "up",
+        "{transport: http, url: '%s/mcp', authentication: {bearer: {use: up}}}"
+            .formatted(SHOP.url()));
+    admin.put("/v1/openapi-services/api", service("up")).expect(201);
+
+    admin.put("/v1/reservations/up", "{tools: [up.pay]}").expect(201);
+    call(admin, "up.pay").expect(200);
+    assertThat(text(call(admin, "api.pay").expect(403))).contains("is reserved");
+    admin.put("/v1/reservations/up", "{tools: [api.pay]}").expect(201);
+    call(admin, "api.pay").expect(200);
+    assertThat(text(call(admin, "up.pay").expect(403))).contains("is reserved");
+
+    Client author = permit("sam", "admin:openapi-service:write", "admin:secret:up:use");
+    assertThat(text(author.put("/v1/openapi-services/api", service("up")).expect(403)))
+        .contains("is reserved");
+  }
+
+  @Test
   void administratorsSeeTheTenantsStatesAndOnlyOperatorsThoseOfTheNode() throws Exception {
     ann.get("/v1/unsafe-states").expect(403);
     assertThat(unsafeStates(admin.keyFor("user:ada", "admin")))
@@ -221,9 +276,11 @@ class CredentialPermissionJourney {
     assertThat(SHOP.received("/late")).isEmpty();
   }
 
-  private Client permit(String person, String permission) throws Exception {
+  private Client permit(String person, String... permissions) throws Exception {
     admin
-        .put("/v1/roles/" + person, "{permissions: ['*', '%s']}".formatted(permission))
+        .put(
+            "/v1/roles/" + person,
+            "{permissions: ['*', '%s']}".formatted(String.join("', '", permissions)))
         .expect(201);
     return admin.keyFor("user:" + person, person);
   }
@@ -243,6 +300,20 @@ class CredentialPermissionJourney {
   private static String tool(String path, String credential) {
     return "kind: http\ndescription: d\nrisk: write\nconfig: {method: post, url: '%s', credential: %s}"
         .formatted(SHOP.url() + path, credential);
+  }
+
+  private static String service(String secret) {
+    return """
+        operations: [pay]
+        secret: %s
+        scheme: bearer
+        document:
+          openapi: 3.1.0
+          info: {title: Shop, version: '1'}
+          servers: [{url: '%s'}]
+          paths: {/imported: {post: {operationId: pay}}}
+        """
+        .formatted(secret, SHOP.url());
   }
 
   private static String workflow(String name, String secret) {

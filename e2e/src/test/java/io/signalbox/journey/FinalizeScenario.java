@@ -34,6 +34,9 @@ record FinalizeScenario(Client client, TestDatabase database, Path data) {
       Sql.execute(older, "select pg_advisory_unlock_all()");
     }
     assertThat(storedLevel()).isEqualTo(7);
+    // An earlier release would ignore these, and send the calls that they forbid.
+    client.put("/v1/reservations/shop", "{tools: [pay]}").problem(409);
+    client.put("/v1/policies/direct", "{rules: [{effect: deny, tools: ['run:*']}]}").problem(409);
 
     assertThat(finalizeWithAnswer(cli, "y\n").expect(0)).contains("is at format level 9");
     assertThat(storedLevel()).isEqualTo(9);

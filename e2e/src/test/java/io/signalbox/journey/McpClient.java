@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -47,6 +48,23 @@ record McpClient(Client http, String path, String session) {
 
   static McpClient open(Client http) throws Exception {
     return open(http, "2025-11-25", "{}");
+  }
+
+  /** Answers a message as a server whose one tool, {@code pay}, has this schema. */
+  static RecordingService.Said answerAsServer(String message, String schema) throws IOException {
+    JsonNode request = Client.yaml(message.isEmpty() ? "{}" : message);
+    String outcome =
+        switch (request.path("method").asText()) {
+          case "initialize" ->
+              "result: {protocolVersion: '2025-06-18', capabilities: {tools: {}}, serverInfo: {name: s, version: '1'}}";
+          case "tools/list" -> "result: {tools: [{name: pay, inputSchema: " + schema + "}]}";
+          case "tools/call" -> "result: {content: []}";
+          default -> "error: {code: -32601, message: Unknown}";
+        };
+    String response = "{jsonrpc: '2.0', id: %s, %s}".formatted(request.path("id"), outcome);
+    return request.has("id")
+        ? RecordingService.Said.json(200, Client.yaml(response).toString())
+        : RecordingService.Said.json(202, "");
   }
 
   /** Registers a server and waits until its tools are known. */

@@ -3,7 +3,7 @@ package io.signalbox.protocol.access;
 import java.util.Optional;
 
 /**
- * The principal that deployed a workflow version, or saved a tool with a credential.
+ * The principal that deployed a workflow version, or saved a definition with a credential.
  *
  * @param caller its credential, from which its current permissions follow
  * @param delegated its permissions at deployment, which limit the workflow's runs; absent if it had

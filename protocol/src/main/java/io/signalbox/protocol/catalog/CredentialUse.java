@@ -1,9 +1,9 @@
 package io.signalbox.protocol.catalog;
 
 /**
- * The use of a credential by a tool or by a deployed version of a workflow.
+ * The use of a credential by a definition, or by one deployed version of a workflow.
  *
- * @param name the tool's name, or {@code NAMESPACE/NAME@VERSION}
+ * @param name the definition's name, or {@code NAMESPACE/NAME@VERSION}
  * @param unpermitted whether the definition can send the credential although its author is not
  *     known to have the permission
  */

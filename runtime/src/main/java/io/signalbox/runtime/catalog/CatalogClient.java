@@ -9,7 +9,6 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
-import io.signalbox.protocol.access.CredentialRules;
 import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.Team;
@@ -23,7 +22,6 @@ import io.signalbox.protocol.catalog.CredentialUse;
 import io.signalbox.protocol.catalog.DefinitionOwners;
 import io.signalbox.protocol.catalog.McpServerCatalog;
 import io.signalbox.protocol.catalog.WorkflowCatalog;
-import io.signalbox.protocol.connection.CredentialReservation;
 import io.signalbox.protocol.connection.SecretValue;
 import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailCheck;
@@ -83,21 +81,6 @@ record CatalogClient(
       return staged.stream()
           .filter(it -> it.kind().equals(kind) && it.name().equals(name))
           .findAny();
-    }
-
-    CredentialRules addTo(CredentialRules stored) {
-      Stream<CredentialReservation> added =
-          staged.stream()
-              .filter(it -> it.kind().equals(CredentialReservation.KIND))
-              .map(
-                  it ->
-                      new CredentialReservation(
-                          it.name(),
-                          it.body().path("tools").valueStream().map(JsonNode::asText).toList()));
-      Stream<CredentialReservation> kept =
-          stored.reservations().stream()
-              .filter(it -> find(CredentialReservation.KIND, it.name()).isEmpty());
-      return new CredentialRules(Stream.concat(added, kept).toList());
     }
 
     Page addTo(Page page, String kind, boolean isFirstPage) {
@@ -312,12 +295,10 @@ record CatalogClient(
         operation -> {
           requireValid("tool", AgentAndToolValidator.validate(tool, node.builtinTools));
           TenantRules rules = Blocking.join(node.tenantRules().loadLatest(by.tenant()));
-          CredentialRules stored = rules.credentials();
-          CredentialRules credentials = mode instanceof Trial trial ? trial.addTo(stored) : stored;
           Work<Saved> work =
               connection -> {
                 OpenApiServiceRepository.requireNotImported(connection, by.tenant(), tool.name());
-                return ToolCredentialCheck.put(connection, by, tool, credentials, rules.tools());
+                return SafeguardCheck.putTool(connection, by, tool, rules);
               };
           return operation.change(by.tenant(), new ResourceId(ResourceId.TOOL, tool.name()), work);
         });
@@ -397,7 +378,7 @@ record CatalogClient(
         operation -> {
           TenantRules rules = Blocking.join(node.tenantRules().loadLatest(tenant));
           return operation.transaction(
-              it -> new CredentialUseReader(operation, rules).read(it, tenant));
+              it -> new CredentialUseTable(operation, rules).read(it, tenant));
         });
   }
 
@@ -443,7 +424,8 @@ record CatalogClient(
       return client.run(
           operation -> {
             requireValid("server", McpServerValidator.validate(server));
-            return operation.change(tenant, it -> McpServerRepository.put(it, tenant, server));
+            return operation.change(
+                tenant, it -> McpServerRepository.put(it, tenant, server, client.caller));
           });
     }
 

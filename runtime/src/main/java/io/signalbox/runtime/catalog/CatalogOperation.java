@@ -3,6 +3,7 @@ package io.signalbox.runtime.catalog;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
+import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.storage.CatalogPropagation;
@@ -52,7 +53,15 @@ record CatalogOperation(NodeCatalog node, Database database, Optional<OwnerGuard
 
   /** Applies a change, and returns when it is visible on every node. */
   <T> T change(String tenant, Work<T> work) {
-    T result = transaction(work);
+    T result =
+        transaction(
+            connection -> {
+              T done = work.execute(connection);
+              if (guard.isPresent() && done instanceof Catalog.Saved saved) {
+                CredentialUseTable.recordAuthor(connection, guard.get().caller(), saved.resource());
+              }
+              return done;
+            });
     if (database.commits()) {
       // If this read fails, the change is still stored and the next refresh finds it.
       CompletionStage<T> read = node.catalogs.read(tenant).handle((_, _) -> result);

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.WorkflowAuthor;
 import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.mcp.McpAccountPin;
@@ -55,16 +57,25 @@ final class McpServerRepository {
     }
   }
 
-  static McpServerStatus put(Connection connection, String tenant, McpServerDefinition server)
+  static McpServerStatus put(
+      Connection connection, String tenant, McpServerDefinition server, Optional<Principal> by)
       throws SQLException {
     lock(connection, tenant, server.name());
     JsonNode body = Json.tree(server);
     String sql =
-        "insert into mcp_server (tenant, name, digest, body) values (?, ?, ?, ?::json)"
-            + " on conflict (tenant, name) do update set digest = excluded.digest,"
+        "insert into mcp_server (tenant, name, digest, body, author) values (?, ?, ?, ?::json, ?::json)"
+            + " on conflict (tenant, name) do update set digest = excluded.digest, author = excluded.author,"
             + " body = excluded.body, health = case when mcp_server.digest = excluded.digest"
             + " then mcp_server.health else 'unknown' end";
-    Sql.update(connection, sql, tenant, server.name(), DefinitionDigests.of(body), body.toString());
+    Optional<String> author = by.map(it -> Json.tree(WorkflowAuthor.of(it)).toString());
+    Sql.update(
+        connection,
+        sql,
+        tenant,
+        server.name(),
+        DefinitionDigests.of(body),
+        body.toString(),
+        author);
     return syncTools(connection, tenant, server.name());
   }
 

@@ -6,6 +6,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.access.CredentialRules;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.agent.AgentDefinition;
@@ -36,10 +37,19 @@ import java.util.stream.Stream;
  * until the change is stored.
  */
 final class SafeguardCheck {
-  static Saved putTool(Connection connection, Principal by, ToolDefinition tool)
+  static Saved putTool(Connection connection, Principal by, ToolDefinition tool, TenantRules rules)
       throws SQLException {
     JsonNode body = Json.tree(tool);
     String name = tool.name();
+    Optional<Refusal.NotAllowed> refusal = checkCredentials(by, tool, rules);
+    if (refusal.isPresent()) {
+      // Sending a stored tool again needs no permission, so earlier files can still be applied.
+      return ResourceRepository.findLatest(connection, by.tenant(), "tool", "", name)
+          .filter(it -> it.digest().equals(DefinitionDigests.of(body)))
+          .map(it -> new Saved(it, false))
+          .orElseThrow(
+              () -> new RefusalException(refusal.get().withCode(ErrorCode.PERMISSION_DENIED)));
+    }
     if (!by.rights().allowsInAllNamespaces(ToolSafeguards.PERMISSION)) {
       Optional<CatalogResource> stored = lockAndFindLast(connection, by.tenant(), "tool", name);
       JsonNode credential = tool.config().path("credential");
@@ -62,15 +72,26 @@ final class SafeguardCheck {
     return ResourceRepository.put(connection, by.tenant(), "tool", name, body);
   }
 
+  private static Optional<Refusal.NotAllowed> checkCredentials(
+      Principal by, ToolDefinition tool, TenantRules rules) {
+    List<String> names = CredentialRules.namesIn(tool.config());
+    boolean ownsAll = names.stream().allMatch(it -> CredentialRules.isOwner(by, it));
+    return names.stream()
+        .flatMap(it -> rules.credentials().checkAuthor(by, it).stream())
+        .findFirst()
+        .map(it -> new Refusal.NotAllowed(it.detail(), "permission:" + it.permission()))
+        .or(() -> ownsAll ? Optional.empty() : checkCopy(by, tool, rules.tools()));
+  }
+
   /**
    * Refuses a second name that makes the same call as a tool with approvers, and protects it less.
    */
-  static Optional<Refusal.NotAllowed> checkCopy(
+  private static Optional<Refusal.NotAllowed> checkCopy(
       Principal by, ToolDefinition tool, Map<String, ToolDefinition> stored) {
-    JsonNode body = Json.tree(tool);
     List<ToolDefinition> alike =
         stored.values().stream()
-            .filter(it -> it.config().equals(tool.config()) && sendsAlike(Json.tree(it), body))
+            .filter(
+                it -> it.config().equals(tool.config()) && it.connector().equals(tool.connector()))
             .toList();
     if (by.rights().allowsInAllNamespaces(ToolSafeguards.PERMISSION)
         || alike.stream().anyMatch(it -> it.name().equals(tool.name()))) {

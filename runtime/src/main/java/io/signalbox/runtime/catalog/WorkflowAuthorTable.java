@@ -1,10 +1,11 @@
 package io.signalbox.runtime.catalog;
 
 import io.signalbox.protocol.Json;
-import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Caller;
 import io.signalbox.protocol.access.Permissions;
+import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.access.WorkflowAuthor;
+import io.signalbox.protocol.catalog.CatalogResource;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.runtime.storage.Sql;
@@ -16,23 +17,24 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes the authors of workflow versions. */
+/** Reads and writes the authors of workflow versions and of definitions with credentials. */
 final class WorkflowAuthorTable {
   private static final String WORKFLOWS = " from resource r where tenant = ? and kind = 'workflow'";
 
   /** A deployed version. Its author is unknown if an earlier version of the gateway deployed it. */
   record Entry(String digest, Optional<WorkflowAuthor> author) {}
 
-  static void record(Connection connection, String tenant, WorkflowRef ref, WorkflowAuthor author)
+  static void record(Connection connection, Principal by, CatalogResource saved)
       throws SQLException {
     Sql.update(
         connection,
-        "update resource set author = ?::json where tenant = ? and kind = 'workflow' and namespace = ? and name = ? and version = ? and deleted_at is null",
-        Json.tree(author).toString(),
-        tenant,
-        ref.namespace(),
-        ref.name(),
-        ref.version());
+        "update resource set author = ?::json where tenant = ? and kind = ? and namespace = ? and name = ? and version = ? and deleted_at is null",
+        Json.tree(WorkflowAuthor.of(by)).toString(),
+        by.tenant(),
+        saved.kind(),
+        saved.namespace(),
+        saved.name(),
+        saved.version());
   }
 
   /** Returns the most recent deployment of a definition, even if it was deleted. */

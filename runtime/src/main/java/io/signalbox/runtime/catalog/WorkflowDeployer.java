@@ -275,7 +275,7 @@ final class WorkflowDeployer {
     ResourceRepository.checkRequiredSuite(
         connection, tenant, ref.namespace(), ref.name(), definition.source());
     Saved saved = ResourceRepository.deploy(connection, tenant, definition, text);
-    WorkflowAuthorTable.record(connection, tenant, ref, WorkflowAuthor.of(by));
+    WorkflowAuthorTable.record(connection, by, saved.resource());
     return saved;
   }
 

@@ -87,7 +87,8 @@ public record McpServerKind(SecretUseCheck secrets) implements ResourceKind<McpS
     secrets.require(context.call(), server.reach().secretReferences());
     ConnectionTarget.of(name, server.reach())
         .ifPresent(it -> UserAuthenticationCheck.require(context, secrets, it));
-    McpServerStatus stored = join(servers(context).put(context.tenant(), server));
+    McpServerCatalog asAuthor = context.modules().catalogFor(context.call()).mcpServers();
+    McpServerStatus stored = join(asAuthor.put(context.tenant(), server));
     return new Catalog.Saved(toResource(stored, mayReview(context)), false);
   }
 

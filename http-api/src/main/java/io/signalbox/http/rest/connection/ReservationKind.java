@@ -20,10 +20,10 @@ import io.signalbox.protocol.connection.StoredSecret;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.json.JsonFieldReader;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The reservations of credentials for named tools. A lead manages those of its teams' secrets. */
 public record ReservationKind(ConnectionDirectory directory)
@@ -98,7 +98,7 @@ public record ReservationKind(ConnectionDirectory directory)
     }
   }
 
-  /** Names the definitions that the reservation stops. A mistyped name would protect nothing. */
+  /** Names the credential's other users. A mistyped name would protect nothing. */
   private static List<String> findWarnings(
       CredentialReservation reservation, List<CredentialUse> all) {
     List<CredentialUse> uses =
@@ -107,21 +107,22 @@ public record ReservationKind(ConnectionDirectory directory)
       return List.of(
           "No stored tool uses a credential named '%s' yet.".formatted(reservation.name()));
     }
-    List<String> stopped =
-        uses.stream()
-            .filter(
-                it ->
-                    !it.kind().equals(ResourceId.TOOL)
-                        || !CredentialRules.allows(reservation, it.name()))
-            .map(
-                it ->
-                    "The %s %s can no longer use this credential.".formatted(it.kind(), it.name()))
-            .toList();
-    return stopped.size() <= MAX_WARNINGS
-        ? stopped
-        : Stream.concat(
-                stopped.stream().limit(MAX_WARNINGS),
-                Stream.of("The same holds for %d more.".formatted(stopped.size() - MAX_WARNINGS)))
-            .toList();
+    List<String> warnings = new ArrayList<>();
+    for (CredentialUse it : uses) {
+      String user = "The " + it.kind() + " " + it.name();
+      boolean isTool = it.kind().equals(ResourceId.TOOL);
+      if (it.kind().equals(ResourceId.WORKFLOW)
+          || (isTool && !CredentialRules.allows(reservation, it.name()))) {
+        warnings.add(user + " can no longer use this credential.");
+      } else if (!isTool && !it.kind().equals(ResourceId.OPENAPI_SERVICE)) {
+        warnings.add(user + " still connects with this credential.");
+      }
+    }
+    int more = warnings.size() - MAX_WARNINGS;
+    if (more > 0) {
+      warnings.subList(MAX_WARNINGS, warnings.size()).clear();
+      warnings.add("%d more definitions are affected.".formatted(more));
+    }
+    return warnings;
   }
 }

@@ -12,12 +12,10 @@ import io.signalbox.protocol.access.KeyFilter;
 import io.signalbox.protocol.access.TeamNames;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.catalog.CredentialUse;
-import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Lists the unsafe states of a tenant to its administrators.
@@ -42,37 +40,23 @@ public record UnsafeStateRoutes(ModuleClients modules, List<UnsafeState> ofNode)
               "See the effect with `signalbox separation teams --dry-run`, and turn it on with `signalbox separation teams`.",
               List.of()));
     }
-    List<CredentialUse> uses =
-        Blocking.await(modules.catalogFor(call).credentialUses(call.tenant()));
-    findUnpermitted(
-            uses,
-            ResourceId.TOOL,
-            "Review each tool. Then save it again as an administrator, reserve its credential with `signalbox secrets reserve NAME --tools TOOL,...`, or remove it with `signalbox delete tool TOOL`.")
-        .ifPresent(states::add);
-    findUnpermitted(
-            uses,
-            ResourceId.WORKFLOW,
-            "Grant the author admin:secret:NAME:use, or deploy a new version as an administrator and remove the listed one with `signalbox delete workflow NAMESPACE/NAME@VERSION`.")
-        .ifPresent(states::add);
+    List<String> unpermitted =
+        Blocking.await(modules.catalogFor(call).credentialUses(call.tenant())).stream()
+            .filter(CredentialUse::unpermitted)
+            .map(it -> "%s %s uses %s".formatted(it.kind(), it.name(), it.credential()))
+            .toList();
+    if (!unpermitted.isEmpty()) {
+      states.add(
+          UnsafeState.of(
+              "credential_unpermitted",
+              "These definitions keep running with a credential, although their authors are not known to have the permission for it.",
+              "Review each one. Then save it again as an administrator, grant its author admin:secret:NAME:use, or remove it with `signalbox delete KIND NAME`. A workflow needs a new version in place of the listed one.",
+              unpermitted));
+    }
     if (call.caller().operator()) {
       states.addAll(ofNode);
     }
     return ApiResponse.ok(Map.of("items", states));
-  }
-
-  private static Optional<UnsafeState> findUnpermitted(
-      List<CredentialUse> uses, String kind, String remedy) {
-    List<String> subjects =
-        uses.stream()
-            .filter(it -> it.unpermitted() && it.kind().equals(kind))
-            .map(it -> it.name() + " uses " + it.credential())
-            .toList();
-    String detail =
-        "These %ss keep running with a credential, although their authors are not known to have the permission for it."
-            .formatted(kind);
-    return subjects.isEmpty()
-        ? Optional.empty()
-        : Optional.of(UnsafeState.of(kind + "_credential_unpermitted", detail, remedy, subjects));
   }
 
   /** A team that is not defined still exists if it has the key of a service. */

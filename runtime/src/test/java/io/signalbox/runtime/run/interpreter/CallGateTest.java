@@ -140,6 +140,19 @@ class CallGateTest {
   }
 
   @Test
+  void aHeldCallWhoseBranchHasLostIsNeverSent() {
+    RunSimulator play =
+        RunSimulator.of(
+                "- race: {fork: {compete: true, branches: [%s, late: {wait: PT1M}]}}"
+                    .formatted(PAYS.substring(2)))
+            .tool("pay", OnUnknownOutcome.ASK);
+    freeze(play, Freeze.TOOL, "pay");
+    thaw(play.start("{}").pass(Duration.ofMinutes(1)));
+    assertThat(play.status()).isEqualTo(RunStatus.COMPLETED);
+    assertThat(play.sent()).isEmpty();
+  }
+
+  @Test
   void anApprovalThatAnOldSnapshotLacksIsRequestedAgain() {
     RunSimulator play = approve(paying("role:finance").start("{}"), "finance");
     during(Wait.GUARDRAIL, play, () -> restore(play, it -> it.remove("approvals")));

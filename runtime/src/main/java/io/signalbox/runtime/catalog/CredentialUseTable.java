@@ -1,0 +1,119 @@
+package io.signalbox.runtime.catalog;
+
+import io.signalbox.protocol.access.Caller;
+import io.signalbox.protocol.access.CredentialRules;
+import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.access.WorkflowAuthor;
+import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.catalog.CredentialUse;
+import io.signalbox.protocol.connection.StoredSecret;
+import io.signalbox.protocol.reference.ReferenceExtractor;
+import io.signalbox.protocol.reference.ResourceId;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Records who put credentials into definitions, and lists the uses that a caller may see. */
+record CredentialUseTable(CatalogOperation operation, TenantRules rules) {
+  /** The stored kinds that can name a credential, besides workflows and MCP servers. */
+  private static final List<String> KINDS =
+      List.of(
+          ResourceId.TOOL,
+          ResourceId.OPENAPI_SERVICE,
+          ResourceId.PROVIDER,
+          ResourceId.ROUTE,
+          ResourceId.CHANNEL,
+          ResourceId.GUARDRAIL);
+
+  /** A body is searched as text, because the JSON operators fail on one with a null character. */
+  private static final String DEFINITIONS =
+      """
+      select ordinal, kind, namespace, name, version, digest, body, '' as source, created_at, author
+        from resource r where tenant = ? and deleted_at is null
+        and ((kind = 'workflow' and strpos(body::text, '"secrets"') > 0) or (kind = any (?) %s))
+      union all select 0, 'mcp-server', '', name, '', digest, body, '', since, author
+        from mcp_server where tenant = ?
+      order by kind, namespace, name, ordinal
+      """
+          .formatted(CatalogPager.ONLY_LATEST);
+
+  /**
+   * Sending a stored tool again needs no permission, so only a permitted sender becomes its author.
+   */
+  static void recordAuthor(Connection connection, Principal by, CatalogResource saved)
+      throws SQLException {
+    List<String> names = KINDS.contains(saved.kind()) ? namesIn(saved) : List.of();
+    if (!names.isEmpty()
+        && names.stream().allMatch(it -> CredentialRules.mayUse(by.rights(), by.roles(), it))) {
+      WorkflowAuthorTable.record(connection, by, saved);
+    }
+  }
+
+  List<CredentialUse> read(Connection connection, String tenant) throws SQLException {
+    List<CredentialUse> uses = new ArrayList<>();
+    Sql.forEach(
+        connection,
+        DEFINITIONS,
+        row -> {
+          CatalogResource it = ResourceRows.readRow(row).resource();
+          var author = WorkflowAuthorTable.parse(it.digest(), row.getString("author"));
+          ResourceId id = ResourceId.of(it.kind(), it.namespace(), it.name());
+          String name = id.name() + (id.namespace().isPresent() ? "@" + it.version() : "");
+          for (String credential : operation.hides(id) ? List.<String>of() : namesIn(it)) {
+            boolean unpermitted =
+                isUnchecked(it, author, credential) && !isPermitted(it, author, credential);
+            uses.add(new CredentialUse(it.kind(), name, credential, unpermitted));
+          }
+        },
+        tenant,
+        KINDS,
+        tenant);
+    return uses;
+  }
+
+  private static List<String> namesIn(CatalogResource definition) {
+    return definition.kind().equals(ResourceId.TOOL)
+        ? CredentialRules.namesIn(definition.body().path("config"))
+        : ReferenceExtractor.extract(definition.kind(), definition.body()).stream()
+            .filter(it -> it.target().kind().equals(ResourceId.SECRET))
+            .map(it -> it.target().name())
+            .distinct()
+            .toList();
+  }
+
+  /** Returns whether the definition can send the credential whatever its author may do today. */
+  private boolean isUnchecked(
+      CatalogResource definition, Optional<WorkflowAuthor> author, String name) {
+    boolean isWorkflow = definition.kind().equals(ResourceId.WORKFLOW);
+    boolean isTool = definition.kind().equals(ResourceId.TOOL);
+    // A server or service stands for its tools. A reservation stops a use, or shows that it is
+    // wanted.
+    if ((isTool && definition.body().path("kind").asText().matches("mcp|openapi"))
+        || ((isTool || isWorkflow) && rules.credentials().findReservation(name).isPresent())) {
+      return false;
+    }
+    // Only a workflow is checked with each call. Release 0.5 checked only stored secrets.
+    return author.filter(WorkflowAuthor::secretsChecked).isPresent()
+        ? !isWorkflow
+        : !rules.connections().secrets().containsKey(name)
+            || operation.node().isConfiguredSecret.test(name)
+            || CredentialRules.configuredNamesIn(definition.body().path("config")).contains(name);
+  }
+
+  private boolean isPermitted(
+      CatalogResource definition, Optional<WorkflowAuthor> author, String name) {
+    Optional<Caller> caller = author.map(WorkflowAuthor::caller);
+    Set<String> roles = caller.flatMap(Caller::roles).orElse(Set.of());
+    return caller
+        .flatMap(it -> it.rights(rules.accessRules().roles()))
+        .filter(
+            it ->
+                CredentialRules.mayUse(it, roles, name)
+                    || it.allowsIn(definition.namespace(), StoredSecret.permission(name)))
+        .isPresent();
+  }
+}
