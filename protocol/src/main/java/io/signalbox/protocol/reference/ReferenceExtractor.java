@@ -14,7 +14,6 @@ import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.quota.Budget;
 import io.signalbox.protocol.reference.ReferenceExtractor.ReferenceCollector.Place;
 import io.signalbox.protocol.reference.ResourceReference.Relation;
-import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.tool.InternalTools;
 import java.util.ArrayList;
 import java.util.List;
@@ -383,8 +382,7 @@ public final class ReferenceExtractor {
           add(ResourceId.CREW, name.after(InternalTools.CREW), relation);
           add(ResourceId.TOOL, name, Relation.MENTIONS);
         } else {
-          boolean isInternal =
-              InternalTools.find(name.text()).isPresent() || TaskCall.isName(name.text());
+          boolean isInternal = InternalTools.find(name.text()).isPresent();
           add(ResourceId.TOOL, name, isInternal ? Relation.MENTIONS : relation);
         }
       }

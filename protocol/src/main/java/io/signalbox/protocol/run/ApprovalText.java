@@ -56,14 +56,9 @@ public final class ApprovalText {
         approval.concernsLocalCall()
             ? "The client gets the call of %s and executes it."
             : "The call of %s is sent with these arguments, if the other rules allow it.";
-    return approval
-        .terms()
-        .map(
-            _ ->
-                new ApprovalPreview(
-                    approved.formatted(approval.tool().get()),
-                    "The call is not made.",
-                    Optional.empty()));
+    return Optional.of(approved.formatted(approval.tool().get()))
+        .filter(_ -> HoldReason.of(approval) == HoldReason.Review.POLICY)
+        .map(it -> new ApprovalPreview(it, "The call is not made.", Optional.empty()));
   }
 
   /** Returns the reason of each rule that holds a call, by the rule's name. */

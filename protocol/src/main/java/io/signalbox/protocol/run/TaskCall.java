@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,6 +15,17 @@ public record TaskCall(CallKind kind, String target, OnUnknownOutcome onUnknownO
 
   /** The field of an approval's details that holds the call. */
   public static final String FIELD = "taskCall";
+
+  /** The names of all such calls. */
+  public static final List<String> NAMES =
+      List.of(
+          "call:http",
+          "call:openapi",
+          "call:a2a",
+          "run:shell",
+          "run:container",
+          "run:script:python",
+          "run:script:js");
 
   /** Returns whether a name or a pattern is meant for such calls. A bare wildcard is not. */
   public static boolean isName(String name) {

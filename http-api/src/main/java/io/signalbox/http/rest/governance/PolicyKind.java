@@ -5,6 +5,7 @@ import io.signalbox.http.rest.agent.ApprovalPolicyParser;
 import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.protocol.access.GlobPattern;
 import io.signalbox.protocol.approval.ApprovalPolicy;
 import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.policy.Policy;
@@ -30,6 +31,13 @@ public record PolicyKind() implements ResourceKind<Policy> {
   /** Release 0.5 lacks this variable. */
   private static final Pattern ACTION =
       Pattern.compile("(?<![\\w.])action\\s*(\\.\\s*(amount|unit)\\b|\\[)|\\bin\\s+action\\b");
+
+  /**
+   * A comparison that never holds for an HTTP call, although workflows spell their calls that way.
+   */
+  private static final Pattern MISSPELT =
+      Pattern.compile(
+          "arguments\\.(method\\s*[!=]=\\s*['\"][a-z]|host\\s*[!=]=\\s*['\"][a-z0-9.-]*[:A-Z])");
 
   private static final List<String> MODES = List.of("enforce", "shadow");
   private static final List<String> EFFECTS = List.of("deny", "allow", "ask");
@@ -90,6 +98,15 @@ public record PolicyKind() implements ResourceKind<Policy> {
       fields.addError("localTools", "must not contain empty names or names with outer spaces");
     }
     Optional<String> when = fields.text("when");
+    if (tools.stream()
+        .filter(TaskCall::isName)
+        .anyMatch(it -> TaskCall.NAMES.stream().noneMatch(name -> GlobPattern.matches(it, name)))) {
+      fields.addError("tools", "must name a task's call as " + String.join(", ", TaskCall.NAMES));
+    }
+    if (tools.equals(List.of("call:http")) && when.filter(MISSPELT.asPredicate()).isPresent()) {
+      fields.addError(
+          "when", "must write a method in upper case, and a host in lower case without its port");
+    }
     List<String> approvers = fields.texts("approvers");
     if (approvers.stream().anyMatch(it -> !APPROVER.matcher(it).matches())) {
       fields.addError("approvers", "must contain only role:NAME or user:ID");

@@ -159,7 +159,7 @@ public record CallApprovals(
   /**
    * Returns the voters if the rule named them, and otherwise all whom it asked before escalating.
    */
-  private static List<String> reliedOn(ApprovalView approval) {
+  public static List<String> reliedOn(ApprovalView approval) {
     int added =
         approval.escalate().stream()
             .limit(approval.escalated())

@@ -12,6 +12,7 @@ import io.signalbox.protocol.access.Grant;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.approval.StandingGrant;
 import io.signalbox.protocol.freeze.Freeze;
+import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailAction;
 import io.signalbox.protocol.guardrail.GuardrailFinding;
 import io.signalbox.protocol.guardrail.GuardrailReport;
@@ -30,6 +31,7 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.StartRun;
+import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.runtime.definition.DefinitionReadResult;
 import io.signalbox.runtime.definition.DefinitionReader;
@@ -49,9 +51,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that every call is decided again after every kind of wait. */
 class CallGateTest {
+  private static final Outcome HELD =
+      new Outcome.Failed("authorization", 403, "held", Optional.empty());
   private static final String PAYS =
       "- pay: {call: tool, with: {tool: pay, arguments: {amount: 50}}}";
 
@@ -190,6 +195,32 @@ class CallGateTest {
     assertThat(play.decide(asked(play), "approve", "user:pia", "privacy").refusal).isPresent();
     approve(play, "privacy");
     assertThat(play.facts(RunEvent.CallDispatched.class).getLast().cleared()).isPresent();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRemovedReviewerReleasesNeitherACallNorItsResult(boolean holdsResult) {
+    RunSimulator play = paying().start("{}");
+    guard(play, holdsResult ? new Outcome.Succeeded(Json.object(), Usage.NONE) : HELD);
+    play.guardrail(
+        new Guardrail(
+            "rail",
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            List.of("role:legal"),
+            GuardrailAction.BLOCK,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()));
+
+    assertThat(approve(play, "privacy").crash().sent()).hasSize(1);
+    assertThat(play.status()).isEqualTo(RunStatus.WAITING);
+    assertThat(approve(play, "legal").sent()).hasSize(holdsResult ? 1 : 2);
+    assertThat(play.status() == RunStatus.COMPLETED).isEqualTo(holdsResult);
   }
 
   @Test
@@ -450,6 +481,10 @@ class CallGateTest {
   }
 
   private static void guard(RunSimulator play) {
+    guard(play, HELD);
+  }
+
+  private static void guard(RunSimulator play, Outcome held) {
     var finding =
         new GuardrailFinding(
             "rail",
@@ -462,7 +497,6 @@ class CallGateTest {
     var report =
         new GuardrailReport(
             GuardrailReport.Verdict.HELD, List.of(finding), List.of("role:privacy"), 1);
-    var held = new Outcome.Failed("authorization", 403, "held", Optional.empty());
     play.give(
         new RunInput.Performed(
             play.lastSent().key(), 1, held, Optional.of(report), Optional.empty()));

@@ -63,10 +63,13 @@ public record ApprovalHandler(
 
   private void continueHeldCall(TaskExecution execution, ApprovalView approval) {
     Optional<GuardrailHold> hold = GuardrailHold.find(approval);
-    if (hold.isPresent() && guards.settleResult(execution, approval, hold.get())) {
+    boolean isApproved = approval.status().equals("approved");
+    if (hold.isPresent()
+        && ((isApproved && guards.askAgainIfOutdated(execution, approval))
+            || guards.settleResult(execution, approval, hold.get()))) {
       return;
     }
-    if (approval.status().equals("approved")) {
+    if (isApproved) {
       toolCalls.continueApproved(execution, heldCall(approval, hold));
     } else {
       refuser.refuse(execution, ApprovalRules.rejectionReason(approval), "tool-approvers");

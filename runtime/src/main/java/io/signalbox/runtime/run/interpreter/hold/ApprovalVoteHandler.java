@@ -219,7 +219,12 @@ public record ApprovalVoteHandler(
     }
     // Further approvals that the edited arguments need are requested after this one is settled.
     return switch (policies.decideAgain(open.execution(), name, vote.arguments().get(), Set.of())) {
-      case PolicyDecision.Refused it -> Optional.of(new Refusal.NotAllowed(it.reason(), it.rule()));
+      case PolicyDecision.Refused it ->
+          Optional.of(
+              new Refusal.NotAllowed(
+                  "The request stays open, because the changed arguments are denied: "
+                      + it.reason(),
+                  it.rule()));
       case PolicyDecision.Held _, PolicyDecision.Allowed _ -> Optional.empty();
     };
   }

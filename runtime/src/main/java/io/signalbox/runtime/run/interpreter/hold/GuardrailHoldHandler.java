@@ -1,8 +1,10 @@
 package io.signalbox.runtime.run.interpreter.hold;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.guardrail.Guardrail;
 import io.signalbox.protocol.guardrail.GuardrailFinding;
 import io.signalbox.protocol.guardrail.GuardrailReport;
 import io.signalbox.protocol.guardrail.HeldResults;
@@ -21,12 +23,14 @@ import io.signalbox.runtime.run.interpreter.call.CallFinder;
 import io.signalbox.runtime.run.interpreter.call.CallRefuser;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.GuardrailHold;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Records guardrail findings, and requests approval for content that a guardrail held. A call that
@@ -75,24 +79,66 @@ public record GuardrailHoldHandler(
     List<String> rules =
         guarded.findings().stream().map(GuardrailFinding::guardrail).distinct().sorted().toList();
     String prefix = outcome instanceof Outcome.Succeeded ? "the result of " : "";
+    String title = "Let " + prefix + call.target() + " pass guardrail " + String.join(", ", rules);
+    Optional<String> risk = call.tool().map(it -> it.risk().text());
+    List<String> reviewers = approvalRequests.approvers(guarded.approvers());
+    request(execution, title, details, call.target(), call.arguments(), risk, reviewers);
+  }
+
+  private void request(
+      TaskExecution execution,
+      String title,
+      JsonNode details,
+      String target,
+      JsonNode arguments,
+      Optional<String> risk,
+      List<String> reviewers) {
     context.record(
         new RunEvent.ApprovalRequested(
             execution.id(),
             execution.task(),
             context.keyOf(execution),
-            "Let " + prefix + call.target() + " pass guardrail " + String.join(", ", rules),
+            title,
             details,
-            Optional.of(call.target()),
-            Optional.of(call.arguments()),
-            Optional.of(JsonHashes.of(call.arguments())),
-            call.tool().map(it -> it.risk().text()),
+            Optional.of(target),
+            Optional.of(arguments),
+            Optional.of(JsonHashes.of(arguments)),
+            risk,
             context.requester(),
-            approvalRequests.approvers(guarded.approvers()),
+            reviewers,
             1,
             Optional.empty(),
             List.of(),
             List.of(),
             Optional.empty()));
+  }
+
+  /**
+   * Asks the guardrails' present reviewers if the approval relies on one who was removed, and
+   * returns whether it did.
+   */
+  boolean askAgainIfOutdated(TaskExecution execution, ApprovalView approval) {
+    List<Guardrail> holding =
+        CallApprovals.of(execution).guardrails().reversed().stream()
+            .limit(1)
+            .flatMap(List::stream)
+            .flatMap(it -> Stream.ofNullable(context.rules().guardrails().get(it)))
+            .toList();
+    List<String> reviewers =
+        approvalRequests.approvers(
+            holding.stream().flatMap(it -> it.approvers().stream()).distinct().toList());
+    if (holding.isEmpty() || reviewers.containsAll(CallApprovals.reliedOn(approval))) {
+      return false;
+    }
+    request(
+        execution,
+        approval.title(),
+        approval.details(),
+        approval.tool().orElseThrow(),
+        approval.arguments().orElseThrow(),
+        approval.risk(),
+        reviewers);
+    return true;
   }
 
   /** Passes on or withholds a held result, and returns whether that has settled the call. */
