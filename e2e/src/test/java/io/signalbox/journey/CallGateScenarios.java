@@ -2,8 +2,8 @@ package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
 
 /** Checks the decisions that follow a wait, and the states that the readers of a call show. */
 record CallGateScenarios(Client admin, RecordingService outside) {
@@ -54,8 +54,14 @@ record CallGateScenarios(Client admin, RecordingService outside) {
             .expect(201)
             .json();
     assertThat(policy.path("warnings").toString()).doesNotContain("call:http");
-    for (String neverMatching : List.of("tools: ['call:https']", "tools: ['call:http'], when: arguments.method == 'post'", "tools: ['call:http'], when: arguments.host == 'shop:80'")) {
-      admin.put("/v1/policies/posts", "{rules: [{effect: deny, %s}]}".formatted(neverMatching)).problem(422);
+    for (String neverMatching :
+        List.of(
+            "tools: ['call:https']",
+            "tools: ['call:http'], when: arguments.method == 'post'",
+            "tools: ['call:http'], when: arguments.host == 'shop:80'")) {
+      admin
+          .put("/v1/policies/posts", "{rules: [{effect: deny, %s}]}".formatted(neverMatching))
+          .problem(422);
     }
     String with = "{method: post, endpoint: '%s/pay'}".formatted(outside.url());
     assertThat(

@@ -215,6 +215,8 @@ final class CausingPersonScenarios {
     JsonNode owned = admin.send("DELETE", person, "").expect(200).json().path("owned");
     assertThat(owned.at("/schedules/0/status").asText()).isEqualTo("active");
     assertThat(owned.path("runs")).isNotEmpty();
+    String listed = team + " runs for " + id("member");
+    assertThat(admin.get("/v1/unsafe-states").expect(200).response().body()).contains(listed);
     admin.post("/v1/freezes", "{scope: '%s', reason: left}".formatted(id("member"))).expect(201);
     Eventually.get(
         "a run is frozen",
@@ -229,6 +231,7 @@ final class CausingPersonScenarios {
                 .at("/owned/schedules/0/status")
                 .asText())
         .isEqualTo("paused");
+    assertThat(admin.get("/v1/unsafe-states").expect(200).response().body()).doesNotContain(listed);
     Instant paused = Instant.parse(schedule(team).path("pausedAt").asText());
     colleague.deploy("clock", "schedule: {every: PT1S}\ndo: [{a: {set: {b: 1}}}]");
     Eventually.get(

@@ -148,7 +148,9 @@ final class ApiEndpoints {
                 .endpoints(),
             models.endpoints(),
             new UpgradeRoutes(dependencies.upgrade(), AuditTrail.of(system)).endpoints(),
-            new UnsafeStateRoutes(modules, dependencies.unsafeStates()).endpoints(),
+            new UnsafeStateRoutes(
+                    modules, dependencies.sharedServices().people(), dependencies.unsafeStates())
+                .endpoints(),
             personalKeys.endpoints(),
             new BrowserTokenRoutes(
                     modules, AuditTrail.of(system), RequestAuthenticator::credentialOf)

@@ -122,7 +122,7 @@ final class ResourceRepository {
     }
     if (inUse(connection, tenant, namespace, name, existing.get().digest())) {
       throw RefusalException.conflict(
-              "A run of version %s of %s/%s has not ended. Wait for it or cancel it."
+              "A run of version %s of %s/%s has not ended. Wait for it or cancel it. To stop a schedule first, deploy a version without one."
                   .formatted(version, namespace, name))
           .withCode(ErrorCode.RESOURCE_IN_USE);
     }

@@ -169,7 +169,7 @@ public final class ContentEraser {
             result,
             "person",
             name,
-            "There is no person " + name + ". Check the spelling with GET /v1/people.");
+            "There is no person " + name + ". Check the spelling with `signalbox people`.");
       }
     }
     return new Selection(

@@ -6,23 +6,33 @@ import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.http.core.OwnerRule;
 import io.signalbox.http.core.Paging;
 import io.signalbox.http.runs.ModuleClients;
+import io.signalbox.protocol.access.AccessLevel;
 import io.signalbox.protocol.access.ApiKey;
 import io.signalbox.protocol.access.CredentialStore;
 import io.signalbox.protocol.access.KeyFilter;
+import io.signalbox.protocol.access.Person;
+import io.signalbox.protocol.access.PersonDirectory;
 import io.signalbox.protocol.access.TeamNames;
 import io.signalbox.protocol.access.Teams;
 import io.signalbox.protocol.catalog.CredentialUse;
+import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.view.Views;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Lists the unsafe states of a tenant to its administrators.
  *
  * @param ofNode the states of this node, which concern all tenants and are shown only to operators
  */
-public record UnsafeStateRoutes(ModuleClients modules, List<UnsafeState> ofNode) {
+public record UnsafeStateRoutes(
+    ModuleClients modules, PersonDirectory people, List<UnsafeState> ofNode) {
+  private static final int PAGE_SIZE = 200;
+
   public List<HttpEndpoint> endpoints() {
     return List.of(
         HttpEndpoint.get("/v1/unsafe-states", this::list)
@@ -53,10 +63,46 @@ public record UnsafeStateRoutes(ModuleClients modules, List<UnsafeState> ofNode)
               "Review each one. Then save it again as an administrator, grant its author admin:secret:NAME:use, or remove it with `signalbox delete KIND NAME`. A workflow needs a new version in place of the listed one.",
               unpermitted));
     }
+    List<String> schedules = findSchedulesOfLeavers(call);
+    if (!schedules.isEmpty()) {
+      states.add(
+          UnsafeState.of(
+              "schedule_of_offboarded_person",
+              "These schedules still start runs for a person who was offboarded.",
+              "Take each one over with `signalbox schedules adopt NAMESPACE/NAME`, or pause them with `signalbox people offboard PERSON --schedules pause`.",
+              schedules));
+    }
     if (call.caller().operator()) {
       states.addAll(ofNode);
     }
     return ApiResponse.ok(Map.of("items", states));
+  }
+
+  private List<String> findSchedulesOfLeavers(ApiCall call) {
+    var visible =
+        Blocking.await(modules.owners(call))
+            .namesWith(AccessLevel.FULL, call.visibility(), ResourceId.WORKFLOW);
+    Map<String, Optional<Person>> known = new HashMap<>();
+    return Paging.pages(
+            it ->
+                Blocking.await(
+                    modules.views().listSchedules(call.tenant(), visible, PAGE_SIZE, it)),
+            Views.Page::nextCursor)
+        .flatMap(it -> it.items().stream())
+        .filter(it -> it.pausedAt().isEmpty())
+        .flatMap(
+            it ->
+                it
+                    .runsFor()
+                    .flatMap(id -> known.computeIfAbsent(id, _ -> people.find(call.tenant(), id)))
+                    .filter(person -> person.disabledAt().isPresent())
+                    .map(
+                        person ->
+                            "%s/%s runs for %s"
+                                .formatted(
+                                    it.workflow().namespace(), it.workflow().name(), person.id()))
+                    .stream())
+        .toList();
   }
 
   /** A team that is not defined still exists if it has the key of a service. */
