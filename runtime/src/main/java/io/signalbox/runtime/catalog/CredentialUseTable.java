@@ -35,7 +35,7 @@ record CredentialUseTable(CatalogOperation operation, TenantRules rules) {
       select ordinal, kind, namespace, name, version, digest, body, '' as source, created_at, author
         from resource r where tenant = ? and deleted_at is null
         and ((kind = 'workflow' and strpos(body::text, '"secrets"') > 0) or (kind = any (?) %s))
-      union all select 0, 'mcp-server', '', name, '', digest, body, '', since, author
+      union all select 0, 'mcp-server', '', name, '', digest, body, '', now(), author
         from mcp_server where tenant = ?
       order by kind, namespace, name, ordinal
       """

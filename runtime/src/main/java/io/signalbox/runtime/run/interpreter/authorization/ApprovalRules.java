@@ -50,20 +50,15 @@ public final class ApprovalRules {
     if (Owner.isSame(principal.id(), approval.requestedBy())) {
       return notAllowed("The requester may not decide on its own request.", "approval-four-eyes");
     }
-    if (approval.termsOrDefault().neverBy().stream().anyMatch(principal::matches)) {
+    List<String> barred = approval.termsOrDefault().neverBy();
+    if (barred.stream().anyMatch(principal::matches)
+        || principal.caller().peopleNames().stream()
+            .anyMatch(
+                it -> Owner.isSame(it, approval.requestedBy()) || Owner.isAmong(it, barred))) {
       return notAllowed(
           principal.id()
-              + " is excluded from deciding on this request. That always applies to a person who caused the run with an event, a schedule or a service's key. Ask another approver.",
+              + " is excluded from deciding on this request. That always applies to a person who caused the run with an event, a schedule or a service's key, and to a key that acts for them. Ask another approver.",
           "approval-four-eyes");
-    }
-    for (String person : principal.caller().peopleNames()) {
-      if (Owner.isSame(person, approval.requestedBy())
-          || Owner.isAmong(person, approval.termsOrDefault().neverBy())) {
-        return notAllowed(
-            "%s acts for %s, who may not decide on this request. Ask another approver."
-                .formatted(principal.id(), person),
-            "approval-four-eyes");
-      }
     }
     if (approval.quorum() > 1 && principal.membership().keyIssuer().isPresent()) {
       return notAllowed(

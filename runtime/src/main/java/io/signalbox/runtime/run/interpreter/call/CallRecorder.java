@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.interpreter.call;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.account.ConsentWait;
@@ -74,22 +73,17 @@ public record CallRecorder(DecisionContext context) {
                 && (call.kind().durable()
                     || call.tool().filter(ClientTool::runsInClient).isPresent())
             ? Optional.empty()
-            : findFreeze(execution, call.kind(), call.target(), call.tool(), call.arguments());
+            : findFreeze(execution, call);
     freeze.ifPresent(it -> holdUntilThaw(execution, call, it));
     return freeze.isPresent() || holdIfUnconnected(execution, call);
   }
 
   /** A frozen run still gets the requests of its agents, so its own freeze holds calls too. */
-  private Optional<Freeze> findFreeze(
-      TaskExecution execution,
-      CallKind kind,
-      String target,
-      Optional<ToolDefinition> tool,
-      JsonNode arguments) {
+  private Optional<Freeze> findFreeze(TaskExecution execution, TaskState.Calling call) {
     String agent = FreezeRules.requestingAgent(execution);
-    return FreezeRules.findFreeze(context.rules(), kind, target, agent)
+    return FreezeRules.findFreeze(context.rules(), call.kind(), call.target(), agent)
         .or(() -> FreezeRules.findFreeze(context.rules(), context.state().startInfo()))
-        .or(() -> FreezeRules.findMemoryFreeze(context, tool, arguments));
+        .or(() -> FreezeRules.findMemoryFreeze(context, call.tool(), call.arguments()));
   }
 
   /**
