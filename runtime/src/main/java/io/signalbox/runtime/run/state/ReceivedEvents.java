@@ -32,8 +32,6 @@ public record ReceivedEvents(Optional<Instant> forkedAt, List<Receipt> receipts)
     ITEM,
     /** The event matched {@code until}. */
     END,
-    /** The task had all its events and then failed, which a corrected definition may not do. */
-    FAILED,
     /** The task ended without using the event, so the next one may take it. */
     RETURNED
   }
@@ -83,9 +81,6 @@ public record ReceivedEvents(Optional<Instant> forkedAt, List<Receipt> receipts)
           case RunEvent.EventProcessed it when it.last() -> current.onEnded(before, it.id());
           case RunEvent.TaskCancelled it -> current.onEnded(before, it.id());
           case RunEvent.TaskFaulted it -> current.onEnded(before, it.id());
-          case RunEvent.RunMigrated _ -> current.settleFailed(Use.RETURNED);
-          // The run has gone on with the same definition, on which the event would fail again.
-          case RunEvent.TaskStarted _ -> current.settleFailed(Use.ITEM);
           case RunEvent.RunForked _ -> new ReceivedEvents(Optional.of(at), List.of());
           default -> current;
         };
@@ -117,8 +112,8 @@ public record ReceivedEvents(Optional<Instant> forkedAt, List<Receipt> receipts)
       return this;
     }
     if (!work.listening().each()) {
-      return mark(
-          it -> it.listener == id, receipts.size(), work.closed() ? Use.FAILED : Use.RETURNED);
+      // A task that had all its events gets them from the plan of a retry.
+      return work.closed() ? this : mark(it -> it.listener == id, receipts.size(), Use.RETURNED);
     }
     int unused = work.queue().size() - (work.index() >= 0 ? 1 : 0);
     // The event that ends the listening must follow the returned ones again.
@@ -126,10 +121,6 @@ public record ReceivedEvents(Optional<Instant> forkedAt, List<Receipt> receipts)
         ? this
         : mark(it -> it.listener == id && it.use == Use.ITEM, unused, Use.RETURNED)
             .mark(it -> it.listener == id && it.use == Use.END, receipts.size(), Use.RETURNED);
-  }
-
-  private ReceivedEvents settleFailed(Use use) {
-    return receipts.isEmpty() ? this : mark(it -> it.use == Use.FAILED, receipts.size(), use);
   }
 
   /** Changes at most this many of the selected receipts, beginning with the newest. */

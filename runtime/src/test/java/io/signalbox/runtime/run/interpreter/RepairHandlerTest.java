@@ -7,7 +7,6 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.definition.WorkflowDefinition;
-import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.Perform;
@@ -307,23 +306,30 @@ class RepairHandlerTest {
   @Test
   void aRestartedGroupKeepsTheCallbackOfItsWrite() {
     start("- all: {do: [{pay: {PAY}}, {hear: {listen: {to: {one: {with: {type: paid}}}}}}], BAD}");
-    run.give(
-        new RunInput.Delivered(
-            run.facts(RunEvent.ListenStarted.class).getFirst().subscription(),
-            new CloudEvent(
-                "e1",
-                "urn:bank",
-                "paid",
-                Optional.empty(),
-                run.now,
-                Optional.empty(),
-                Map.of(),
-                json("7"),
-                Optional.empty())));
+    deliver("e1", "7");
     repair();
 
     assertCompletedWith("pay");
     assertThat(run.output()).isEqualTo(json("[7]"));
+  }
+
+  private void deliver(String id, String data) {
+    run.give(
+        new RunInput.Delivered(
+            run.facts(RunEvent.ListenStarted.class).getLast().subscription(),
+            SimulatedEvents.event(id, "paid", data)));
+  }
+
+  @Test
+  void theEventOfARepairedListenTaskDoesNotReachTheNextOneToo() {
+    String hear = "listen: {to: {one: {with: {type: paid}}}}";
+    start("- first: {" + hear + ", BAD}\n- second: {" + hear + "}");
+    deliver("e1", "1");
+    repair();
+    deliver("e1", "1");
+    deliver("e2", "2");
+
+    assertThat(run.output()).isEqualTo(json("[2]"));
   }
 
   @Test
