@@ -308,6 +308,13 @@ public final class ApprovalNotifier implements ApprovalLinkService {
   private ApprovalView withUserRequest(Due due, NotificationChannel channel) {
     ApprovalView approval = due.approval().orElseThrow();
     ObjectNode json = (ObjectNode) Json.tree(approval);
+    // The data of a task's preview comes from the run's input, which is such a request.
+    if (approval.tool().isEmpty()
+        && !channel.showsUserRequest()
+        && json.at("/terms/why") instanceof ObjectNode preview) {
+      preview.remove("data");
+      return Json.MAPPER.convertValue(json, ApprovalView.class);
+    }
     if (approval.tool().isEmpty() || !(json.get("details") instanceof ObjectNode details)) {
       return approval;
     }
