@@ -30,9 +30,4 @@ public record EventFilter(
   public Map<String, EventCorrelation> correlations() {
     return correlate.orElse(Map.of());
   }
-
-  /** Returns whether a correlation names the value that ties an event to its run. */
-  public boolean expectsCorrelation() {
-    return correlations().values().stream().anyMatch(it -> it.expect().isPresent());
-  }
 }

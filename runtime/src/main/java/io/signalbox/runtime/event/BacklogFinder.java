@@ -51,10 +51,10 @@ record BacklogFinder(Database database, EventSettings settings) {
         from unnest(?, ?, ?, ?, ?, ?::timestamptz[], ?::timestamptz[], ?::jsonb[]) with ordinality
                as w (tenant, run, target, shape, key, since, listening_since, returned, place),
              lateral (select * from inbox_key k
-                       where (k.key, k.shape, k.tenant) = (w.key, w.shape, w.tenant) offset 0) k,
+                       where (k.key, k.shape, k.tenant) = (w.key, w.shape, w.tenant) and k.received_at >= w.since offset 0) k,
              lateral (select * from inbox i
                        where (i.tenant, i.source, i.id) = (k.tenant, k.source, k.id) offset 0) i
-       where i.received_at >= w.since and i.kept_for && array['*', w.run]
+       where i.kept_for && array['*', w.run]
          and not exists (
            select 1 from delivery d
             where (d.tenant, d.source, d.event_id, d.run) = (i.tenant, i.source, i.id, w.run)
@@ -204,8 +204,8 @@ record BacklogFinder(Database database, EventSettings settings) {
     Sql.update(
         connection,
         """
-        insert into inbox_key (tenant, source, id, shape, key)
-        select i.tenant, i.source, i.id, ?, t.key from unnest(?, ?, ?) as t (source, id, key), lateral (
+        insert into inbox_key (tenant, source, id, received_at, shape, key)
+        select i.tenant, i.source, i.id, i.received_at, ?, t.key from unnest(?, ?, ?) as t (source, id, key), lateral (
           select * from inbox i where (i.tenant, i.source, i.id) = (?, t.source, t.id) for key share) i
         on conflict do nothing
         """,

@@ -33,33 +33,21 @@ final class DeadLetterTable {
 
   /** Moves deliveries that have used up their attempts to the dead letters. */
   static int moveToDeadLetters(Connection connection, EventSettings settings) throws SQLException {
-    String sql =
-        """
-        with gone as (
-          delete from delivery
-           where (tenant, run, target, source, event_id) in (
-             select tenant, run, target, source, event_id from delivery
-              where next_try <= now() and attempts >= ? and taken_at is null
-              limit ? for update skip locked)
-          returning *)
-        """
-            + INSERT_DEAD_LETTER;
-    return Sql.update(connection, sql, settings.attempts(), settings.batch());
+    return move(
+        connection,
+        "",
+        "next_try <= now() and attempts >= ? limit ?",
+        settings.attempts(),
+        settings.batch());
   }
 
   /** Moves one delivery that can never succeed to the dead letters. */
   static int moveToDeadLetters(Connection connection, EventDelivery delivery, String reason)
       throws SQLException {
-    DeliveryTable.recordFailure(connection, delivery, reason);
-    return Sql.update(
+    return move(
         connection,
-        """
-        with gone as (
-          delete from delivery
-           where tenant = ? and run = ? and target = ? and source = ? and event_id = ?
-          returning *)
-        """
-            + INSERT_DEAD_LETTER,
+        reason,
+        "(tenant, run, target, source, event_id) = (?, ?, ?, ?, ?)",
         delivery.run().tenant(),
         delivery.run().id(),
         delivery.target(),
@@ -67,13 +55,21 @@ final class DeadLetterTable {
         delivery.event().id());
   }
 
-  /** Moves the newest deliveries of a lane to the dead letters, if more than the limit wait. */
+  /**
+   * Moves the newest deliveries of a lane to the dead letters, if more than the limit wait. Each
+   * audience counts on its own, so that no team can displace the events of another.
+   */
   static int moveExcess(Connection connection, Lane lane, int max) throws SQLException {
     return move(
         connection,
         "More than %d events were waiting for the run (signalbox.runtime.events.max-kept)."
             .formatted(max),
-        "(tenant, run, target) = (?, ?, ?) order by ordinal offset ?",
+        """
+        ctid = any (array(select place from (
+          select d.ctid as place, row_number() over (partition by i.audience order by d.ordinal) as number
+            from delivery d join inbox i on (i.tenant, i.source, i.id) = (d.tenant, d.source, d.event_id)
+           where (d.tenant, d.run, d.target) = (?, ?, ?) and d.taken_at is null) waiting where number > ?))
+        """,
         lane.run().tenant(),
         lane.run().id(),
         lane.target(),
@@ -91,6 +87,7 @@ final class DeadLetterTable {
         max);
   }
 
+  /** With an empty reason, each dead letter has that of its last attempt. */
   private static int move(
       Connection connection, String reason, String selection, Object... parameters)
       throws SQLException {
@@ -99,7 +96,7 @@ final class DeadLetterTable {
         with gone as (
           delete from delivery where ctid = any (array(
             select ctid from delivery where taken_at is null and %s for update skip locked))
-          returning tenant, kind, attempts, ?::text as reason, run, target, source, event_id, input)
+          returning tenant, kind, attempts, coalesce(nullif(?, ''), reason) as reason, run, target, source, event_id, input)
         """
             .formatted(selection);
     return Sql.update(

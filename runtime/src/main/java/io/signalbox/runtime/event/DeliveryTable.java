@@ -135,10 +135,10 @@ final class DeliveryTable {
             from unnest(?, ?, ?, ?, ?) as t (tenant, run, target, source, event_id)
            where (d.tenant, d.run, d.target, d.source, d.event_id)
                = (t.tenant, t.run, t.target, t.source, t.event_id)
-          returning d.tenant, d.source, d.event_id)
+          returning d.tenant, d.source, d.event_id, d.kind)
         update inbox set taken = true where ctid = any (array(
           select i.ctid from inbox i, taken t
-           where (i.tenant, i.source, i.id) = (t.tenant, t.source, t.event_id) and not i.taken
+           where (i.tenant, i.source, i.id) = (t.tenant, t.source, t.event_id) and t.kind = 'deliver' and not i.taken
              for no key update of i skip locked))
         """,
         keyColumns(deliveries));

@@ -2,6 +2,7 @@ package io.signalbox.runtime.event;
 
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.event.EventAudience;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -54,10 +55,10 @@ final class EventInbox {
         """
         with numbered as materialized (
           select t.*, nextval('inbox_ordinal') as ordinal
-            from unnest(?, ?, ?, ?, ?, ?) with ordinality as t (tenant, source, id, type, body, place, turn)
+            from unnest(?, ?, ?, ?, ?, ?, ?) with ordinality as t (tenant, source, id, type, body, audience, place, turn)
            order by place)
-        insert into inbox (tenant, source, id, type, body, ordinal, kept_for)
-        select tenant, source, id, type, body::json, ordinal, case when ? then array['*'] end
+        insert into inbox (tenant, source, id, type, body, audience, ordinal, kept_for)
+        select tenant, source, id, type, body::json, audience, ordinal, case when ? then array['*'] end
           from numbered order by turn
         on conflict do nothing returning tenant, source, id
         """,
@@ -70,6 +71,8 @@ final class EventInbox {
         Sql.column(ordered, it -> it.event().id()),
         Sql.column(ordered, it -> it.event().type()),
         Sql.column(ordered, it -> Json.tree(it.event()).toString()),
+        Sql.column(
+            ordered, it -> it.event().extensions().getOrDefault(EventAudience.ATTRIBUTE, "")),
         ordered.stream().map(it -> places.get(it.key())).toArray(Integer[]::new),
         keeps);
     return distinct.values().stream().filter(it -> fresh.contains(it.key())).toList();

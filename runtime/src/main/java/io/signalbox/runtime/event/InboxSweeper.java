@@ -171,7 +171,7 @@ record InboxSweeper(Database database, DefinitionCache definitions, EventSetting
                       ? Stream.concat(Stream.of(listen.to()), listen.to().untilHeard().stream())
                       : Stream.empty())
           .flatMap(it -> it.filters().stream())
-          .filter(EventFilter::expectsCorrelation)
+          .filter(it -> it.correlate().isPresent() || it.with().containsKey("subject"))
           .map(InboxSweeper::withoutRunValues)
           .toList();
     } catch (CompletionException e) {

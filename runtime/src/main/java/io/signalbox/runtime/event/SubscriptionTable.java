@@ -31,7 +31,7 @@ public final class SubscriptionTable {
     }
 
     boolean isCorrelated() {
-      return filters.stream().anyMatch(EventFilter::expectsCorrelation);
+      return filters.stream().anyMatch(EventRoutingKey::isCorrelated);
     }
 
     EventDelivery.Lane lane() {

@@ -29,6 +29,14 @@ public record EventRoutingKey(String type, String shape, List<String> extractors
     extractors = List.copyOf(extractors);
   }
 
+  /** Returns whether a task's filter ties events to its run, by a correlation or by one subject. */
+  public static boolean isCorrelated(EventFilter filter) {
+    return filter.correlate().isPresent()
+        || Optional.ofNullable(filter.with().get("subject"))
+            .flatMap(EventRoutingKey::singleValue)
+            .isPresent();
+  }
+
   public static EventRoutingKey of(EventFilter filter) {
     Map<String, String> exactValues = new TreeMap<>();
     filter

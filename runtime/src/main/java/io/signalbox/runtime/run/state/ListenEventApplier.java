@@ -15,6 +15,7 @@ import io.signalbox.protocol.event.EventBacklog;
 import io.signalbox.protocol.run.ListenMatch;
 import io.signalbox.protocol.run.ListenSpec;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.match.EventRoutingKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -221,7 +222,7 @@ public final class ListenEventApplier {
     ReceivedEvents received = ReceivedEvents.of(state);
     EventBacklog backlog =
         new EventBacklog(
-            allFilters(work.listening()).stream().filter(EventFilter::expectsCorrelation).toList(),
+            remainingFilters(work).stream().filter(EventRoutingKey::isCorrelated).toList(),
             received.forkedAt().orElse(state.startInfo().at()),
             execution.startedAt(),
             received.returnedKeys());

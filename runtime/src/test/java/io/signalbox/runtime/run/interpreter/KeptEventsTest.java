@@ -9,6 +9,7 @@ import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunEffect;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -27,9 +28,14 @@ class KeptEventsTest {
   }
 
   @Test
-  void onlyAFilterWithAnExpectedValueHasABacklog() {
-    assertThat(backlog(start("- a: ONE")).filters()).hasSize(1);
-    assertThat(backlog(start("- a: " + ONE.replace(", expect: a", ""))).filters()).isEmpty();
+  void onlyAFilterWithACorrelationOrOneSubjectHasABacklog() {
+    for (String filter :
+        List.of(OWN, OWN.replace(", expect: a", ""), "{with: {subject: '${ $workflow.id }'}}")) {
+      assertThat(backlog(start("- a: " + ONE.replace(OWN, filter))).filters()).hasSize(1);
+    }
+    for (String filter : List.of("{with: {type: a}}", "{with: {subject: 'order-.*'}}")) {
+      assertThat(backlog(start("- a: " + ONE.replace(OWN, filter))).filters()).isEmpty();
+    }
   }
 
   @Test
