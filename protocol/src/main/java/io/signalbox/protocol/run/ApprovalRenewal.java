@@ -15,4 +15,9 @@ public record ApprovalRenewal(String rule, JsonNode request, List<String> tasks)
   public ApprovalRenewal {
     tasks = tasks.stream().distinct().sorted().toList();
   }
+
+  public ApprovalRenewal without(String task) {
+    return new ApprovalRenewal(
+        rule, request, tasks.stream().filter(it -> !it.equals(task)).toList());
+  }
 }

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Requires approval when a job's call may repeat an earlier side effect, as after a restart, unless
- * a policy rule applies specifically because of that.
+ * Requires approval when the call of a job or of a retried agent may repeat an earlier side effect,
+ * as after a restart, unless a policy rule applies specifically because of that.
  */
 public final class ChangedEffectCheck implements PolicyCheck {
   public static final String RULE = "job-changed-effect";
@@ -64,8 +64,9 @@ public final class ChangedEffectCheck implements PolicyCheck {
   private static PolicyCheckResult.RequireApproval approvalRequest(
       PolicyRequest request, ToolDefinition tool) {
     String reason =
-        "the job called %s with %s before this restart or retry; call it with %s too?"
+        "the %s called %s with %s before this restart or retry; call it with %s too?"
             .formatted(
+                request.requester() instanceof PolicyRequest.Requester.Agent ? "agent" : "job",
                 tool.name(),
                 abbreviate(request.earlierCalls().getFirst()),
                 abbreviate(request.arguments()));

@@ -1,9 +1,6 @@
 package io.signalbox.incidents.diagnosis;
 
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Kind;
-import io.signalbox.protocol.run.Outcome;
-import io.signalbox.protocol.run.RunEvent;
-import io.signalbox.protocol.tool.ToolRisk;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -28,9 +25,8 @@ record RetryAdvice(String text, Optional<String> from) {
             .reduce((_, later) -> later);
     // A plain retry runs neither a completed task again, nor one whose error a handler has taken.
     boolean isPassed = blamed.filter(it -> it.output.isPresent() || isHandled(it)).isPresent();
-    boolean keepsResult =
-        finding.cause().kind() == Kind.RESULT && blamed.filter(RetryAdvice::hasWritten).isPresent();
-    if (keepsResult || (isPassed && !history.canRetryFrom(task))) {
+    boolean needsNewResult = isPassed || finding.cause().kind() == Kind.RESULT;
+    if (needsNewResult && blamed.isPresent() && !history.canRetryFrom(task)) {
       return new RetryAdvice(
           "A retry keeps the result of %s, because it cannot go back past a write. Deploy a version in which the failed task handles that result, then run `signalbox retry RUN --migrate VERSION`. Otherwise fork the run from before that task, which repeats its writes."
               .formatted(task),
@@ -48,20 +44,5 @@ record RetryAdvice(String text, Optional<String> from) {
     return Stream.iterate(task.parent, Optional::isPresent, it -> it.orElseThrow().parent)
         .flatMap(Optional::stream)
         .anyMatch(it -> it.caught.filter(caught -> caught.seq() > task.id).isPresent());
-  }
-
-  private static boolean hasWritten(TaskRecord task) {
-    return task.outcome().filter(Outcome.Succeeded.class::isInstance).isPresent()
-        && task.last(RunEvent.CallDispatched.class)
-            .map(it -> it.event())
-            .map(
-                it ->
-                    switch (it.kind()) {
-                      case TOOL -> !it.risk().equals(Optional.of(ToolRisk.READ));
-                      case HTTP -> !it.target().matches("(?s)(GET|HEAD|OPTIONS) .*");
-                      case OPENAPI, PROCESS, A2A -> true;
-                      case AGENT, WORKFLOW, APPROVAL, MODEL, JOB -> false;
-                    })
-            .orElse(true);
   }
 }

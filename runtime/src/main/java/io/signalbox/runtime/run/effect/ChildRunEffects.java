@@ -20,6 +20,7 @@ import io.signalbox.runtime.run.state.AgentCallHistory;
 import io.signalbox.runtime.run.state.ChildRunCall;
 import io.signalbox.runtime.run.state.ChildRunEventApplier;
 import io.signalbox.runtime.run.state.JobCallCaller;
+import io.signalbox.runtime.run.state.RepairState;
 import io.signalbox.runtime.run.state.ReplacedChildRuns;
 import io.signalbox.runtime.run.state.RunEffect;
 import io.signalbox.runtime.run.state.RunStartInfo;
@@ -87,6 +88,10 @@ final class ChildRunEffects {
             child.awaited(),
             WaitNotices.findCaller(run, state, execution).filter(_ -> child.awaited()),
             ActionScopes.of(run, state, execution));
+    boolean isRepair =
+        retry
+            ? RepairState.of(state).retriedAt() > 0
+            : !ChildRunCall.repairedRuns(work.arguments()).isEmpty();
     return Stream.of(
         new RunEffect.StartChild(
             new RunId(run.tenant(), child.run().orElse("")),
@@ -106,7 +111,7 @@ final class ChildRunEffects {
                     Optional.of(parent),
                     JobCallCaller.of(execution).or(startInfo::caller))
                 .withParentSpan(Optional.of(startInfo.span(run)))
-                .replacing(replaced, !ChildRunCall.repairedRuns(work.arguments()).isEmpty()),
+                .replacing(replaced, isRepair),
             retry,
             startInfo.digest()));
   }

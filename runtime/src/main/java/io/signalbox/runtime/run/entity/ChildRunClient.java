@@ -85,7 +85,7 @@ record ChildRunClient(
                     child.<RunReply>ask(
                         replyTo ->
                             childEffect.retry()
-                                ? retry(replyTo)
+                                ? retry(childEffect.retriedBy(), replyTo)
                                 : new RunCommand.Start(order, replyTo),
                         TIMEOUT))
             .thenCompose(
@@ -119,10 +119,10 @@ record ChildRunClient(
         : reply;
   }
 
-  private RunCommand retry(ActorRef<RunReply> replyTo) {
+  private static RunCommand retry(String by, ActorRef<RunReply> replyTo) {
     return new RunCommand.Control(
         RunCommand.Verb.RETRY,
-        "run:" + run.id(),
+        by,
         Optional.of("the parent run is being retried"),
         Optional.empty(),
         replyTo);

@@ -1,8 +1,6 @@
 package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.protocol.ErrorCode;
-import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.KeptCall;
 import io.signalbox.protocol.run.RetryPlan;
@@ -55,7 +53,11 @@ public final class RetryPlanner {
       String task,
       String path,
       Optional<StepCursor> cursor,
-      JsonNode context) {}
+      JsonNode context) {
+    Optional<RetryPlan.Rewind> toRewind() {
+      return cursor.map(it -> new RetryPlan.Rewind(parent, id, it.steps(), task, it.value()));
+    }
+  }
 
   /** An execution of the named task, and the subtask that is or encloses it. */
   private record NamedTask(long id, Start start) {}
@@ -75,11 +77,15 @@ public final class RetryPlanner {
     return control.with(planner.plan());
   }
 
-  /** Returns whether a retry of the faulted run with this journal can start at the task. */
+  /**
+   * Returns whether a retry of the faulted run with this journal can get a new result of the task.
+   */
   public static boolean canStartAt(String task, List<RunEventBatch> journal) {
     var planner = new RetryPlanner(Optional.of(task));
     journal.forEach(planner::apply);
-    return planner.plan() instanceof PlannedRetry.Ready;
+    return planner.plan() instanceof PlannedRetry.Ready ready
+        && ready.plan().calls().stream()
+            .noneMatch(it -> it.task().equals(task) && it.result().isPresent());
   }
 
   /** Adds the run's next batch, and returns false if earlier ones are missing. */
@@ -171,8 +177,7 @@ public final class RetryPlanner {
     RunState state = writes.state();
     if (state.begun().isEmpty()) {
       return new PlannedRetry.Refused(
-          new Refusal.Conflict("A retry needs the run's whole history. Restore its archive first.")
-              .withCode(ErrorCode.RUN_STATE_CONFLICT));
+          "A retry needs the run's whole history. Restore its archive first.");
     }
     Optional<NamedTask> from = findNamedTask(state);
     Optional<Start> chosen =
@@ -191,8 +196,7 @@ public final class RetryPlanner {
     Optional<String> conflict =
         task.flatMap(it -> findConflict(state, it, from, cancelled)).or(() -> checkSize(starts));
     if (conflict.isPresent()) {
-      return new PlannedRetry.Refused(
-          new Refusal.Conflict(conflict.get()).withCode(ErrorCode.RUN_STATE_CONFLICT));
+      return new PlannedRetry.Refused(conflict.get());
     }
     // From a completed task on, the run asks and listens again.
     Set<String> outdated =
@@ -208,19 +212,7 @@ public final class RetryPlanner {
             .filter(it -> !outdated.contains(it.key()) && !continuesUnderItsKey(state, it))
             .toList();
     Optional<RetryPlan.Rewind> rewind =
-        chosen
-            .filter(it -> !isUnfinished(it))
-            .flatMap(
-                it ->
-                    it.cursor()
-                        .map(
-                            cursor ->
-                                new RetryPlan.Rewind(
-                                    it.parent(),
-                                    it.id(),
-                                    cursor.steps(),
-                                    it.task(),
-                                    cursor.value())));
+        chosen.filter(it -> !isUnfinished(it)).flatMap(Start::toRewind);
     Optional<JsonNode> context =
         starts.stream()
             .findFirst()

@@ -127,7 +127,7 @@ record RunControlHandler(
   private Optional<Refusal> checkPlan(RunInput.Control control) {
     PlannedRetry planned = control.planned().orElse(null);
     if (planned instanceof PlannedRetry.Refused it) {
-      return Optional.of(it.refusal());
+      return Optional.of(new Refusal.Conflict(it.reason()).withCode(ErrorCode.RUN_STATE_CONFLICT));
     }
     if (!(planned instanceof PlannedRetry.Ready ready)
         || !ready.faultedAt().equals(RunViews.endTime(context.state().phase()))) {
@@ -143,7 +143,7 @@ record RunControlHandler(
         "This retry must keep completed writes or go back to an earlier task, which needs format level 9. Ask the gateway's operator to run `signalbox upgrade finalize`.";
     // After a conflict, a parent would start another child. It waits for a busy one.
     return Optional.of(
-        control.by().startsWith("run:")
+        control.by().matches("(run|repair):.*")
             ? new Refusal.TooBusy(reason, Duration.ofMinutes(1))
             : new Refusal.Conflict(reason).withCode(ErrorCode.UPGRADE_NOT_FINALIZED));
   }

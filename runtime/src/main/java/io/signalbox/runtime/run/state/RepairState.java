@@ -26,18 +26,20 @@ import org.pcollections.PMap;
  *
  * @param calls the kept calls that no task has taken over yet, by scope and then by path
  * @param permitted the task executions that a person has allowed to write again
+ * @param retriedAt the history number of the latest retry that an operator has caused, or 0
  */
 public record RepairState(
     Map<String, Map<String, List<KeptCall>>> calls,
     List<Long> permitted,
-    List<ApprovalRenewal> renewals) {
+    List<ApprovalRenewal> renewals,
+    long retriedAt) {
   /** The rule of each approval that a repair requests begins with this. */
   public static final String RULE_PREFIX = "repair:";
 
   /** The rule of the approval that lets a retried task write again. */
   public static final String REPEAT_RULE = RULE_PREFIX + "repeated-write";
 
-  private static final RepairState EMPTY = new RepairState(Map.of(), List.of(), List.of());
+  private static final RepairState EMPTY = new RepairState(Map.of(), List.of(), List.of(), 0);
 
   public static RepairState of(RunState state) {
     TaskExecution root = state.live().get(RunState.ROOT);
@@ -102,9 +104,10 @@ public record RepairState(
 
   // Applying events
 
-  static RunState onRetried(RunState before, RetryPlan plan) {
+  static RunState onRetried(RunState before, RetryPlan plan, String by) {
     RunState state = plan.rewind().map(it -> rewind(before, it)).orElse(before);
-    return keep(plan.context().map(state::with).orElse(state), plan.calls());
+    long retriedAt = by.startsWith("run:") ? of(state).retriedAt : state.nextSeq();
+    return keep(plan.context().map(state::with).orElse(state), plan.calls(), retriedAt);
   }
 
   private static RunState rewind(RunState state, RetryPlan.Rewind to) {
@@ -124,11 +127,11 @@ public record RepairState(
   }
 
   /** Replaces the kept calls. */
-  static RunState keep(RunState state, List<KeptCall> kept) {
+  static RunState keep(RunState state, List<KeptCall> kept, long retriedAt) {
     Map<String, Map<String, List<KeptCall>>> calls =
         kept.stream()
             .collect(Collectors.groupingBy(KeptCall::scope, Collectors.groupingBy(KeptCall::path)));
-    return new RepairState(calls, List.of(), of(state).renewals).storeIn(state);
+    return new RepairState(calls, List.of(), of(state).renewals, retriedAt).storeIn(state);
   }
 
   static RunState onSettled(RunState state, RunEvent.CallSettled event) {
@@ -171,7 +174,8 @@ public record RepairState(
             ? persistent(calls).minus(call.scope())
             : persistent(calls).plus(call.scope(), paths),
         permitted,
-        renewals);
+        renewals,
+        retriedAt);
   }
 
   /** Forgets the calls within a task that completes, because a jump back to it means new work. */
@@ -186,12 +190,14 @@ public record RepairState(
                 .minusAll(
                     repair.calls.keySet().stream().filter(it -> it.startsWith(path)).toList()),
             repair.permitted.stream().filter(it -> it != id).toList(),
-            repair.renewals)
+            repair.renewals,
+            repair.retriedAt)
         .storeIn(state);
   }
 
   static RunState onMigrated(RunState state, List<ApprovalRenewal> renewals) {
-    return new RepairState(of(state).calls, of(state).permitted, renewals).storeIn(state);
+    return new RepairState(of(state).calls, of(state).permitted, renewals, of(state).retriedAt)
+        .storeIn(state);
   }
 
   /** Lets a task begin again once a person has approved what a repair asked. */
@@ -209,22 +215,13 @@ public record RepairState(
     RunState fresh = state.withTaskState(id, new TaskState.Fresh());
     if (rule.get().equals(REPEAT_RULE)) {
       List<Long> permitted = Stream.concat(repair.permitted.stream(), Stream.of(id)).toList();
-      return new RepairState(repair.calls, permitted, repair.renewals)
+      return new RepairState(repair.calls, permitted, repair.renewals, repair.retriedAt)
           .storeIn(UnsettledCall.remove(fresh, id, Optional.empty()));
     }
     return onMigrated(
         fresh,
         repair.renewals.stream()
-            .map(
-                it ->
-                    it.rule().equals(rule.get())
-                        ? new ApprovalRenewal(
-                            it.rule(),
-                            it.request(),
-                            it.tasks().stream()
-                                .filter(task -> !task.equals(execution.task()))
-                                .toList())
-                        : it)
+            .map(it -> it.rule().equals(rule.get()) ? it.without(execution.task()) : it)
             .filter(it -> !it.tasks().isEmpty())
             .toList());
   }
@@ -233,9 +230,7 @@ public record RepairState(
     TaskExecution root = state.live().get(RunState.ROOT);
     return root == null
         ? state
-        : state.put(
-            root.withRepair(
-                Optional.of(this).filter(_ -> !calls.isEmpty() || !renewals.isEmpty())));
+        : state.put(root.withRepair(Optional.of(this).filter(it -> !it.equals(EMPTY))));
   }
 
   private static <V> PMap<String, V> persistent(Map<String, V> map) {

@@ -154,7 +154,11 @@ public final class ReplacedChildRuns {
 
   /** Adds the calls as those of an earlier attempt. Negative ids order them before all others. */
   static RunState inherit(RunState started, InheritedCalls inherited) {
-    RunState state = RepairState.keep(started, inherited.kept().orElse(List.of()));
+    RunState state =
+        inherited
+            .kept()
+            .map(it -> RepairState.keep(started, it, started.nextSeq()))
+            .orElse(started);
     for (ToolDefinition tool : inherited.tools()) {
       state = state.withTool(tool);
     }

@@ -65,7 +65,15 @@ public sealed interface RunEffect {
    * @param parentDigest the parent's definition, whose author's rights also limit the child
    */
   record StartChild(RunId child, String key, StartRun order, boolean retry, String parentDigest)
-      implements RunEffect {}
+      implements RunEffect {
+
+    /**
+     * Returns who retries the child, which tells an operator's repair from the parent's own retry.
+     */
+    public String retriedBy() {
+      return (order.keepsWrites() ? "repair:" : "run:") + order.parent().orElseThrow().run();
+    }
+  }
 
   /**
    * Cancels a child run whose task was abandoned.

@@ -118,7 +118,8 @@ public record RunState(
           JobEventApplier.resetIdleTimer(
               TaskDeadlines.shift(withPhase(new RunPhase.Running()), resumed.since(), at), at);
       case RunEvent.RunRetried retried -> {
-        RunState planned = retried.plan().map(it -> RepairState.onRetried(this, it)).orElse(this);
+        RunState planned =
+            retried.plan().map(it -> RepairState.onRetried(this, it, retried.by())).orElse(this);
         RunState resumed =
             AgentCallHistory.onRetried(
                 UnsettledCall.onRunRetried(planned.withPhase(new RunPhase.Running()), retried),

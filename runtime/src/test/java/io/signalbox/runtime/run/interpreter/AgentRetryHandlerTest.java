@@ -109,6 +109,58 @@ class AgentRetryHandlerTest {
   }
 
   @Test
+  void afterAnOperatorsRetryAWriteWithOtherArgumentsAsksAPerson() {
+    for (String decision : List.of("approve", "reject")) {
+      RunSimulator run = request(retry(fail(pay(start(PLAIN)))), "pay", "{\"a\":2}").crash();
+      assertThat(run.sent()).hasSize(1);
+      run.decide(
+          run.facts(RunEvent.ApprovalRequested.class).getLast().approvalId(),
+          decision,
+          "user:bob",
+          "approver");
+
+      assertThat(run.refusal).isEmpty();
+      assertThat(run.sent()).hasSize(decision.equals("approve") ? 2 : 1);
+    }
+  }
+
+  @Test
+  void aFurtherWriteAsksNobodyAfterTheEarlierOneOrInTheWorkflowsOwnRetry() {
+    RunSimulator caughtUp = request(retry(fail(pay(start(PLAIN)))), "pay", "{\"a\":1}");
+    RunSimulator own = fail(pay(start("- t: {try: [" + TASK + "], " + RETRY + "}")));
+    RunSimulator child =
+        fail(pay(start(PLAIN)))
+            .give(
+                new RunInput.Control(
+                    RunCommand.Verb.RETRY, "run:parent", Optional.empty(), Optional.empty()));
+    for (RunSimulator run : List.of(caughtUp, own, child)) {
+      assertThat(request(run, "pay", "{\"a\":2}").sent()).hasSize(2);
+    }
+  }
+
+  @Test
+  void anOperatorsRetryContinuesAChildAsARepair() {
+    RunSimulator parent =
+        start("- c: {run: {workflow: {namespace: ns, name: child, version: latest}}}");
+    String key = effects(parent, RunEffect.FindChild.class).getFirst().key();
+    StartRun order =
+        effects(ChildRunsTest.pinned(parent, key), RunEffect.StartChild.class).getFirst().order();
+    RunSimulator child =
+        RunSimulator.of(PLAIN)
+            .tool("pay", OnUnknownOutcome.ASK)
+            .agent("clerk", "pay")
+            .give(new RunInput.Start(order, ""));
+    Outcome outcome =
+        effects(fail(pay(child)), RunEffect.ReportToParent.class).getFirst().outcome();
+    retry(parent.give(new RunInput.Performed(key, 1, outcome)));
+    String by = effects(parent, RunEffect.StartChild.class).getLast().retriedBy();
+    child.give(new RunInput.Control(RunCommand.Verb.RETRY, by, Optional.empty(), Optional.empty()));
+
+    assertThat(request(child, "pay", "{\"a\":2}").sent()).hasSize(1);
+    assertThat(child.facts(RunEvent.ApprovalRequested.class)).hasSize(1);
+  }
+
+  @Test
   void aTryContinuesAfterAFailureOfTheAgentOrOfALaterTask() {
     assertContinuesAfterThePayment(fail(pay(start("- t: {try: [" + TASK + "], " + RETRY + "}"))));
     String later = "{b: {raise: {error: {type: 'https://example.com/e', status: 500}}}}";
@@ -195,6 +247,7 @@ class AgentRetryHandlerTest {
     parent.give(new RunInput.Performed(key, 1, outcome));
     RunEffect.StartChild again = effects(parent, RunEffect.StartChild.class).getLast();
     assertThat(again.retry()).isTrue();
+    assertThat(again.retriedBy()).startsWith("run:");
     assertThat(again.child().id()).isEqualTo(key);
   }
 

@@ -6,9 +6,13 @@ import io.signalbox.protocol.agent.EarlierCall;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.tool.InternalTools;
+import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
+import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.AgentCallHistory;
 import io.signalbox.runtime.run.state.ChildRunCall;
+import io.signalbox.runtime.run.state.RepairState;
 import io.signalbox.runtime.run.state.RetainedAgentCall;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunWaits;
@@ -86,6 +90,35 @@ public record AgentRetryHandler(DecisionContext context) {
           context.schedule(execution.id());
         });
     return earlier.isPresent();
+  }
+
+  /**
+   * Returns the arguments of the writes before an operator's retry that this request may reword. If
+   * the tool declares an identity, only that decides what is a repeat.
+   */
+  public List<JsonNode> findReworded(TaskExecution agent, RunInput.ToolRequested request) {
+    long retriedAt = RepairState.of(context.state()).retriedAt();
+    Optional<ToolDefinition> tool = context.rules().tool(request.tool());
+    if (retriedAt == 0
+        || tool.filter(InternalTools::isInternal).isPresent()
+        || tool.flatMap(ToolDefinition::action)
+            .filter(it -> !it.identity().isEmpty())
+            .isPresent()) {
+      return List.of();
+    }
+    var origin =
+        new TaskExecution.ToolCallOrigin(
+            request.session(), request.callId(), request.tool(), request.arguments());
+    List<RetainedAgentCall> writes =
+        AgentCallHistory.of(context.state(), agent).stream()
+            .filter(it -> it.mayHaveTakenEffect() && it.asked().tool().equals(request.tool()))
+            .toList();
+    return writes.stream().anyMatch(it -> it.isRepeatedBy(origin))
+        ? List.of()
+        : writes.reversed().stream()
+            .filter(it -> it.id() < retriedAt)
+            .map(it -> it.asked().edited().orElse(it.asked().arguments()))
+            .toList();
   }
 
   /** Returns the open call that an agent's allowed request continues, if there is one. */

@@ -10,6 +10,7 @@ import io.signalbox.runtime.policy.ChangedEffectCheck;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.policy.PolicyRequest;
+import io.signalbox.runtime.run.interpreter.agent.AgentRetryHandler;
 import io.signalbox.runtime.run.interpreter.agent.AgentTaskPlans;
 import io.signalbox.runtime.run.interpreter.agent.SenderTools;
 import io.signalbox.runtime.run.interpreter.agent.TaintSources;
@@ -63,10 +64,12 @@ public record ToolCallAuthorizer(DecisionContext context) {
   /** Returns the decision on an agent's call, taking into account the content that it has read. */
   public PolicyDecision decideAgentCall(
       TaskExecution caller, TaskState.Calling call, RunInput.ToolRequested request) {
+    List<JsonNode> earlier = new AgentRetryHandler(context).findReworded(caller, request);
     return actions()
         .decide(
             new AgentTaskPlans(context.rules(), context.state(), caller)
-                .applyTo(agentRequest(caller, call, request)),
+                .applyTo(agentRequest(caller, call, request))
+                .withEarlierCalls(earlier.stream().limit(MAX_EARLIER_CALLS).toList()),
             context.nextSeq(),
             caller);
   }

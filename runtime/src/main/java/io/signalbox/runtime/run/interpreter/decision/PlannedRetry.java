@@ -1,6 +1,5 @@
 package io.signalbox.runtime.run.interpreter.decision;
 
-import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.run.RetryPlan;
 import java.time.Instant;
 import java.util.List;
@@ -10,7 +9,7 @@ import java.util.Optional;
 public sealed interface PlannedRetry {
 
   /** The retry cannot start at its task. */
-  record Refused(Refusal refusal) implements PlannedRetry {}
+  record Refused(String reason) implements PlannedRetry {}
 
   /**
    * The retry can start.
