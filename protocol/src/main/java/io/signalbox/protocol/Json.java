@@ -10,9 +10,11 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import com.fasterxml.jackson.module.paramnames.ParameterNamesModule;
+import java.util.function.Function;
 
 /**
  * The shared JSON configuration: camelCase names, RFC 3339 times, ISO 8601 durations, and omitted
@@ -53,5 +55,30 @@ public final class Json {
   /** Converts a JSON tree to a record. This is the inverse of {@link #tree}. */
   public static <T> T fromTree(JsonNode tree, Class<T> type) {
     return MAPPER.convertValue(tree, type);
+  }
+
+  /** Returns whether two values are equal, however their numbers are represented. */
+  public static boolean isSameValue(JsonNode one, JsonNode other) {
+    return one.equals(
+        (a, b) ->
+            a.isNumber() && b.isNumber()
+                ? a.decimalValue().compareTo(b.decimalValue())
+                : Boolean.compare(true, a.equals(b)),
+        other);
+  }
+
+  /** Returns a copy of the value with the function applied to each string. */
+  public static JsonNode mapTexts(JsonNode value, Function<TextNode, JsonNode> mapper) {
+    if (value.isObject()) {
+      ObjectNode copy = object();
+      value.forEachEntry((name, it) -> copy.set(name, mapTexts(it, mapper)));
+      return copy;
+    }
+    if (value.isArray()) {
+      var copy = MAPPER.createArrayNode();
+      value.forEach(it -> copy.add(mapTexts(it, mapper)));
+      return copy;
+    }
+    return value instanceof TextNode text ? mapper.apply(text) : value;
   }
 }

@@ -2,6 +2,7 @@ package io.signalbox.protocol.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * An approval that must be given again, because a migration has changed writes that it covered.
@@ -19,5 +20,10 @@ public record ApprovalRenewal(String rule, JsonNode request, List<String> tasks)
   public ApprovalRenewal without(String task) {
     return new ApprovalRenewal(
         rule, request, tasks.stream().filter(it -> !it.equals(task)).toList());
+  }
+
+  public ApprovalRenewal plus(List<String> more) {
+    return new ApprovalRenewal(
+        rule, request, Stream.concat(tasks.stream(), more.stream()).toList());
   }
 }

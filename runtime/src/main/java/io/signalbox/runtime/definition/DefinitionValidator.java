@@ -3,6 +3,7 @@ package io.signalbox.runtime.definition;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.jq.Expressions;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.blob.JsonSizeEstimator;
 import java.util.LinkedHashSet;
@@ -183,7 +184,7 @@ final class DefinitionValidator {
     if (!isValid()) {
       return template;
     }
-    return LooseTemplates.mapTexts(template, text -> toStrictTemplate(text, variables));
+    return Json.mapTexts(template, text -> toStrictTemplate(text, variables));
   }
 
   private JsonNode toStrictTemplate(TextNode text, VariableScope variables) {

@@ -1,13 +1,8 @@
 package io.signalbox.runtime.definition;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.jq.Expressions;
-import java.util.Map;
-import java.util.function.Function;
 
 /**
  * Implements {@code evaluate.mode: loose}, in which every string of a template is tried as an
@@ -19,26 +14,6 @@ final class LooseTemplates {
     return isInvalidExpression(text, variables)
         ? text
         : TextNode.valueOf("${ " + withFallback(text) + " }");
-  }
-
-  /** Returns the template with the function applied to each string. */
-  static JsonNode mapTexts(JsonNode template, Function<TextNode, JsonNode> mapper) {
-    return switch (template) {
-      case ObjectNode object -> {
-        ObjectNode rewritten = JsonNodeFactory.instance.objectNode();
-        for (Map.Entry<String, JsonNode> entry : object.properties()) {
-          rewritten.set(entry.getKey(), mapTexts(entry.getValue(), mapper));
-        }
-        yield rewritten;
-      }
-      case ArrayNode array -> {
-        ArrayNode rewritten = JsonNodeFactory.instance.arrayNode(array.size());
-        array.forEach(element -> rewritten.add(mapTexts(element, mapper)));
-        yield rewritten;
-      }
-      case TextNode text -> mapper.apply(text);
-      case JsonNode other -> other;
-    };
   }
 
   /**

@@ -188,7 +188,7 @@ public final class SimulatedRun extends SimulatedEntity<RunState, RunEventBatch>
     RunStartInfo from = state().startInfo();
     var check = new MigrationChecker(id, cluster.definition(from.digest()), target);
     batches().forEach(check::apply);
-    check.approvals().children().forEach(it -> check.addChild(cluster.definition(it)));
+    check.approvals().children().forEach(it -> check.approvals().addChild(cluster.definition(it)));
     Optional<Refusal> refusal = RunMigrator.mismatch(check, check.difference());
     if (refusal.isPresent() || from.digest().equals(target.digest())) {
       replyTo.accept(refusal.<RunReply>map(RunReply.Refused::new).orElseGet(this::view));

@@ -274,12 +274,6 @@ public final class ResourceFileRoutes {
 
   /** Checks a set of documents, and orders them so that each follows those that it needs. */
   private static final class WritePlanner {
-    private static final Comparator<JsonNode> BY_VALUE =
-        (a, b) ->
-            a.isNumber() && b.isNumber()
-                ? a.decimalValue().compareTo(b.decimalValue())
-                : Boolean.compare(true, a.equals(b));
-
     /** The earlier versions of a workflow go first, because the last one becomes the default. */
     private static final Comparator<ResourceDocument> BY_NAME =
         Comparator.comparing((ResourceDocument it) -> !it.name().contains("@"))
@@ -376,7 +370,7 @@ public final class ResourceFileRoutes {
     }
 
     private static boolean isSame(Optional<ObjectNode> stored, ObjectNode spec) {
-      return stored.filter(it -> it.equals(BY_VALUE, spec)).isPresent();
+      return stored.filter(it -> Json.isSameValue(it, spec)).isPresent();
     }
   }
 

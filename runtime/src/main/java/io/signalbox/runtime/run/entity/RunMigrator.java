@@ -203,7 +203,7 @@ record RunMigrator(
       added =
           added
               .thenCompose(_ -> dependencies.definitions().byDigest(run.tenant(), digest))
-              .thenAccept(replay::addChild);
+              .thenAccept(replay.approvals()::addChild);
     }
     return added.thenApply(_ -> replay);
   }

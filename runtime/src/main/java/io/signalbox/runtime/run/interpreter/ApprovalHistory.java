@@ -1,12 +1,16 @@
 package io.signalbox.runtime.run.interpreter;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.Multimap;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.definition.RejectionRule;
 import io.signalbox.runtime.run.state.RepairState;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -14,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -24,46 +28,65 @@ import java.util.stream.Stream;
  */
 public final class ApprovalHistory {
   private final Set<String> requested = new LinkedHashSet<>();
-  private final Map<String, String> tasksByChildDigest = new LinkedHashMap<>();
-  private Optional<String> granted = Optional.empty();
+  private final Map<Long, RunEvent.ApprovalRequested> open = new TreeMap<>();
+
+  /** The latest granted request of each task and each set of approvers. */
+  private final Map<List<?>, RunEvent.ApprovalRequested> grants = new LinkedHashMap<>();
+
+  private final Multimap<String, String> tasksByChildDigest = LinkedHashMultimap.create();
+  private final Map<String, WorkflowDefinition> children = new LinkedHashMap<>();
 
   /**
    * Returns the first task of a definition that requests an approval. A question grants nothing.
    */
   static Optional<String> findApprovalTask(WorkflowDefinition definition) {
-    return findCall(
-        definition,
-        it -> it.kind() == CallKind.APPROVAL && !it.with().path("question").booleanValue());
-  }
-
-  private static Optional<String> findCall(
-      WorkflowDefinition definition, Predicate<WorkflowTask.Call> isWanted) {
     return definition.steps().values().stream()
-        .filter(step -> step.task() instanceof WorkflowTask.Call call && isWanted.test(call))
+        .filter(ApprovalHistory::grantsApproval)
         .map(WorkflowStep::pointer)
         .min(Comparator.naturalOrder());
   }
 
-  static boolean isOfApprovalTask(RunEvent.ApprovalRequested request) {
+  private static boolean grantsApproval(WorkflowStep step) {
+    return RejectionRule.isApproval(step) && !RejectionRule.isQuestion(step);
+  }
+
+  /**
+   * Returns the tasks of a child that may grant an approval. Its own children are unknown here, so
+   * each counts.
+   */
+  static Stream<WorkflowStep> approvingTasks(WorkflowDefinition child) {
+    return child.steps().values().stream()
+        .filter(
+            it ->
+                grantsApproval(it)
+                    || (it.task() instanceof WorkflowTask.Call call
+                        && call.kind() == CallKind.WORKFLOW));
+  }
+
+  private static boolean isOfApprovalTask(RunEvent.ApprovalRequested request) {
     return request.tool().isEmpty()
         && !request.requestedBy().startsWith("run:")
         && RepairState.ruleOf(request.terms()).isEmpty();
   }
 
   public void apply(RunEvent event) {
-    if (event instanceof RunEvent.ApprovalRequested it && isOfApprovalTask(it)) {
-      requested.add(it.task());
-    } else if (event instanceof RunEvent.ApprovalDecided it
-        && requested.contains(it.task())
-        && it.vote().decision().equals("approve")) {
-      granted = Optional.of(it.task());
-    } else if (event instanceof RunEvent.ChildPinned it) {
-      tasksByChildDigest.putIfAbsent(it.digest(), it.task());
-    } else if (event instanceof RunEvent.RunForked it && it.value().isPresent()) {
+    switch (event) {
+      case RunEvent.ApprovalRequested it when isOfApprovalTask(it) -> {
+        requested.add(it.task());
+        open.put(it.id(), it);
+      }
+      case RunEvent.ApprovalDecided it when it.vote().decision().equals("approve") ->
+          Optional.ofNullable(open.get(it.id()))
+              .ifPresent(own -> grants.put(List.of(it.task(), own.approvers(), own.quorum()), own));
+      case RunEvent.TaskCompleted it -> open.remove(it.id());
+      case RunEvent.TaskFaulted it -> open.remove(it.id());
+      case RunEvent.TaskCancelled it -> open.remove(it.id());
+      case RunEvent.ChildPinned it -> tasksByChildDigest.put(it.digest(), it.task());
       // The run began again with another input.
-      requested.clear();
-      tasksByChildDigest.clear();
-      granted = Optional.empty();
+      case RunEvent.RunForked it when it.value().isPresent() ->
+          Stream.of(requested, open(), grants(), tasksByChildDigest.values())
+              .forEach(Collection::clear);
+      default -> {} // No other event asks for an approval or grants one.
     }
   }
 
@@ -74,18 +97,32 @@ public final class ApprovalHistory {
     return List.copyOf(tasksByChildDigest.keySet());
   }
 
-  /** The child's own children are unknown here, so a child that has any counts as an approval. */
   public void addChild(WorkflowDefinition child) {
-    if (findApprovalTask(child)
-        .or(() -> findCall(child, it -> it.kind() == CallKind.WORKFLOW))
-        .isPresent()) {
-      granted = granted.or(() -> Optional.ofNullable(tasksByChildDigest.get(child.digest())));
-    }
+    approvingTasks(child).findAny().ifPresent(_ -> children.put(child.digest(), child));
+  }
+
+  Collection<RunEvent.ApprovalRequested> open() {
+    return open.values();
+  }
+
+  Collection<RunEvent.ApprovalRequested> grants() {
+    return grants.values();
+  }
+
+  Collection<WorkflowDefinition> approvingChildren() {
+    return children.values();
+  }
+
+  Collection<String> callersOf(WorkflowDefinition child) {
+    return tasksByChildDigest.get(child.digest());
   }
 
   /** Returns a task whose approval was, or may have been, granted. */
   public Optional<String> granted() {
-    return granted;
+    return grants().stream()
+        .map(RunEvent.ApprovalRequested::task)
+        .reduce((_, later) -> later)
+        .or(() -> approvingChildren().stream().flatMap(it -> callersOf(it).stream()).findFirst());
   }
 
   /** Returns the task whose approval the other definition would use for something else, if any. */
@@ -93,7 +130,7 @@ public final class ApprovalHistory {
     boolean hasSameTasks =
         Stream.of("do", "use", "input")
             .allMatch(it -> was.source().path(it).equals(now.source().path(it)));
-    return granted
+    return granted()
         .filter(_ -> !hasSameTasks)
         .or(
             () ->

@@ -48,7 +48,11 @@ public final class MigrationChecker {
    * @param was what happened
    * @param now what the new definition would have done
    */
-  public record Difference(String pointer, String was, String now) {}
+  public record Difference(String pointer, String was, String now) {
+    static Optional<Difference> at(String pointer, String was, String now) {
+      return Optional.of(new Difference(pointer, was, now));
+    }
+  }
 
   /**
    * Creates a checker that has not read any events.
@@ -58,7 +62,7 @@ public final class MigrationChecker {
   public MigrationChecker(RunId run, WorkflowDefinition was, WorkflowDefinition now) {
     this.was = was;
     this.now = now;
-    this.renewals = new RenewalPlanner(was, now);
+    this.renewals = new RenewalPlanner(approvals, was, now);
     this.controlFlow = new ControlFlowEvaluator(run, now);
   }
 
@@ -85,7 +89,6 @@ public final class MigrationChecker {
 
   public void apply(RunEventBatch batch) {
     batch.facts().forEach(approvals::apply);
-    batch.facts().forEach(renewals::apply);
     hasBlobs |= batch.claims().isPresent();
     for (RunEvent event : batch.facts()) {
       if (found.isEmpty()) {
@@ -108,12 +111,6 @@ public final class MigrationChecker {
   /** Returns the first difference for a fork, which takes no approval over to other tasks. */
   public Optional<Difference> differenceForFork() {
     return found.or(this::checkActiveForks).or(this::checkApprovals);
-  }
-
-  /** Adds the definition of a child that {@link ApprovalHistory#children} names. */
-  public void addChild(WorkflowDefinition child) {
-    approvals.addChild(child);
-    renewals.addChild(child);
   }
 
   /** Returns the event that migrates a run which has no {@link #difference}. */
@@ -163,11 +160,11 @@ public final class MigrationChecker {
   private Optional<Difference> started(RunEvent.TaskStarted event) {
     WorkflowStep step = now.steps().get(event.task());
     if (step == null) {
-      return differs(event.task(), "a task began here", "there is no task here");
+      return Difference.at(event.task(), "a task began here", "there is no task here");
     }
     WorkflowStep before = was.steps().get(event.task());
     if (before != null && !kind(before).equals(kind(step))) {
-      return differs(event.task(), kind(before), kind(step));
+      return Difference.at(event.task(), kind(before), kind(step));
     }
     return checkNextTask(event.parent(), event.task(), "this task began")
         .or(() -> checkCondition(before, step, event.parent(), true));
@@ -177,13 +174,13 @@ public final class MigrationChecker {
     boolean same = was.source().at("/use/extensions").equals(now.source().at("/use/extensions"));
     return same
         ? Optional.empty()
-        : differs(event.task(), "extensions applied to it", "there are other extensions");
+        : Difference.at(event.task(), "extensions applied to it", "there are other extensions");
   }
 
   private Optional<Difference> skipped(RunEvent.TaskSkipped event) {
     WorkflowStep step = now.steps().get(event.task());
     if (step == null) {
-      return differs(event.task(), "a task was skipped here", "there is no task here");
+      return Difference.at(event.task(), "a task was skipped here", "there is no task here");
     }
     return checkNextTask(event.parent(), event.task(), "this task was skipped")
         .or(() -> checkCondition(was.steps().get(event.task()), step, event.parent(), false));
@@ -201,7 +198,7 @@ public final class MigrationChecker {
     Next next = controlFlow.next(state, enclosing);
     return next instanceof Next.Run(WorkflowStep step) && step.pointer().equals(task)
         ? Optional.empty()
-        : differs(task, happened, ControlFlowEvaluator.text(next));
+        : Difference.at(task, happened, ControlFlowEvaluator.text(next));
   }
 
   /** Checks that the task's {@code if} still gives the same result. */
@@ -217,12 +214,13 @@ public final class MigrationChecker {
       boolean runs = controlFlow.conditionHolds(state, state.get(parent), step);
       return runs == ran
           ? Optional.empty()
-          : differs(
+          : Difference.at(
               step.pointer(),
               ran ? "this task began" : "this task was skipped",
               runs ? "its condition holds" : "its condition does not hold");
     } catch (ExpressionException e) {
-      return differs(step.pointer(), "its condition was evaluated", "it fails: " + e.getMessage());
+      return Difference.at(
+          step.pointer(), "its condition was evaluated", "it fails: " + e.getMessage());
     }
   }
 
@@ -230,10 +228,10 @@ public final class MigrationChecker {
     WorkflowStep step = now.steps().get(event.task());
     TaskExecution execution = state.get(event.id());
     if (step == null) {
-      return differs(event.task(), "a task was done here", "there is no task here");
+      return Difference.at(event.task(), "a task was done here", "there is no task here");
     }
     if (event.compensable().isPresent() != step.beyond().compensation().isPresent()) {
-      return differs(
+      return Difference.at(
           event.task(),
           event.compensable().isPresent() ? "it declared a compensation" : "it had no compensation",
           event.compensable().isPresent() ? "it declares none" : "it has one");
@@ -263,7 +261,7 @@ public final class MigrationChecker {
   private Optional<Difference> checkListEnded(TaskExecution execution, String happened) {
     Next next = controlFlow.next(state, execution);
     return next instanceof Next.Run
-        ? differs(execution.task(), happened, ControlFlowEvaluator.text(next))
+        ? Difference.at(execution.task(), happened, ControlFlowEvaluator.text(next))
         : Optional.empty();
   }
 
@@ -272,7 +270,8 @@ public final class MigrationChecker {
     if (work.index() >= 0) {
       Next next = controlFlow.next(state, execution);
       if (next instanceof Next.Run) {
-        return differs(execution.task(), "the loop was done", ControlFlowEvaluator.text(next));
+        return Difference.at(
+            execution.task(), "the loop was done", ControlFlowEvaluator.text(next));
       }
       if (next instanceof Next.Done(boolean exited) && exited) {
         return Optional.empty();
@@ -285,7 +284,7 @@ public final class MigrationChecker {
     return more
             && !loop.whilst().equals(oldWhileCondition(execution))
             && controlFlow.loopContinues(state, execution, loop, work.index() + 1)
-        ? differs(execution.task(), "the loop was done", "it continues")
+        ? Difference.at(execution.task(), "the loop was done", "it continues")
         : Optional.empty();
   }
 
@@ -293,13 +292,13 @@ public final class MigrationChecker {
     TaskExecution execution = state.get(event.id());
     WorkflowStep step = now.steps().get(event.task());
     if (step == null || !(step.task() instanceof WorkflowTask.For loop)) {
-      return differs(event.task(), "a loop", "there is none");
+      return Difference.at(event.task(), "a loop", "there is none");
     }
     if (event.index() > 0) {
       Next next = controlFlow.next(state, execution);
       boolean iterationEnded = next instanceof Next.Done(boolean exited) && !exited;
       if (!iterationEnded) {
-        return differs(event.task(), "the next round began", ControlFlowEvaluator.text(next));
+        return Difference.at(event.task(), "the next round began", ControlFlowEvaluator.text(next));
       }
     }
     if (loop.whilst().equals(oldWhileCondition(execution))) {
@@ -310,7 +309,7 @@ public final class MigrationChecker {
     }
     return controlFlow.loopContinues(state, execution, loop, event.index())
         ? Optional.empty()
-        : differs(event.task(), "the next round began", "its condition does not hold");
+        : Difference.at(event.task(), "the next round began", "its condition does not hold");
   }
 
   private Optional<Difference> checkForkJoined(TaskExecution execution, WorkflowTask.Fork fork) {
@@ -321,7 +320,8 @@ public final class MigrationChecker {
             .map(WorkflowStep::pointer)
             .filter(branch -> !done.contains(branch))
             .findFirst()
-            .flatMap(branch -> differs(branch, "the fork was done", "this branch is part of it"));
+            .flatMap(
+                branch -> Difference.at(branch, "the fork was done", "this branch is part of it"));
   }
 
   private Optional<Difference> checkSwitch(
@@ -340,9 +340,9 @@ public final class MigrationChecker {
       Optional<FlowDirective> flow = controlFlow.choose(state, execution, choice);
       return flow.equals(then)
           ? Optional.empty()
-          : differs(step.pointer(), "it chose " + text(then), "it chooses " + text(flow));
+          : Difference.at(step.pointer(), "it chose " + text(then), "it chooses " + text(flow));
     } catch (ExpressionException e) {
-      return differs(step.pointer(), "it chose " + text(then), "it fails: " + e.getMessage());
+      return Difference.at(step.pointer(), "it chose " + text(then), "it fails: " + e.getMessage());
     }
   }
 
@@ -355,7 +355,7 @@ public final class MigrationChecker {
 
   /** Blobs are not loaded for a comparison, so a possible difference counts as a difference. */
   private static Optional<Difference> notComparable(String pointer) {
-    return differs(
+    return Difference.at(
         pointer,
         "a choice",
         "another condition, which cannot be compared because the run has values stored as blobs");
@@ -375,7 +375,8 @@ public final class MigrationChecker {
         execution = state.live().get(execution.parent())) {
       if (execution.work() instanceof TaskState.Trying
           && !filter(was, execution).equals(filter(now, execution))) {
-        return differs(execution.task(), "an error came to this try", "it catches other errors");
+        return Difference.at(
+            execution.task(), "an error came to this try", "it catches other errors");
       }
     }
     return Optional.empty();
@@ -387,20 +388,20 @@ public final class MigrationChecker {
             () ->
                 limits(was, event.task()).equals(limits(now, event.task()))
                     ? Optional.empty()
-                    : differs(
+                    : Difference.at(
                         event.task(), "its retries were used up", "it has another retry policy"));
   }
 
   private Optional<Difference> checkCatchFilters(TaskExecution execution, String task) {
     return filter(was, execution).equals(filter(now, execution))
         ? Optional.empty()
-        : differs(task, "the error was caught", "it catches other errors");
+        : Difference.at(task, "the error was caught", "it catches other errors");
   }
 
   private Optional<Difference> retried(RunEvent.RetryScheduled event) {
     return caughtBy(now, event.task()).flatMap(CatchClause::retry).isPresent()
         ? checkCatchFilters(state.get(event.id()), event.task())
-        : differs(event.task(), "it tried again", "it does not retry");
+        : Difference.at(event.task(), "it tried again", "it does not retry");
   }
 
   private static Optional<CatchClause> caughtBy(WorkflowDefinition definition, String task) {
@@ -434,7 +435,7 @@ public final class MigrationChecker {
     WorkflowStep step = now.steps().get(task);
     return step != null && step.beyond().compensation().isPresent()
         ? Optional.empty()
-        : differs(task, "it was undone", "it has no compensation");
+        : Difference.at(task, "it was undone", "it has no compensation");
   }
 
   // Active tasks
@@ -464,10 +465,6 @@ public final class MigrationChecker {
         .map(WorkflowStep::pointer)
         .filter(branch -> !started.contains(branch))
         .map(branch -> new Difference(branch, "the fork began without it", "a branch of it"));
-  }
-
-  private static Optional<Difference> differs(String pointer, String was, String now) {
-    return Optional.of(new Difference(pointer, was, now));
   }
 
   /** Returns the kind of a task, in as much detail as the state of a running task depends on. */

@@ -6,7 +6,6 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.access.Role;
 import io.signalbox.protocol.approval.ApprovalPreview;
 import io.signalbox.protocol.approval.ApprovalTerms;
-import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
@@ -15,131 +14,67 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.definition.ChangedWrites;
 import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.definition.RejectionRule;
+import io.signalbox.runtime.run.interpreter.MigrationChecker.Difference;
 import io.signalbox.runtime.run.state.RepairState;
 import io.signalbox.runtime.run.state.RunState;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
  * Determines which of a run's approvals a migration must request again, and before which writes.
- * Not thread-safe.
  */
-final class RenewalPlanner {
+record RenewalPlanner(ApprovalHistory approvals, WorkflowDefinition was, WorkflowDefinition now) {
   private static final String RULE = RepairState.RULE_PREFIX + "changed-write:";
   private static final int MAX_RENEWALS = 20;
 
-  private final WorkflowDefinition was;
-  private final WorkflowDefinition now;
-  private final Map<Long, RunEvent.ApprovalRequested> open = new TreeMap<>();
-
-  /** The latest granted request of each task and each set of approvers. */
-  private final Map<List<?>, RunEvent.ApprovalRequested> granted = new LinkedHashMap<>();
-
-  private final Map<String, Set<String>> tasksByChild = new HashMap<>();
-  private final Map<String, WorkflowDefinition> children = new TreeMap<>();
-
-  RenewalPlanner(WorkflowDefinition was, WorkflowDefinition now) {
-    this.was = was;
-    this.now = now;
-  }
-
-  void apply(RunEvent event) {
-    switch (event) {
-      case RunEvent.ApprovalRequested it when ApprovalHistory.isOfApprovalTask(it) ->
-          open.put(it.id(), it);
-      case RunEvent.ApprovalDecided it when it.vote().decision().equals("approve") ->
-          Optional.ofNullable(open.get(it.id()))
-              .ifPresent(
-                  request ->
-                      granted.put(
-                          List.of(it.task(), request.approvers(), request.quorum()), request));
-      case RunEvent.TaskCompleted it -> open.remove(it.id());
-      case RunEvent.TaskFaulted it -> open.remove(it.id());
-      case RunEvent.TaskCancelled it -> open.remove(it.id());
-      case RunEvent.ChildPinned it ->
-          tasksByChild.computeIfAbsent(it.digest(), _ -> new HashSet<>()).add(it.task());
-      default -> {} // No other event asks for an approval or grants one.
-    }
-  }
-
-  void addChild(WorkflowDefinition child) {
-    children.put(child.digest(), child);
-  }
-
   /** Returns the reason why asking again cannot make up for the new version, if it cannot. */
-  Optional<MigrationChecker.Difference> findObstacle(RunState state) {
-    return Stream.of(
-            open.values().stream()
-                .filter(it -> isChanged(it.task()))
-                .map(
-                    it ->
-                        new MigrationChecker.Difference(
-                            it.task(),
-                            "an open approval",
-                            "another request. Migrate once it is decided")),
-            granted.values().stream()
-                .filter(it -> computesOtherTerms(it.task()))
-                .map(
-                    it ->
-                        new MigrationChecker.Difference(
-                            it.task(),
-                            "a granted approval",
-                            "another expression decides who approves. Fork the run from before this task")),
-            plan(state).stream()
-                .skip(MAX_RENEWALS)
-                .map(
-                    it ->
-                        new MigrationChecker.Difference(
-                            it.tasks().getFirst(),
-                            "more than " + MAX_RENEWALS + " different approvals",
-                            "each would be requested again. Start a new run")))
-        .flatMap(it -> it)
-        .findFirst();
+  Optional<Difference> findObstacle(RunState state) {
+    for (RunEvent.ApprovalRequested it : approvals.open()) {
+      if (isChanged(it.task())) {
+        return Difference.at(
+            it.task(), "an open approval", "another request. Migrate once it is decided");
+      }
+    }
+    for (RunEvent.ApprovalRequested it : approvals.grants()) {
+      if (computesOtherTerms(it.task())) {
+        return Difference.at(
+            it.task(),
+            "a granted approval",
+            "another expression decides who approves. Fork the run from before this task");
+      }
+    }
+    return plan(state).size() > MAX_RENEWALS
+        ? Difference.at(
+            "/do",
+            "more than " + MAX_RENEWALS + " different approvals",
+            "each would be requested again. Start a new run")
+        : Optional.empty();
   }
 
   /** Returns all renewals after the migration, including those of earlier migrations. */
   List<ApprovalRenewal> plan(RunState state) {
+    List<ApprovalRenewal> all = new ArrayList<>(RepairState.of(state).renewals());
+    List<RunEvent.ApprovalRequested> requests = new ArrayList<>(approvals.grants());
+    // An open request that shows the planned call would be approved for the old one.
+    approvals.open().stream().filter(RenewalPlanner::showsCall).forEach(requests::add);
     var writes = new ChangedWrites(was, now);
     List<String> changed =
-        open.isEmpty() && granted.isEmpty() && children.isEmpty() ? List.of() : writes.changed();
-    // An open request that shows the planned call would be approved for the old one.
-    Stream<ApprovalRenewal> own =
-        Stream.concat(
-                granted.values().stream(), open.values().stream().filter(RenewalPlanner::showsCall))
-            .map(
-                it ->
-                    new ApprovalRenewal(
-                        RULE
-                            + JsonHashes.of(Json.tree(List.of(it.approvers(), it.quorum())))
-                                .substring(7, 23)
-                            + it.task(),
-                        request(it),
-                        isChanged(it.task()) ? writes.all() : changed));
-    Map<String, ApprovalRenewal> all = new LinkedHashMap<>();
-    Stream.of(
-            RepairState.of(state).renewals().stream(),
-            own,
-            children.values().stream().flatMap(it -> ofChild(it, changed)))
-        .flatMap(it -> it)
-        .filter(it -> !it.tasks().isEmpty())
-        .forEach(
-            it ->
-                all.merge(
-                    it.rule(),
-                    it,
-                    (old, next) ->
-                        new ApprovalRenewal(
-                            next.rule(),
-                            next.request(),
-                            Stream.concat(old.tasks().stream(), next.tasks().stream()).toList())));
-    return List.copyOf(all.values());
+        requests.isEmpty() && approvals.granted().isEmpty() ? List.of() : writes.changed();
+    for (RunEvent.ApprovalRequested it : requests) {
+      String terms =
+          JsonHashes.of(Json.tree(List.of(it.approvers(), it.quorum()))).substring(7, 23);
+      List<String> tasks = isChanged(it.task()) ? writes.all() : changed;
+      all.add(new ApprovalRenewal(RULE + terms + it.task(), request(it), tasks));
+    }
+    approvals.approvingChildren().forEach(it -> ofChild(it, changed).forEach(all::add));
+    all.removeIf(it -> it.tasks().isEmpty());
+    Map<String, ApprovalRenewal> byRule = new LinkedHashMap<>();
+    all.forEach(it -> byRule.merge(it.rule(), it, (old, next) -> next.plus(old.tasks())));
+    return List.copyOf(byRule.values());
   }
 
   private static boolean showsCall(RunEvent.ApprovalRequested request) {
@@ -167,16 +102,8 @@ final class RenewalPlanner {
   private Stream<ApprovalRenewal> ofChild(WorkflowDefinition child, List<String> changed) {
     // A new child requests its own approvals.
     List<String> tasks =
-        changed.stream()
-            .filter(it -> !tasksByChild.getOrDefault(child.digest(), Set.of()).contains(it))
-            .toList();
-    return child.steps().values().stream()
-        .filter(
-            it ->
-                RejectionRule.isApproval(it)
-                    ? !RejectionRule.isQuestion(it)
-                    : it.task() instanceof WorkflowTask.Call call
-                        && call.kind() == CallKind.WORKFLOW)
+        changed.stream().filter(it -> !approvals.callersOf(child).contains(it)).toList();
+    return ApprovalHistory.approvingTasks(child)
         .map(it -> RejectionRule.isApproval(it) ? it.pointer() : "")
         .sorted()
         .map(

@@ -91,17 +91,12 @@ public record RepairHandler(DecisionContext context) {
       reuseOrAsk(execution, earlier.get(), target, arguments);
       return Optional.empty();
     }
-    return awaitsRenewal(execution, target, arguments)
-        ? Optional.empty()
-        : Optional.of(
-            earlier
-                .map(
-                    it ->
-                        ChildRunCall.replacing(
-                            arguments,
-                            newestRuns(execution, it),
-                            Optional.of(it.key()).filter(_ -> isSame(it, target, arguments))))
-                .orElse(arguments));
+    Optional<String> sameCall =
+        earlier.filter(it -> isSame(it, target, arguments)).map(KeptCall::key);
+    return earlier
+        .map(it -> ChildRunCall.replacing(arguments, newestRuns(execution, it), sameCall))
+        .or(() -> Optional.of(arguments))
+        .filter(_ -> !awaitsRenewal(execution, target, arguments));
   }
 
   /** A child stays kept after one with another input has replaced it, and that one knows more. */
@@ -131,17 +126,10 @@ public record RepairHandler(DecisionContext context) {
     }
     JsonNode data = RepairState.dataOf(context.state(), execution, target);
     Predicate<KeptCall> fits = it -> isReusable(it, target, data) && hasPositionOf(execution, it);
-    Optional<KeptCall> earlier =
-        repair()
-            .at(path(execution))
-            .filter(fits)
-            .findFirst()
-            .or(
-                () ->
-                    repair()
-                        .around(path(execution))
-                        .filter(fits.and(_ -> target.equals(KeptCall.LISTEN)))
-                        .findFirst());
+    Optional<KeptCall> earlier = repair().at(path(execution)).filter(fits).findFirst();
+    if (earlier.isEmpty() && target.equals(KeptCall.LISTEN)) {
+      earlier = repair().around(path(execution)).filter(fits).findFirst();
+    }
     earlier.ifPresent(it -> settle(execution, it.key(), it));
     return earlier.isPresent();
   }
@@ -234,13 +222,8 @@ public record RepairHandler(DecisionContext context) {
 
   private boolean isSame(KeptCall call, String target, JsonNode arguments) {
     // A number changes its Java type when it is read from the journal.
-    Comparator<JsonNode> byValue =
-        (one, other) ->
-            one.isNumber() && other.isNumber()
-                ? one.decimalValue().compareTo(other.decimalValue())
-                : one.equals(other) ? 0 : 1;
     return call.target().equals(target)
-        && essence(call, call.arguments()).equals(byValue, essence(call, arguments));
+        && Json.isSameValue(essence(call, call.arguments()), essence(call, arguments));
   }
 
   /** Returns the arguments without the parts that differ between runs and attempts. */
@@ -266,17 +249,7 @@ public record RepairHandler(DecisionContext context) {
 
   /** Removes the run's own tag from the markers of secrets. */
   private static JsonNode withoutTag(JsonNode value, String tag) {
-    if (value.isObject()) {
-      ObjectNode copy = Json.object();
-      value.forEachEntry((name, it) -> copy.set(name, withoutTag(it, tag)));
-      return copy;
-    }
-    if (value.isArray()) {
-      return Json.object()
-          .arrayNode()
-          .addAll(value.valueStream().map(it -> withoutTag(it, tag)).toList());
-    }
-    return value.isTextual() ? TextNode.valueOf(value.asText().replace(tag, "")) : value;
+    return Json.mapTexts(value, it -> TextNode.valueOf(it.asText().replace(tag, "")));
   }
 
   private void reuseOrAsk(
@@ -318,33 +291,29 @@ public record RepairHandler(DecisionContext context) {
   private boolean awaitsRenewal(TaskExecution execution, String target, JsonNode arguments) {
     Optional<ApprovalRenewal> renewal =
         repair().renewals().stream()
-            .filter(
-                it ->
-                    execution.asked().isEmpty()
-                        && it.tasks().contains(execution.task())
-                        && !isRead(target, arguments))
+            .filter(it -> it.tasks().contains(execution.task()))
             .findFirst();
-    renewal.ifPresent(
-        it -> {
-          ObjectNode request = it.request().deepCopy();
-          ObjectNode details = request.putObject("details");
-          details.put(
-              "reason",
-              "The run was migrated to version %s after this approval, which can change the write of %s."
-                  .formatted(context.definition().ref().version(), execution.task()));
-          details.set("approved", it.request().get("details"));
-          details.set("now", describe(target, arguments));
-          new ApprovalRequester(context)
-              .requestForRepair(
-                  execution,
-                  request,
-                  it.rule(),
-                  new ApprovalPreview(
-                      "The changed task makes this call and its later ones, if the other rules allow them.",
-                      "The call is not made, and its task fails.",
-                      Optional.empty()));
-        });
-    return renewal.isPresent();
+    if (renewal.isEmpty() || execution.asked().isPresent() || isRead(target, arguments)) {
+      return false;
+    }
+    ObjectNode request = renewal.get().request().deepCopy();
+    ObjectNode details = request.putObject("details");
+    details.put(
+        "reason",
+        "The run was migrated to version %s after this approval, which can change the write of %s."
+            .formatted(context.definition().ref().version(), execution.task()));
+    details.set("approved", renewal.get().request().get("details"));
+    details.set("now", describe(target, arguments));
+    new ApprovalRequester(context)
+        .requestForRepair(
+            execution,
+            request,
+            renewal.get().rule(),
+            new ApprovalPreview(
+                "The changed task makes this call and its later ones, if the other rules allow them.",
+                "The call is not made, and its task fails.",
+                Optional.empty()));
+    return true;
   }
 
   private static ObjectNode describe(String target, JsonNode arguments) {
