@@ -285,36 +285,50 @@ class ListenJourney {
   }
 
   @Test
-void theEventsOfOneAudienceDoNotDisplaceThoseOfAnother() throws Exception {
- startGated("crowd", loop(11));
- for (int n = 1; n <= 10; n++) {
-  publisher.send(ExternalEventPublisher.event("crowd-" + n, "crowd", "{job: crowd, number: " + n + "}").put("signalboxaudience", "team:other")).expect(202);
- }
- publishNumbers("crowd", 11, 11);
- openGate("crowd");
+  void theEventsOfOneAudienceDoNotDisplaceThoseOfAnother() throws Exception {
+    startGated("crowd", loop(11));
+    for (int n = 1; n <= 10; n++) {
+      publisher
+          .send(
+              ExternalEventPublisher.event("crowd-" + n, "crowd", "{job: crowd, number: " + n + "}")
+                  .put("signalboxaudience", "team:other"))
+          .expect(202);
+    }
+    publishNumbers("crowd", 11, 11);
+    openGate("crowd");
 
- assertHandled("crowd", 1, 11);
-}
+    assertHandled("crowd", 1, 11);
+  }
 
-@Test
-void aRunThatStoppedBeforeItHadSubscribedGetsItsEventsInOrder() throws Exception {
- startGated("stopped", loop(2));
- openGate("stopped");
- Eventually.get("the subscription", () -> number("select count(*) from subscription where type = 'stopped' and remind_at is null"), it -> it == 1);
- change("update subscription set type = 'none' where type = 'stopped'");
- publishNumbers("stopped", 1, 1);
- // The journal's reader adds such a row for a run that has not subscribed.
- change("update subscription set type = 'stopped', remind_at = now() + interval '1 second' where type = 'none'");
- publishNumbers("stopped", 2, 2);
- // Reading the run would load it.
- Eventually.get("the end", () -> number("select count(*) from run_view where id = 'stopped' and status = 'completed'"), it -> it == 1);
+  @Test
+  void aRunThatStoppedBeforeItHadSubscribedGetsItsEventsInOrder() throws Exception {
+    startGated("stopped", loop(2));
+    openGate("stopped");
+    Eventually.get(
+        "the subscription",
+        () ->
+            number(
+                "select count(*) from subscription where type = 'stopped' and remind_at is null"),
+        it -> it == 1);
+    change("update subscription set type = 'none' where type = 'stopped'");
+    publishNumbers("stopped", 1, 1);
+    // The journal's reader adds such a row for a run that has not subscribed.
+    change(
+        "update subscription set type = 'stopped', remind_at = now() + interval '1 second' where type = 'none'");
+    publishNumbers("stopped", 2, 2);
+    // Reading the run would load it.
+    Eventually.get(
+        "the end",
+        () -> number("select count(*) from run_view where id = 'stopped' and status = 'completed'"),
+        it -> it == 1);
 
- assertHandled("stopped", 1, 2);
-}
+    assertHandled("stopped", 1, 2);
+  }
 
-@Test
-void anExpiredEventIsADeadLetterOnlyIfARunMightWantIt() throws Exception {
-client.deploy("logger", "schedule: {on: {one: {with: {type: old}}}}\ndo: [{log: {set: {a: 1}}}]");
+  @Test
+  void anExpiredEventIsADeadLetterOnlyIfARunMightWantIt() throws Exception {
+    client.deploy(
+        "logger", "schedule: {on: {one: {with: {type: old}}}}\ndo: [{log: {set: {a: 1}}}]");
     startGated("old", loop(1));
     publishNumbers("old", 1, 1);
     publisher.publish("old-stray", "stray", "{job: old}");

@@ -40,9 +40,11 @@ class SlackJourney {
     return Said.json(200, "{\"ok\": true, \"channel\": \"C1\", \"ts\": \"17.01\"}");
   }
 
-  private void channel(RecordingService slack) throws Exception { channel(slack, false); }
+  private void channel(RecordingService slack) throws Exception {
+    channel(slack, false);
+  }
 
-private void channel(RecordingService slack, boolean showsUserRequest) throws Exception {
+  private void channel(RecordingService slack, boolean showsUserRequest) throws Exception {
     admin.put(
         "/v1/channels/ops",
         """
@@ -51,7 +53,8 @@ private void channel(RecordingService slack, boolean showsUserRequest) throws Ex
                  {address: U222RITA, principal: 'user:rita', roles: [officer]},
                  {address: U333STAN, principal: 'user:stan', roles: [clerk]}]
         config: {channel: '#ops', token: slack-bot, team: T1, baseUrl: '%s/api', showUserRequest: %s}
-        """.formatted(slack.url(), showsUserRequest));
+        """
+            .formatted(slack.url(), showsUserRequest));
   }
 
   private static JsonNode message(RecordingService slack, String approval) throws Exception {
@@ -166,7 +169,9 @@ private void channel(RecordingService slack, boolean showsUserRequest) throws Ex
           "do: [{ask: {call: approval, with: {title: Sign, approvers: ['role:officer'], reasonRequired: true, onReject: fail, notify: [ops]}}}]");
       String run = admin.start("sign", "input: {patient: Quentin}");
       JsonNode message = message(slack, run);
-      assertThat(message.toString()).contains("/approvals/" + run, "If rejected").doesNotContain("Quentin");
+      assertThat(message.toString())
+          .contains("/approvals/" + run, "If rejected")
+          .doesNotContain("Quentin");
       SimulatedSlackSocket.Link link = SOCKET.nextLink();
 
       link.deliver(
@@ -185,8 +190,9 @@ private void channel(RecordingService slack, boolean showsUserRequest) throws Ex
       assertThat(response(slack, 2).path("text").asText()).contains("the request is approved");
       assertThat(admin.completed(run).at("/output/by").asText()).isEqualTo("user:olga");
       channel(slack, true);
-assertThat(message(slack, admin.start("sign", "input: {patient: Quentin}")).toString()).contains("Quentin");
-// A hook without a signing secret has no route.
+      assertThat(message(slack, admin.start("sign", "input: {patient: Quentin}")).toString())
+          .contains("Quentin");
+      // A hook without a signing secret has no route.
       admin.as("").post("/v1/hooks/socket", "{}").problem(404);
     }
   }

@@ -37,7 +37,7 @@ record BacklogFinder(Database database, EventSettings settings) {
 
   private static final String WITHOUT_KEY =
       """
-      select i.source, i.id, i.body from inbox i
+      select i.tenant, i.source, i.id, i.body from inbox i
        where i.tenant = ? and i.ordinal > ? and i.ordinal <= ? and i.received_at >= ? and ? in ('', i.type)
          and not exists (
            select 1 from inbox_key k
@@ -47,7 +47,7 @@ record BacklogFinder(Database database, EventSettings settings) {
   /** An event that the run has taken since the task started is offered, and the run decides. */
   private static final String KEPT =
       """
-      select w.place, i.source, i.id, i.body
+      select w.place, i.tenant, i.source, i.id, i.body
         from unnest(?, ?, ?, ?, ?, ?::timestamptz[], ?::timestamptz[], ?::jsonb[]) with ordinality
                as w (tenant, run, target, shape, key, since, listening_since, returned, place),
              lateral (select * from inbox_key k
@@ -68,7 +68,7 @@ record BacklogFinder(Database database, EventSettings settings) {
 
   private static final String RECENT =
       """
-      select i.source, i.id, i.body from inbox i
+      select i.tenant, i.source, i.id, i.body from inbox i
        where i.tenant = ? and i.received_at >= now() - ? * interval '1 millisecond'
          and array['', i.type] && ?
          and not exists (
@@ -178,7 +178,7 @@ record BacklogFinder(Database database, EventSettings settings) {
             shape.hash)) {
       while (row.next()) {
         keys.put(
-            keyOf(shape.tenant, row),
+            EventKey.read(row),
             read(row).flatMap(it -> EventRoutingKey.of(shape.extractors, it)).orElse(""));
         if (keys.size() == CHUNK_SIZE) {
           storeKeys(connection, shape, keys);
@@ -235,9 +235,7 @@ record BacklogFinder(Database database, EventSettings settings) {
       while (row.next()) {
         Lookup lookup = lookups.get(row.getInt("place") - 1);
         if (read(row).filter(it -> EventMatcher.mayMatch(lookup.filter, it)).isPresent()) {
-          found
-              .computeIfAbsent(lookup.lane, _ -> new HashSet<>())
-              .add(keyOf(lookup.lane.run().tenant(), row));
+          found.computeIfAbsent(lookup.lane, _ -> new HashSet<>()).add(EventKey.read(row));
         }
       }
     }
@@ -254,7 +252,7 @@ record BacklogFinder(Database database, EventSettings settings) {
         RECENT,
         row -> {
           if (read(row).filter(it -> matches(subscription.filters(), it)).isPresent()) {
-            found.add(keyOf(run.tenant(), row));
+            found.add(EventKey.read(row));
           }
         },
         run.tenant(),
@@ -303,10 +301,6 @@ record BacklogFinder(Database database, EventSettings settings) {
   static int trim(Connection connection) throws SQLException {
     return Sql.update(
         connection, "delete from inbox_shape where used_at < now() - interval '10 minutes'");
-  }
-
-  private static EventKey keyOf(String tenant, ResultSet row) throws SQLException {
-    return new EventKey(tenant, row.getString("source"), row.getString("id"));
   }
 
   /** Returns the envelope in a row of the inbox, if it is readable. */

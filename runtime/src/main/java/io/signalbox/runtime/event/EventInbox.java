@@ -5,6 +5,7 @@ import io.signalbox.protocol.event.CloudEvent;
 import io.signalbox.protocol.event.EventAudience;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -26,7 +27,11 @@ final class EventInbox {
   }
 
   /** The unique identity of an event. */
-  record EventKey(String tenant, String source, String id) {}
+  record EventKey(String tenant, String source, String id) {
+    static EventKey read(ResultSet row) throws SQLException {
+      return new EventKey(row.getString("tenant"), row.getString("source"), row.getString("id"));
+    }
+  }
 
   /**
    * Stores the events and returns the new ones in their original order. The transaction counts as a
@@ -62,10 +67,7 @@ final class EventInbox {
           from numbered order by turn
         on conflict do nothing returning tenant, source, id
         """,
-        row ->
-            fresh.add(
-                new EventKey(
-                    row.getString("tenant"), row.getString("source"), row.getString("id"))),
+        row -> fresh.add(EventKey.read(row)),
         Sql.column(ordered, Arrival::tenant),
         Sql.column(ordered, it -> it.event().source()),
         Sql.column(ordered, it -> it.event().id()),

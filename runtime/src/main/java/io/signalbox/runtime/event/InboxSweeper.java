@@ -1,5 +1,6 @@
 package io.signalbox.runtime.event;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Maps;
 import io.signalbox.jq.Expressions;
 import io.signalbox.protocol.definition.EventCorrelation;
@@ -14,7 +15,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -50,7 +50,7 @@ record InboxSweeper(Database database, DefinitionCache definitions, EventSetting
 
   private static final String UNCLAIMED =
       """
-      select i.source, i.id, i.body, i.received_at from inbox i
+      select i.tenant, i.source, i.id, i.body, i.received_at from inbox i
        where %s and i.kept_for is not null and not i.taken
          and not exists (
            select 1 from dead_letter l where (l.tenant, l.source, l.event_id) = (i.tenant, i.source, i.id))
@@ -66,29 +66,27 @@ record InboxSweeper(Database database, DefinitionCache definitions, EventSetting
           .formatted(SELECTED);
 
   /** The oldest unfinished run of a definition. */
-  private record OpenRun(String id, String digest, Instant startedAt) {}
+  private record OpenRun(String id, String digest, Instant startedAt) {
+    static OpenRun read(ResultSet row) throws SQLException {
+      return new OpenRun(
+          row.getString("id"), row.getString("digest"), Sql.instant(row, "started_at"));
+    }
+  }
 
-  private record Candidate(OpenRun run, List<EventFilter> filters) {}
+  private record Candidate(OpenRun run, List<EventFilter> filters) {
+    boolean mayWant(JsonNode event, Instant at) {
+      return !run.startedAt.isAfter(at) && BacklogFinder.matches(filters, event);
+    }
+  }
 
   /** Handles one batch of expired events. */
   void sweep() throws SQLException {
-    Map<String, List<EventKey>> expired =
-        database
-            .callBlocking(
-                connection ->
-                    Sql.query(
-                        connection,
-                        EXPIRED,
-                        row ->
-                            new EventKey(
-                                row.getString("tenant"),
-                                row.getString("source"),
-                                row.getString("id")),
-                        settings.deduplicationWindow().toMillis(),
-                        settings.trimBatch()))
-            .stream()
-            .collect(Collectors.groupingBy(EventKey::tenant));
-    for (var tenant : expired.entrySet()) {
+    long age = settings.deduplicationWindow().toMillis();
+    List<EventKey> expired =
+        database.callBlocking(
+            it -> Sql.query(it, EXPIRED, EventKey::read, age, settings.trimBatch()));
+    for (var tenant :
+        expired.stream().collect(Collectors.groupingBy(EventKey::tenant)).entrySet()) {
       List<Candidate> candidates = findCandidates(tenant.getKey());
       database.callBlocking(it -> remove(it, tenant.getKey(), tenant.getValue(), candidates));
     }
@@ -112,17 +110,11 @@ record InboxSweeper(Database database, DefinitionCache definitions, EventSetting
           Optional<Candidate> candidate =
               BacklogFinder.read(row)
                   .flatMap(
-                      event ->
-                          candidates.stream()
-                              .filter(
-                                  it ->
-                                      !it.run.startedAt.isAfter(at)
-                                          && BacklogFinder.matches(it.filters, event))
-                              .findFirst());
+                      event -> candidates.stream().filter(it -> it.mayWant(event, at)).findFirst());
           if (candidate.isPresent()) {
             DeadLetterTable.addUnclaimed(
                 connection,
-                new EventKey(tenant, row.getString("source"), row.getString("id")),
+                EventKey.read(row),
                 candidate.get().run.id,
                 settings.deduplicationWindow());
           }
@@ -133,24 +125,14 @@ record InboxSweeper(Database database, DefinitionCache definitions, EventSetting
   }
 
   private List<Candidate> findCandidates(String tenant) throws SQLException {
-    return database
-        .callBlocking(
-            connection ->
-                Sql.query(
-                    connection,
-                    """
-                    select distinct on (digest) digest, id, started_at from run_view
-                     where tenant = ? and not hidden
-                       and status in ('pending', 'running', 'waiting', 'suspended', 'faulted')
-                     order by digest, started_at
-                    """,
-                    row ->
-                        new OpenRun(
-                            row.getString("id"),
-                            row.getString("digest"),
-                            Sql.instant(row, "started_at")),
-                    tenant))
-        .stream()
+    String sql =
+        """
+        select distinct on (digest) digest, id, started_at from run_view
+         where tenant = ? and not hidden
+           and status in ('pending', 'running', 'waiting', 'suspended', 'faulted')
+         order by digest, started_at
+        """;
+    return database.callBlocking(it -> Sql.query(it, sql, OpenRun::read, tenant)).stream()
         .map(it -> new Candidate(it, filtersOf(tenant, it.digest)))
         .filter(it -> !it.filters.isEmpty())
         .toList();

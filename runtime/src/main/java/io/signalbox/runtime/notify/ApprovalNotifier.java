@@ -308,21 +308,16 @@ public final class ApprovalNotifier implements ApprovalLinkService {
   private ApprovalView withUserRequest(Due due, NotificationChannel channel) {
     ApprovalView approval = due.approval().orElseThrow();
     ObjectNode json = (ObjectNode) Json.tree(approval);
-    // The data of a task's preview comes from the run's input, which is such a request.
-    if (approval.tool().isEmpty()
-        && !channel.showsUserRequest()
-        && json.at("/terms/why") instanceof ObjectNode preview) {
+    if (approval.tool().isPresent() && json.get("details") instanceof ObjectNode details) {
+      if (channel.showsUserRequest()) {
+        json.set(
+            "details", requests.withUserRequest(new RunId(due.tenant(), approval.run()), details));
+      } else {
+        UserRequest.removeFrom(details);
+      }
+    } else if (!channel.showsUserRequest() && json.at("/terms/why") instanceof ObjectNode preview) {
+      // The data of a task's preview comes from the run's input, which is such a request.
       preview.remove("data");
-      return Json.MAPPER.convertValue(json, ApprovalView.class);
-    }
-    if (approval.tool().isEmpty() || !(json.get("details") instanceof ObjectNode details)) {
-      return approval;
-    }
-    if (channel.showsUserRequest()) {
-      json.set(
-          "details", requests.withUserRequest(new RunId(due.tenant(), approval.run()), details));
-    } else {
-      UserRequest.removeFrom(details);
     }
     return Json.MAPPER.convertValue(json, ApprovalView.class);
   }

@@ -79,7 +79,10 @@ record SimulatedRunEffects(SimulatedCluster cluster, SimulatedRun run) {
           }
         };
     if (effect.retry()) {
-      child.ask(new RunInput.Control(RunCommand.Verb.RETRY, effect.retriedBy(), Optional.empty(), Optional.empty()), orView);
+      child.ask(
+          new RunInput.Control(
+              RunCommand.Verb.RETRY, effect.retriedBy(), Optional.empty(), Optional.empty()),
+          orView);
     } else {
       child.start(
           effect.order().limitedTo(cluster.definition(effect.parentDigest()).delegated()), orView);
