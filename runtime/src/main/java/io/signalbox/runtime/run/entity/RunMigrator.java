@@ -19,6 +19,7 @@ import io.signalbox.runtime.catalog.TenantRules;
 import io.signalbox.runtime.delegation.FederatedCallResolver;
 import io.signalbox.runtime.run.entity.RunEntity.PersistedRun;
 import io.signalbox.runtime.run.interpreter.MigrationChecker;
+import io.signalbox.runtime.run.interpreter.MigrationDifference;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
@@ -209,8 +210,7 @@ record RunMigrator(
   }
 
   /** Returns a refusal if a completed check found a difference. */
-  static Optional<Refusal> mismatch(
-      MigrationChecker replay, Optional<MigrationChecker.Difference> found) {
+  static Optional<Refusal> mismatch(MigrationChecker replay, Optional<MigrationDifference> found) {
     String version = replay.definition().ref().version();
     return found.map(
         difference ->

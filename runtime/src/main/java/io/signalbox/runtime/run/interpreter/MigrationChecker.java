@@ -1,5 +1,7 @@
 package io.signalbox.runtime.run.interpreter;
 
+import static io.signalbox.runtime.run.interpreter.MigrationDifference.differs;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.jq.ExpressionException;
 import io.signalbox.jq.Expressions;
@@ -39,20 +41,7 @@ public final class MigrationChecker {
   private final RenewalPlanner renewals;
   private RunState state = RunState.UNSTARTED;
   private boolean hasBlobs;
-  private Optional<Difference> found = Optional.empty();
-
-  /**
-   * A point where the new definition differs from the history.
-   *
-   * @param pointer the task's JSON pointer
-   * @param was what happened
-   * @param now what the new definition would have done
-   */
-  public record Difference(String pointer, String was, String now) {
-    static Optional<Difference> at(String pointer, String was, String now) {
-      return Optional.of(new Difference(pointer, was, now));
-    }
-  }
+  private Optional<MigrationDifference> found = Optional.empty();
 
   /**
    * Creates a checker that has not read any events.
@@ -79,7 +68,10 @@ public final class MigrationChecker {
     found =
         RunInputValidator.checkInput(now, input)
             .filter(_ -> !was.digest().equals(now.digest()))
-            .map(it -> new Difference("/input", "the run started with its input", it.detail()));
+            .map(
+                it ->
+                    new MigrationDifference(
+                        "/input", "the run started with its input", it.detail()));
     return this;
   }
 
@@ -99,17 +91,17 @@ public final class MigrationChecker {
   }
 
   /** Returns the difference at which the replay stopped, if any. */
-  public Optional<Difference> firstMismatch() {
+  public Optional<MigrationDifference> firstMismatch() {
     return found;
   }
 
   /** Returns the first difference after all batches were applied. */
-  public Optional<Difference> difference() {
+  public Optional<MigrationDifference> difference() {
     return found.or(this::checkActiveForks).or(() -> renewals.findObstacle(state));
   }
 
   /** Returns the first difference for a fork, which takes no approval over to other tasks. */
-  public Optional<Difference> differenceForFork() {
+  public Optional<MigrationDifference> differenceForFork() {
     return found.or(this::checkActiveForks).or(this::checkApprovals);
   }
 
@@ -124,18 +116,18 @@ public final class MigrationChecker {
         Optional.of(renewals.plan(state)).filter(it -> !it.isEmpty()));
   }
 
-  private Optional<Difference> checkApprovals() {
+  private Optional<MigrationDifference> checkApprovals() {
     return approvals
         .findReused(was, now)
         .map(
             it ->
-                new Difference(
+                new MigrationDifference(
                     it,
                     "an approval for the tasks of version " + was.ref().version(),
                     "other tasks would use it. Fork the run from before this task, so that it asks again"));
   }
 
-  private Optional<Difference> check(RunEvent event) {
+  private Optional<MigrationDifference> check(RunEvent event) {
     return switch (event) {
       case RunEvent.TaskStarted started -> started(started);
       case RunEvent.TaskSkipped skipped -> skipped(skipped);
@@ -157,37 +149,37 @@ public final class MigrationChecker {
 
   // Control flow
 
-  private Optional<Difference> started(RunEvent.TaskStarted event) {
+  private Optional<MigrationDifference> started(RunEvent.TaskStarted event) {
     WorkflowStep step = now.steps().get(event.task());
     if (step == null) {
-      return Difference.at(event.task(), "a task began here", "there is no task here");
+      return differs(event.task(), "a task began here", "there is no task here");
     }
     WorkflowStep before = was.steps().get(event.task());
     if (before != null && !kind(before).equals(kind(step))) {
-      return Difference.at(event.task(), kind(before), kind(step));
+      return differs(event.task(), kind(before), kind(step));
     }
     return checkNextTask(event.parent(), event.task(), "this task began")
         .or(() -> checkCondition(before, step, event.parent(), true));
   }
 
-  private Optional<Difference> extended(RunEvent.TaskExtended event) {
+  private Optional<MigrationDifference> extended(RunEvent.TaskExtended event) {
     boolean same = was.source().at("/use/extensions").equals(now.source().at("/use/extensions"));
     return same
         ? Optional.empty()
-        : Difference.at(event.task(), "extensions applied to it", "there are other extensions");
+        : differs(event.task(), "extensions applied to it", "there are other extensions");
   }
 
-  private Optional<Difference> skipped(RunEvent.TaskSkipped event) {
+  private Optional<MigrationDifference> skipped(RunEvent.TaskSkipped event) {
     WorkflowStep step = now.steps().get(event.task());
     if (step == null) {
-      return Difference.at(event.task(), "a task was skipped here", "there is no task here");
+      return differs(event.task(), "a task was skipped here", "there is no task here");
     }
     return checkNextTask(event.parent(), event.task(), "this task was skipped")
         .or(() -> checkCondition(was.steps().get(event.task()), step, event.parent(), false));
   }
 
   /** Checks that control also reaches this task under the new definition. */
-  private Optional<Difference> checkNextTask(long parent, String task, String happened) {
+  private Optional<MigrationDifference> checkNextTask(long parent, String task, String happened) {
     TaskExecution enclosing = state.get(parent);
     if (enclosing.work().stepCursor().isEmpty()
         || enclosing.work() instanceof TaskState.Extending
@@ -198,11 +190,11 @@ public final class MigrationChecker {
     Next next = controlFlow.next(state, enclosing);
     return next instanceof Next.Run(WorkflowStep step) && step.pointer().equals(task)
         ? Optional.empty()
-        : Difference.at(task, happened, ControlFlowEvaluator.text(next));
+        : differs(task, happened, ControlFlowEvaluator.text(next));
   }
 
   /** Checks that the task's {@code if} still gives the same result. */
-  private Optional<Difference> checkCondition(
+  private Optional<MigrationDifference> checkCondition(
       @Nullable WorkflowStep before, WorkflowStep step, long parent, boolean ran) {
     if (before != null && before.when().equals(step.when())) {
       return Optional.empty();
@@ -214,24 +206,23 @@ public final class MigrationChecker {
       boolean runs = controlFlow.conditionHolds(state, state.get(parent), step);
       return runs == ran
           ? Optional.empty()
-          : Difference.at(
+          : differs(
               step.pointer(),
               ran ? "this task began" : "this task was skipped",
               runs ? "its condition holds" : "its condition does not hold");
     } catch (ExpressionException e) {
-      return Difference.at(
-          step.pointer(), "its condition was evaluated", "it fails: " + e.getMessage());
+      return differs(step.pointer(), "its condition was evaluated", "it fails: " + e.getMessage());
     }
   }
 
-  private Optional<Difference> completed(RunEvent.TaskCompleted event) {
+  private Optional<MigrationDifference> completed(RunEvent.TaskCompleted event) {
     WorkflowStep step = now.steps().get(event.task());
     TaskExecution execution = state.get(event.id());
     if (step == null) {
-      return Difference.at(event.task(), "a task was done here", "there is no task here");
+      return differs(event.task(), "a task was done here", "there is no task here");
     }
     if (event.compensable().isPresent() != step.beyond().compensation().isPresent()) {
-      return Difference.at(
+      return differs(
           event.task(),
           event.compensable().isPresent() ? "it declared a compensation" : "it had no compensation",
           event.compensable().isPresent() ? "it declares none" : "it has one");
@@ -258,20 +249,20 @@ public final class MigrationChecker {
   }
 
   /** Checks that the execution's task list has no further task. */
-  private Optional<Difference> checkListEnded(TaskExecution execution, String happened) {
+  private Optional<MigrationDifference> checkListEnded(TaskExecution execution, String happened) {
     Next next = controlFlow.next(state, execution);
     return next instanceof Next.Run
-        ? Difference.at(execution.task(), happened, ControlFlowEvaluator.text(next))
+        ? differs(execution.task(), happened, ControlFlowEvaluator.text(next))
         : Optional.empty();
   }
 
-  private Optional<Difference> checkLoopEnded(TaskExecution execution, WorkflowTask.For loop) {
+  private Optional<MigrationDifference> checkLoopEnded(
+      TaskExecution execution, WorkflowTask.For loop) {
     TaskState.Loop work = (TaskState.Loop) execution.work();
     if (work.index() >= 0) {
       Next next = controlFlow.next(state, execution);
       if (next instanceof Next.Run) {
-        return Difference.at(
-            execution.task(), "the loop was done", ControlFlowEvaluator.text(next));
+        return differs(execution.task(), "the loop was done", ControlFlowEvaluator.text(next));
       }
       if (next instanceof Next.Done(boolean exited) && exited) {
         return Optional.empty();
@@ -284,21 +275,21 @@ public final class MigrationChecker {
     return more
             && !loop.whilst().equals(oldWhileCondition(execution))
             && controlFlow.loopContinues(state, execution, loop, work.index() + 1)
-        ? Difference.at(execution.task(), "the loop was done", "it continues")
+        ? differs(execution.task(), "the loop was done", "it continues")
         : Optional.empty();
   }
 
-  private Optional<Difference> iterated(RunEvent.IterationStarted event) {
+  private Optional<MigrationDifference> iterated(RunEvent.IterationStarted event) {
     TaskExecution execution = state.get(event.id());
     WorkflowStep step = now.steps().get(event.task());
     if (step == null || !(step.task() instanceof WorkflowTask.For loop)) {
-      return Difference.at(event.task(), "a loop", "there is none");
+      return differs(event.task(), "a loop", "there is none");
     }
     if (event.index() > 0) {
       Next next = controlFlow.next(state, execution);
       boolean iterationEnded = next instanceof Next.Done(boolean exited) && !exited;
       if (!iterationEnded) {
-        return Difference.at(event.task(), "the next round began", ControlFlowEvaluator.text(next));
+        return differs(event.task(), "the next round began", ControlFlowEvaluator.text(next));
       }
     }
     if (loop.whilst().equals(oldWhileCondition(execution))) {
@@ -309,10 +300,11 @@ public final class MigrationChecker {
     }
     return controlFlow.loopContinues(state, execution, loop, event.index())
         ? Optional.empty()
-        : Difference.at(event.task(), "the next round began", "its condition does not hold");
+        : differs(event.task(), "the next round began", "its condition does not hold");
   }
 
-  private Optional<Difference> checkForkJoined(TaskExecution execution, WorkflowTask.Fork fork) {
+  private Optional<MigrationDifference> checkForkJoined(
+      TaskExecution execution, WorkflowTask.Fork fork) {
     Set<String> done = ((TaskState.Forking) execution.work()).results().keySet();
     return fork.compete()
         ? Optional.empty()
@@ -320,11 +312,10 @@ public final class MigrationChecker {
             .map(WorkflowStep::pointer)
             .filter(branch -> !done.contains(branch))
             .findFirst()
-            .flatMap(
-                branch -> Difference.at(branch, "the fork was done", "this branch is part of it"));
+            .flatMap(branch -> differs(branch, "the fork was done", "this branch is part of it"));
   }
 
-  private Optional<Difference> checkSwitch(
+  private Optional<MigrationDifference> checkSwitch(
       TaskExecution execution,
       WorkflowStep step,
       WorkflowTask.Switch choice,
@@ -340,9 +331,9 @@ public final class MigrationChecker {
       Optional<FlowDirective> flow = controlFlow.choose(state, execution, choice);
       return flow.equals(then)
           ? Optional.empty()
-          : Difference.at(step.pointer(), "it chose " + text(then), "it chooses " + text(flow));
+          : differs(step.pointer(), "it chose " + text(then), "it chooses " + text(flow));
     } catch (ExpressionException e) {
-      return Difference.at(step.pointer(), "it chose " + text(then), "it fails: " + e.getMessage());
+      return differs(step.pointer(), "it chose " + text(then), "it fails: " + e.getMessage());
     }
   }
 
@@ -354,8 +345,8 @@ public final class MigrationChecker {
   }
 
   /** Blobs are not loaded for a comparison, so a possible difference counts as a difference. */
-  private static Optional<Difference> notComparable(String pointer) {
-    return Difference.at(
+  private static Optional<MigrationDifference> notComparable(String pointer) {
+    return differs(
         pointer,
         "a choice",
         "another condition, which cannot be compared because the run has values stored as blobs");
@@ -368,40 +359,39 @@ public final class MigrationChecker {
   // Errors
 
   /** Checks that the tries which an error passed through have the same filters. */
-  private Optional<Difference> checkCatchFilters(long failed) {
+  private Optional<MigrationDifference> checkCatchFilters(long failed) {
     TaskExecution first = state.live().get(failed);
     for (TaskExecution execution = first == null ? null : state.live().get(first.parent());
         execution != null;
         execution = state.live().get(execution.parent())) {
       if (execution.work() instanceof TaskState.Trying
           && !filter(was, execution).equals(filter(now, execution))) {
-        return Difference.at(
-            execution.task(), "an error came to this try", "it catches other errors");
+        return differs(execution.task(), "an error came to this try", "it catches other errors");
       }
     }
     return Optional.empty();
   }
 
-  private Optional<Difference> caught(RunEvent.ErrorCaught event) {
+  private Optional<MigrationDifference> caught(RunEvent.ErrorCaught event) {
     return checkCatchFilters(state.get(event.id()), event.task())
         .or(
             () ->
                 limits(was, event.task()).equals(limits(now, event.task()))
                     ? Optional.empty()
-                    : Difference.at(
+                    : differs(
                         event.task(), "its retries were used up", "it has another retry policy"));
   }
 
-  private Optional<Difference> checkCatchFilters(TaskExecution execution, String task) {
+  private Optional<MigrationDifference> checkCatchFilters(TaskExecution execution, String task) {
     return filter(was, execution).equals(filter(now, execution))
         ? Optional.empty()
-        : Difference.at(task, "the error was caught", "it catches other errors");
+        : differs(task, "the error was caught", "it catches other errors");
   }
 
-  private Optional<Difference> retried(RunEvent.RetryScheduled event) {
+  private Optional<MigrationDifference> retried(RunEvent.RetryScheduled event) {
     return caughtBy(now, event.task()).flatMap(CatchClause::retry).isPresent()
         ? checkCatchFilters(state.get(event.id()), event.task())
-        : Difference.at(event.task(), "it tried again", "it does not retry");
+        : differs(event.task(), "it tried again", "it does not retry");
   }
 
   private static Optional<CatchClause> caughtBy(WorkflowDefinition definition, String task) {
@@ -427,7 +417,7 @@ public final class MigrationChecker {
         .orElse("");
   }
 
-  private Optional<Difference> checkCompensation(RunEvent.CompensationStarted event) {
+  private Optional<MigrationDifference> checkCompensation(RunEvent.CompensationStarted event) {
     String task =
         event
             .task()
@@ -435,20 +425,20 @@ public final class MigrationChecker {
     WorkflowStep step = now.steps().get(task);
     return step != null && step.beyond().compensation().isPresent()
         ? Optional.empty()
-        : Difference.at(task, "it was undone", "it has no compensation");
+        : differs(task, "it was undone", "it has no compensation");
   }
 
   // Active tasks
 
   /** Checks that the new definition adds no branch to an active fork. */
-  private Optional<Difference> checkActiveForks() {
+  private Optional<MigrationDifference> checkActiveForks() {
     return state.live().values().stream()
         .filter(execution -> execution.work() instanceof TaskState.Forking)
         .flatMap(this::unstartedBranches)
         .findFirst();
   }
 
-  private Stream<Difference> unstartedBranches(TaskExecution execution) {
+  private Stream<MigrationDifference> unstartedBranches(TaskExecution execution) {
     Set<String> started =
         Stream.concat(
                 ((TaskState.Forking) execution.work()).results().keySet().stream(),
@@ -464,7 +454,9 @@ public final class MigrationChecker {
     return fork.branches().stream()
         .map(WorkflowStep::pointer)
         .filter(branch -> !started.contains(branch))
-        .map(branch -> new Difference(branch, "the fork began without it", "a branch of it"));
+        .map(
+            branch ->
+                new MigrationDifference(branch, "the fork began without it", "a branch of it"));
   }
 
   /** Returns the kind of a task, in as much detail as the state of a running task depends on. */

@@ -1,5 +1,7 @@
 package io.signalbox.runtime.run.interpreter;
 
+import static io.signalbox.runtime.run.interpreter.MigrationDifference.differs;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
@@ -14,7 +16,6 @@ import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.runtime.definition.ChangedWrites;
 import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.definition.RejectionRule;
-import io.signalbox.runtime.run.interpreter.MigrationChecker.Difference;
 import io.signalbox.runtime.run.state.RepairState;
 import io.signalbox.runtime.run.state.RunState;
 import java.util.ArrayList;
@@ -32,23 +33,23 @@ record RenewalPlanner(ApprovalHistory approvals, WorkflowDefinition was, Workflo
   private static final int MAX_RENEWALS = 20;
 
   /** Returns the reason why asking again cannot make up for the new version, if it cannot. */
-  Optional<Difference> findObstacle(RunState state) {
+  Optional<MigrationDifference> findObstacle(RunState state) {
     for (RunEvent.ApprovalRequested it : approvals.open()) {
       if (isChanged(it.task())) {
-        return Difference.at(
+        return differs(
             it.task(), "an open approval", "another request. Migrate once it is decided");
       }
     }
     for (RunEvent.ApprovalRequested it : approvals.grants()) {
       if (computesOtherTerms(it.task())) {
-        return Difference.at(
+        return differs(
             it.task(),
             "a granted approval",
             "another expression decides who approves. Fork the run from before this task");
       }
     }
     return plan(state).size() > MAX_RENEWALS
-        ? Difference.at(
+        ? differs(
             "/do",
             "more than " + MAX_RENEWALS + " different approvals",
             "each would be requested again. Start a new run")

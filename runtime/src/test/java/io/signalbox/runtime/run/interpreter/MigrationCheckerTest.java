@@ -29,12 +29,11 @@ class MigrationCheckerTest {
   }
 
   /** Begins a run of the first list of tasks, and follows it through the second. */
-  private static Optional<MigrationChecker.Difference> from(
-      RunSimulator play, String was, String now) {
+  private static Optional<MigrationDifference> from(RunSimulator play, String was, String now) {
     MigrationChecker replay =
         new MigrationChecker(RunSimulator.RUN, definition("1.0.0", was), definition("1.1.0", now));
     play.turns.forEach(replay::apply);
-    Optional<MigrationChecker.Difference> difference = replay.difference();
+    Optional<MigrationDifference> difference = replay.difference();
     if (difference.isEmpty()) {
       assertThat(replay.state()).isEqualTo(play.state);
     }
@@ -86,15 +85,14 @@ class MigrationCheckerTest {
           - a: { set: { n: 0 } }; - b: { if: error, call: tool, with: { tool: t } } | /do/1/b | it fails
           """)
   void theFirstDifferenceIsReported(String now, String pointer, String text) {
-    MigrationChecker.Difference difference =
+    MigrationDifference difference =
         from(started(BASE), BASE, now.replace("; ", "\n")).orElseThrow();
     assertThat(difference.pointer()).isEqualTo(pointer);
     assertThat(difference.now()).contains(text);
   }
 
   private static void differs(String was, String now, String pointer) {
-    assertThat(from(started(was), was, now).map(MigrationChecker.Difference::pointer))
-        .contains(pointer);
+    assertThat(from(started(was), was, now).map(MigrationDifference::pointer)).contains(pointer);
   }
 
   private static void fits(String was, String now) {
