@@ -7,9 +7,7 @@ alter table inbox
   -- The runs that may still find the event, or '*' for all. It is null below format level 9,
   -- because earlier releases do not record which runs have taken an event.
   add column kept_for text[],
-  -- The team or the principal to which it is addressed, or '' for everybody.
-  add column audience text not null default '',
-  -- Whether a listen task of any run has taken it.
+  -- Whether any run has taken it.
   add column taken boolean not null default false;
 
 alter table delivery
@@ -36,8 +34,7 @@ create table inbox_key (
   id     text not null,
   shape  text not null,
   key    text not null,
-  received_at timestamptz not null,
   primary key (tenant, source, id, shape),
   foreign key (tenant, source, id) references inbox on delete cascade
 );
-create index inbox_key_lookup on inbox_key (key, shape, tenant, received_at);
+create index inbox_key_lookup on inbox_key (key, shape, tenant);

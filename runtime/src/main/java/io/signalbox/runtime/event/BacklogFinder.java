@@ -54,7 +54,7 @@ record BacklogFinder(Database database, EventSettings settings) {
                        where (k.key, k.shape, k.tenant) = (w.key, w.shape, w.tenant) and k.received_at >= w.since offset 0) k,
              lateral (select * from inbox i
                        where (i.tenant, i.source, i.id) = (k.tenant, k.source, k.id) offset 0) i
-       where i.kept_for && array['*', w.run]
+       where i.received_at >= w.since and i.kept_for && array['*', w.run]
          and not exists (
            select 1 from delivery d
             where (d.tenant, d.source, d.event_id, d.run) = (i.tenant, i.source, i.id, w.run)
