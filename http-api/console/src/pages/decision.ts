@@ -67,7 +67,8 @@ const sentence = (text: string): string => (/[.!?…]$/.test(text.trimEnd()) ? t
 const isPlainObject = (value: unknown): value is object => typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof ExactInteger)
 
 /** Summarizes the command or the first scalar arguments, which distinguish two calls of the same tool. */
-export function summarizeArguments({ arguments: given, local }: Approval): string {
+export function summarizeArguments({ arguments: own, local, preview }: Approval): string {
+  const given = own ?? (preview?.data as { plannedCall?: Pick<Approval, 'arguments'> } | undefined)?.plannedCall?.arguments
   const command = local && summarizeCommand(given)
   if (command) return command
   // An imported operation has most of its values in the argument `body`.

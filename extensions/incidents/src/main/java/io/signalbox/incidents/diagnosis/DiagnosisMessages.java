@@ -71,7 +71,11 @@ final class DiagnosisMessages {
       return execution
           .last(RunEvent.ChildPinned.class)
           .map(
-              it -> "Run `signalbox why " + it.event().run() + "` to see why the child run failed.")
+              it ->
+                  "Run `signalbox why "
+                      + it.event().run()
+                      + "` to see why the child run failed."
+                      + (canRetry ? " Once the cause is removed, retry this run." : ""))
           .orElseGet(code::remedy);
     }
     if (kind != Kind.TOOL_ERROR && kind != Kind.LIMIT) {
@@ -94,7 +98,7 @@ final class DiagnosisMessages {
   static String remedy(Kind kind) {
     return switch (kind) {
       case TIMEOUT ->
-          "Find out why this step took so long, or raise its timeout. Then retry the run. Its completed writes are not repeated.";
+          "Find out why this step took so long, or raise its timeout. Then retry the run.";
       case LIMIT -> ErrorCode.LIMIT_EXCEEDED.remedy();
       case TOOL_ERROR, LOST_DATABASE ->
           "Check that the remote service works again, then retry the run. It continues from the"

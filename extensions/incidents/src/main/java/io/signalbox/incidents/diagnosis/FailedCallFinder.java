@@ -12,6 +12,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.WorkflowError;
 import io.signalbox.runtime.run.state.CallEventApplier;
+import io.signalbox.runtime.run.state.ChildRunCall;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -40,7 +41,18 @@ final class FailedCallFinder {
   static List<Finding> find(Collection<TaskRecord> tasks, boolean canRetry) {
     Map<String, Set<JsonNode>> succeeded = new HashMap<>();
     Map<String, List<TaskRecord>> failed = new LinkedHashMap<>();
+    Set<String> replaced = new HashSet<>();
     for (TaskRecord task : List.copyOf(tasks).reversed()) {
+      if (task.calls(CallKind.WORKFLOW)) {
+        replaced.addAll(ChildRunCall.repairedRuns(argumentsOf(task)));
+        if (task.last(RunEvent.ChildPinned.class)
+            .map(it -> it.event().run())
+            .or(() -> ChildRunCall.read(argumentsOf(task)).run())
+            .filter(replaced::contains)
+            .isPresent()) {
+          continue;
+        }
+      }
       if (task.isIn(CallState.SUCCEEDED)) {
         succeeded.computeIfAbsent(task.name(), _ -> new HashSet<>()).add(argumentsOf(task));
       } else if (errorOf(task)

@@ -1,7 +1,11 @@
 package io.signalbox.incidents.diagnosis;
 
 import io.signalbox.incidents.diagnosis.RunDiagnosis.Kind;
+import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.run.CallState;
+import io.signalbox.protocol.run.RunEvent;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -16,9 +20,30 @@ record RetryAdvice(String text, Optional<String> from) {
     String task = finding.cause().task();
     if (history.isCompensated()) {
       return new RetryAdvice(
-          "The run undoes its completed tasks, so it cannot be retried. Remove the cause and start a new run.",
+          "The run undoes its completed tasks, so it cannot be retried. Remove the cause and start a new run. That repeats every write without a compensation, so check the history for those first.",
           Optional.empty());
     }
+    Optional<TaskRecord> doubted =
+        history.executions().stream()
+            .filter(it -> it.error.isPresent())
+            .reduce((_, later) -> later)
+            .filter(
+                it ->
+                    it.isIn(CallState.UNKNOWN)
+                        && !it.calls(CallKind.MODEL)
+                        && it.last(RunEvent.CallUnknown.class).isPresent());
+    String remedy =
+        doubted
+                .filter(
+                    _ ->
+                        !Set.of(Kind.UNKNOWN_OUTCOME, Kind.LOST_NODE)
+                            .contains(finding.cause().kind()))
+                .map(
+                    it ->
+                        "The call of %s may have taken effect, and a retry can send it again. Check that in the other system first. "
+                            .formatted(it.task))
+                .orElse("")
+            + finding.remedy();
     Optional<TaskRecord> blamed =
         history.executions().stream()
             .filter(it -> it.task.equals(task) && it.id <= finding.cause().seq())
@@ -35,9 +60,9 @@ record RetryAdvice(String text, Optional<String> from) {
     return isPassed
         ? new RetryAdvice(
             "%s The retry must start at that task: `signalbox retry RUN --task %s`."
-                .formatted(finding.remedy(), task),
+                .formatted(remedy, task),
             Optional.of(task))
-        : new RetryAdvice(finding.remedy(), Optional.empty());
+        : new RetryAdvice(remedy, Optional.empty());
   }
 
   private static boolean isHandled(TaskRecord task) {
