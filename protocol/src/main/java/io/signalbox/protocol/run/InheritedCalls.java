@@ -16,16 +16,21 @@ import java.util.Optional;
  * @param tools the tools that it called, as they were when last called
  * @param calls its calls, oldest first
  * @param kept the writes of its own tasks, if an operator has retried its parent; format level 9
+ * @param eventsSince the time from which the new child gets its correlated events; format level 9
  */
 public record InheritedCalls(
-    String run, List<ToolDefinition> tools, List<Call> calls, Optional<List<KeptCall>> kept) {
+    String run,
+    List<ToolDefinition> tools,
+    List<Call> calls,
+    Optional<List<KeptCall>> kept,
+    Optional<Instant> eventsSince) {
   public InheritedCalls {
     tools = List.copyOf(tools);
     calls = List.copyOf(calls);
   }
 
-  public InheritedCalls keeping(List<KeptCall> writes) {
-    return new InheritedCalls(run, tools, calls, Optional.of(writes));
+  public InheritedCalls keeping(List<KeptCall> writes, Optional<Instant> since) {
+    return new InheritedCalls(run, tools, calls, Optional.of(writes), since);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.signalbox.runtime.run.entity;
 
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.InheritedCalls;
 import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunEvent;
@@ -9,16 +10,20 @@ import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.runtime.run.interpreter.WriteHistory;
 import io.signalbox.runtime.run.state.AbandonedCalls;
+import io.signalbox.runtime.run.state.ChildRunCall;
+import io.signalbox.runtime.run.state.ReceivedEvents;
 import io.signalbox.runtime.run.state.ReplacedChildRuns;
 import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.RunViews;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** Reads the calls of the child run that a new child replaces, off the actor's thread. */
 record ReplacedChildReader(RunId run, RunDependencies dependencies) {
@@ -63,6 +68,38 @@ record ReplacedChildReader(RunId run, RunDependencies dependencies) {
             });
   }
 
+  /**
+   * Returns the ancestor in which another child has taken over this run's work, if there is one.
+   */
+  CompletionStage<Optional<String>> findReplacer(String child, Optional<ParentRun> parent) {
+    if (parent.isEmpty()) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    String id = parent.get().run();
+    List<ParentRun> above = new ArrayList<>();
+    List<String> replaced = new ArrayList<>();
+    Predicate<RunEventBatch> collect =
+        batch -> {
+          for (RunEvent event : batch.facts()) {
+            if (event instanceof RunEvent.RunStarted it) {
+              it.parent().ifPresent(above::add);
+            } else if (event instanceof RunEvent.CallDispatched it
+                && it.kind() == CallKind.WORKFLOW) {
+              replaced.addAll(ChildRunCall.repairedRuns(it.arguments()));
+            }
+          }
+          return true;
+        };
+    return dependencies
+        .journal()
+        .read(new RunId(run.tenant(), id), 1, collect)
+        .thenCompose(
+            _ ->
+                replaced.contains(child)
+                    ? CompletableFuture.completedStage(Optional.of(id))
+                    : findReplacer(id, above.stream().filter(ParentRun::awaited).findFirst()));
+  }
+
   /** Replays a journal and keeps the last state before the end of the run removed its calls. */
   static final class ChildReplay {
     private final WriteHistory writes = new WriteHistory();
@@ -105,7 +142,11 @@ record ReplacedChildReader(RunId run, RunDependencies dependencies) {
               .orElseGet(() -> ReplacedChildRuns.export(id, RunState.UNSTARTED));
       return Optional.of(
           new Predecessor(
-              ended, Optional.of(calls.keeping(writes.forSuccessor(id, order.digest())))));
+              ended,
+              Optional.of(
+                  calls.keeping(
+                      writes.forSuccessor(id, order.digest()),
+                      ReceivedEvents.forSuccessor(state)))));
     }
 
     private Optional<Predecessor> withAgentCalls(String id, Optional<String> root) {

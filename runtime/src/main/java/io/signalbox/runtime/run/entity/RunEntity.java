@@ -21,6 +21,7 @@ import io.signalbox.protocol.trace.Traces;
 import io.signalbox.runtime.run.effect.LoadedInputMessages;
 import io.signalbox.runtime.run.effect.RunEffectDeriver;
 import io.signalbox.runtime.run.interpreter.RetryPlanner;
+import io.signalbox.runtime.run.interpreter.decision.PlannedRetry;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.ConversationProgress;
 import io.signalbox.runtime.run.state.ListenEventApplier;
@@ -316,7 +317,7 @@ public final class RunEntity
           refuseAsBusy(request.replyTo(), "The run is starting. Retry shortly.", 1);
       case RunCommand.Control request
           when request.verb() == Verb.RETRY && state.phase() instanceof RunPhase.Faulted ->
-          planRetry(request);
+          planRetry(request, state);
       case InternalRunCommand.RetryPlanned(var request, var planned) -> {
         entity.responder.onReadEnded(request.replyTo());
         yield submit(persisted, toInput(request).with(planned), request.replyTo());
@@ -474,14 +475,22 @@ public final class RunEntity
 
   /** The state has only active work, so a retry finds the completed writes in the journal. */
   private ReplyEffect<JournalRow<RunEventBatch>, PersistedRun> planRetry(
-      RunCommand.Control request) {
+      RunCommand.Control request, RunState state) {
     var planner = new RetryPlanner(request.task());
+    var parent =
+        state
+            .startInfo()
+            .parent()
+            .filter(it -> it.awaited() && !request.by().endsWith(":" + it.run()));
     return entity.read(
         request.replyTo(),
         dependencies
             .journal()
             .read(run, 1, planner::apply)
-            .thenApply(_ -> new InternalRunCommand.RetryPlanned(request, planner.plan())));
+            .thenCompose(
+                _ -> new ReplacedChildReader(run, dependencies).findReplacer(run.id(), parent))
+            .thenApply(it -> it.map(PlannedRetry::replacedIn).orElseGet(planner::plan))
+            .thenApply(it -> new InternalRunCommand.RetryPlanned(request, it)));
   }
 
   private RunMigrator migrator() {

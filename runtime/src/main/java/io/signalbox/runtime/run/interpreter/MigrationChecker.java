@@ -282,6 +282,9 @@ public final class MigrationChecker {
   private Optional<MigrationDifference> iterated(RunEvent.IterationStarted event) {
     TaskExecution execution = state.get(event.id());
     WorkflowStep step = now.steps().get(event.task());
+    if (step != null && step.task() instanceof WorkflowTask.Listen it && it.foreach().isPresent()) {
+      return Optional.empty();
+    }
     if (step == null || !(step.task() instanceof WorkflowTask.For loop)) {
       return differs(event.task(), "a loop", "there is none");
     }

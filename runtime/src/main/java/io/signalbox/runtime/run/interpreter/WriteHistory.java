@@ -8,6 +8,7 @@ import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.KeptCall;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.match.EventRoutingKey;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
 import io.signalbox.runtime.run.interpreter.hold.ApprovalHandler;
 import io.signalbox.runtime.run.state.AgentCallHistory;
@@ -15,6 +16,7 @@ import io.signalbox.runtime.run.state.CallEventApplier;
 import io.signalbox.runtime.run.state.CallSideEffects;
 import io.signalbox.runtime.run.state.ChildRunCall;
 import io.signalbox.runtime.run.state.ListenEventApplier;
+import io.signalbox.runtime.run.state.ReceivedEvents;
 import io.signalbox.runtime.run.state.RepairState;
 import io.signalbox.runtime.run.state.RetainedAgentCall;
 import io.signalbox.runtime.run.state.RunPhase;
@@ -25,10 +27,12 @@ import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.runtime.run.state.UnsettledCall;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -49,6 +53,7 @@ public final class WriteHistory {
   private final Map<Long, Entry> byExecution = new HashMap<>();
   private final Map<Long, JsonNode> requestedArguments = new HashMap<>();
   private final Map<Long, Long> retriedAt = new HashMap<>();
+  private final Set<Long> correlatedListeners = new HashSet<>();
   private RunState state = RunState.UNSTARTED;
   private RepairState unused = RepairState.of(state);
   private long bytes;
@@ -119,6 +124,10 @@ public final class WriteHistory {
               && work.closed()
               && !work.listening().each() ->
           addAnswer(it.id(), KeptCall.LISTEN, work.subscription(), ListenEventApplier.output(work));
+      case RunEvent.ListenStarted it
+          when ListenEventApplier.subscriptionFilters(it).stream()
+              .anyMatch(EventRoutingKey::isCorrelated) ->
+          correlatedListeners.add(it.id());
       case RunEvent.EventEmitted it ->
           add(
               it.id(),
@@ -370,7 +379,16 @@ public final class WriteHistory {
       return List.of(KeptCall.unknown(run));
     }
     boolean isSameVersion = migratedAt == 0 && state.startInfo().digest().equals(digest);
-    return withUnused(reachedSince(0, "")).stream()
+    // The new child gets the correlated events again, and so reaches the calls that they caused.
+    boolean getsEvents = ReceivedEvents.forSuccessor(state).isPresent();
+    return withUnused(
+            entries(0, "")
+                .filter(
+                    it ->
+                        it.listener == RunState.ROOT
+                            || (getsEvents && correlatedListeners.contains(it.listener)))
+                .map(this::usable))
+        .stream()
         .filter(it -> isSameVersion || !it.target().equals(KeptCall.APPROVAL))
         .map(it -> it.within(""))
         .toList();

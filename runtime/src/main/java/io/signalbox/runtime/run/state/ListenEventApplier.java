@@ -223,7 +223,7 @@ public final class ListenEventApplier {
     EventBacklog backlog =
         new EventBacklog(
             remainingFilters(work).stream().filter(EventRoutingKey::isCorrelated).toList(),
-            received.forkedAt().orElse(state.startInfo().at()),
+            received.since().orElse(state.startInfo().at()),
             execution.startedAt(),
             received.returnedKeys());
     return Optional.of(

@@ -1,22 +1,32 @@
 package io.signalbox.runtime.run.state;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.run.InheritedCalls;
+import io.signalbox.protocol.run.KeptCall;
 import io.signalbox.protocol.run.RunEvent;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The latest events that a run has taken. They keep a later listen task from taking one again
  * before the router has recorded its delivery, and name those that a task has left unused. All
  * methods are pure.
  *
- * @param forkedAt the start of a fork, before which events belong to its source
+ * @param since the start of a fork, or that of the child which this run replaces
  * @param receipts oldest first
  */
-public record ReceivedEvents(Optional<Instant> forkedAt, List<Receipt> receipts) {
+public record ReceivedEvents(Optional<Instant> since, List<Receipt> receipts) {
+  /** The field of a kept answer's arguments that has the time of each event by its key. */
+  public static final String KEPT_FIELD = "events";
+
   private static final ReceivedEvents NONE = new ReceivedEvents(Optional.empty(), List.of());
 
   /** The number of receipts beyond those of the events that still wait in a task's queue. */
@@ -65,6 +75,26 @@ public record ReceivedEvents(Optional<Instant> forkedAt, List<Receipt> receipts)
                     && it.time.equals(event.time()));
   }
 
+  /**
+   * Returns the time from which a child that replaces this run gets events, unless it could not
+   * remember them all.
+   */
+  public static Optional<Instant> forSuccessor(RunState state) {
+    return state
+        .begun()
+        .filter(_ -> of(state).receipts.size() < MAX_RECEIPTS)
+        .map(it -> of(state).since.orElse(it.at()));
+  }
+
+  /** Returns the value of {@link #KEPT_FIELD} for a listen task. */
+  public ObjectNode takenBy(long listener) {
+    ObjectNode times = Json.object();
+    receipts.stream()
+        .filter(it -> it.listener == listener)
+        .forEach(it -> times.put(it.key, it.time.toString()));
+    return times;
+  }
+
   List<String> returnedKeys() {
     return receipts.stream().filter(it -> it.use == Use.RETURNED).map(Receipt::key).toList();
   }
@@ -81,10 +111,39 @@ public record ReceivedEvents(Optional<Instant> forkedAt, List<Receipt> receipts)
           case RunEvent.EventProcessed it when it.last() -> current.onEnded(before, it.id());
           case RunEvent.TaskCancelled it -> current.onEnded(before, it.id());
           case RunEvent.TaskFaulted it -> current.onEnded(before, it.id());
+          case RunEvent.RunStarted it ->
+              new ReceivedEvents(it.inherited().flatMap(InheritedCalls::eventsSince), List.of());
+          // A restarted task takes its events again, unless it gets them as its kept answer.
+          case RunEvent.RunRetried it when it.plan().isPresent() ->
+              current.withKept(RepairState.of(after).all(), 0, Use.RETURNED);
+          case RunEvent.CallSettled it when it.settledBy().equals(KeptCall.SETTLED_BY) ->
+              current.withKept(
+                  RepairState.of(before)
+                      .find(AgentCallHistory.path(before, before.get(it.id())), it.key())
+                      .stream(),
+                  it.id(),
+                  Use.ITEM);
           case RunEvent.RunForked _ -> new ReceivedEvents(Optional.of(at), List.of());
           default -> current;
         };
     return next.equals(current) ? after : after.with(after.startInfo().withReceived(next));
+  }
+
+  private ReceivedEvents withKept(Stream<KeptCall> calls, long id, Use use) {
+    Map<String, Receipt> kept = new LinkedHashMap<>();
+    calls
+        .filter(it -> it.target().equals(KeptCall.LISTEN) && it.result().isPresent())
+        .flatMap(it -> it.arguments().path(KEPT_FIELD).propertyStream())
+        .forEach(
+            it ->
+                kept.put(
+                    it.getKey(),
+                    new Receipt(it.getKey(), Instant.parse(it.getValue().asText()), id, id, use)));
+    return new ReceivedEvents(
+        since,
+        Stream.concat(
+                receipts.stream().filter(it -> !kept.containsKey(it.key)), kept.values().stream())
+            .toList());
   }
 
   private static Optional<TaskState.Consuming> listener(RunState state, long id) {
@@ -102,7 +161,7 @@ public record ReceivedEvents(Optional<Instant> forkedAt, List<Receipt> receipts)
     next.removeIf(it -> it.use == Use.RETURNED && it.key.equals(key));
     next.add(new Receipt(key, event.event().time(), event.id(), seq, ends ? Use.END : Use.ITEM));
     int excess = Math.max(0, next.size() - MAX_RECEIPTS - work.queue().size());
-    return new ReceivedEvents(forkedAt, next.subList(excess, next.size()));
+    return new ReceivedEvents(since, next.subList(excess, next.size()));
   }
 
   /** An event whose own tasks have begun is never returned, because they may have had effects. */
@@ -132,6 +191,6 @@ public record ReceivedEvents(Optional<Instant> forkedAt, List<Receipt> receipts)
         left--;
       }
     }
-    return new ReceivedEvents(forkedAt, next);
+    return new ReceivedEvents(since, next);
   }
 }

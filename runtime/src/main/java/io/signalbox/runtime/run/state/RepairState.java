@@ -94,7 +94,9 @@ public record RepairState(
         items.add(itemOf(map.items(), item.index()));
       }
     }
-    return target.equals(KeptCall.APPROVAL) ? data.set("context", state.context()) : data;
+    return target.equals(KeptCall.APPROVAL)
+        ? data.set("context", state.context())
+        : data.set(ReceivedEvents.KEPT_FIELD, ReceivedEvents.of(state).takenBy(execution.id()));
   }
 
   /** The items of a list that is stored as a blob equal no other, so their tasks ask again. */

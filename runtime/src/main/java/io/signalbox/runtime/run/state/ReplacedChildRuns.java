@@ -118,6 +118,7 @@ public final class ReplacedChildRuns {
         run,
         last.tools().values().stream().filter(it -> called.contains(it.name())).toList(),
         calls,
+        Optional.empty(),
         Optional.empty());
   }
 

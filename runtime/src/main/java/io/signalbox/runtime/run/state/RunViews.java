@@ -265,10 +265,11 @@ public final class RunViews {
     RunState state = before;
     Optional<ApprovalView> latest = Optional.empty();
     for (RunEvent event : events) {
-      state = state.after(event, Instant.EPOCH);
       if (event instanceof RunEvent.ApprovalDecided decided && decided.approvalId().equals(id)) {
-        latest = approval(run, state, id);
+        // The approval of a repair leaves the state with the vote that grants it.
+        latest = approval(run, CallEventApplier.decided(state, decided), id);
       }
+      state = state.after(event, Instant.EPOCH);
     }
     return latest;
   }

@@ -21,6 +21,8 @@ import io.signalbox.runtime.definition.RetriedWrites;
 import io.signalbox.runtime.run.interpreter.decision.RunBounds;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
 import io.signalbox.runtime.run.state.RunEffect;
+import io.signalbox.runtime.run.state.RunState;
+import io.signalbox.runtime.run.state.RunViews;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -138,7 +140,12 @@ class RepairHandlerTest {
   }
 
   private void decide(String decision) {
-    run.decide(requests().getLast().approvalId(), decision, "user:bob", "boss", "approver");
+    String id = requests().getLast().approvalId();
+    RunState before = run.state;
+    int turn = run.turns.size();
+    run.decide(id, decision, "user:bob", "boss", "approver");
+    assertThat(RunViews.decidedApproval(RunSimulator.RUN, before, run.turns.get(turn).facts(), id))
+        .isPresent();
     assertThat(run.refusal).isEmpty();
     serve();
   }
@@ -510,5 +517,29 @@ class RepairHandlerTest {
                   .as(body)
                   .hasSize(warnings);
             });
+  }
+
+  @Test
+  void aRunThatFaultedWhileHandlingAnEventIsRepaired() {
+    start(
+        "- hear: {listen: {to: {any: [{with: {type: paid}}], until: 'length == 2'}}, foreach: {do: [{pay: {PAY, BAD}}]}}");
+    deliver("e1", "1");
+    serve();
+    repair();
+    deliver("e2", "2");
+    serve();
+
+    assertCompletedWith("pay", "pay");
+  }
+
+  @Test
+  void aRestartedListenTaskWithOtherDataTakesItsEventAgain() {
+    start(
+        "- all: {do: [{look: {LOOK}}, {hear: {listen: {to: {one: {with: {type: paid}}}}}}], BAD}");
+    deliver("e1", "1");
+    repair();
+    deliver("e1", "1");
+
+    assertThat(run.output()).isEqualTo(json("[1]"));
   }
 }

@@ -28,6 +28,7 @@ import io.signalbox.runtime.run.state.AgentCall;
 import io.signalbox.runtime.run.state.AgentCallHistory;
 import io.signalbox.runtime.run.state.CallSideEffects;
 import io.signalbox.runtime.run.state.ChildRunCall;
+import io.signalbox.runtime.run.state.ReceivedEvents;
 import io.signalbox.runtime.run.state.RepairState;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.UnsettledCall;
@@ -234,6 +235,9 @@ public record RepairHandler(DecisionContext context) {
     ObjectNode copy = Json.object().setAll(fields);
     if (call.calls(CallKind.WORKFLOW)) {
       return ChildRunCall.read(arguments).input();
+    }
+    if (call.onlyReceived()) {
+      return copy.without(ReceivedEvents.KEPT_FIELD);
     }
     if (call.target().equals(KeptCall.EMIT)) {
       return copy.remove(List.of("id", "time", "source"));

@@ -8,6 +8,12 @@ import java.util.Optional;
 /** What the journal of a faulted run says about a retry. */
 public sealed interface PlannedRetry {
 
+  static PlannedRetry replacedIn(String ancestor) {
+    return new Refused(
+        "Another child of run %s has taken over this run's work, which a retry would repeat. Continue with that run."
+            .formatted(ancestor));
+  }
+
   /** The retry cannot start at its task. */
   record Refused(String reason) implements PlannedRetry {}
 
