@@ -24,6 +24,12 @@ final class RunComparison {
   static List<Difference> compare(DiagnosisHistory history, RunBaseline baseline, String task) {
     List<Difference> differences = new ArrayList<>();
     if (history.started.isPresent() && baseline.started().isPresent()) {
+      RunEvent.RunStarted own = history.started.get();
+      // The direct calls of all tools share one built-in workflow.
+      if (own.workflow().name().equals("call-tool")
+          && !own.input().path("tool").equals(baseline.started().get().input().path("tool"))) {
+        return differences;
+      }
       compareWorkflow(baseline.started().get(), history.started.get(), differences);
       compareInput(
           "", baseline.started().get().input(), history.started.get().input(), differences);

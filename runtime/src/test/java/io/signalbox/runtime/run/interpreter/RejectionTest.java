@@ -147,6 +147,7 @@ class RejectionTest {
         new RunInput.Control(
             RunCommand.Verb.RETRY, "user:ada", Optional.empty(), Optional.empty()));
     assertThat(play.sent()).isEmpty();
+    assertThat(request(play).terms().toString()).contains("rejected by user:bob");
     assertThat(decide(play, "approve").sent()).hasSize(1);
   }
 
@@ -176,7 +177,7 @@ class RejectionTest {
         "[a: {ASK}, b: {call: tool, with: {tool: pay, arguments: {amount: '${ $workflow.input.order * 2 }', by: '${ .by }'}}}]";
     ApprovalPreview preview =
         request(start(tasks, "")).terms().flatMap(ApprovalPreview::read).orElseThrow();
-    assertThat(preview.ifApproved()).contains("call the tool pay");
+    assertThat(preview.ifApproved()).contains("call the tool pay").doesNotContain("overrules");
     assertThat(preview.ifRejected()).startsWith("The run fails");
     assertThat(preview.data().orElseThrow().toString())
         .contains("\"amount\":14", "not known yet")
@@ -188,7 +189,9 @@ class RejectionTest {
             .terms()
             .flatMap(ApprovalPreview::read)
             .orElseThrow();
-    assertThat(chosen.ifRejected()).startsWith("The run does not stop");
+    assertThat(chosen.ifRejected())
+        .startsWith("The run does not stop")
+        .contains("the same steps follow");
     assertThat(chosen.data()).isEmpty();
   }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.jq.ExpressionException;
 import io.signalbox.jq.Expressions;
 import io.signalbox.jq.FieldTracker.Places;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.approval.ApprovalPreview;
 import io.signalbox.protocol.approval.ApprovalTerms;
@@ -17,6 +18,7 @@ import io.signalbox.runtime.definition.DecisionFlow;
 import io.signalbox.runtime.definition.RejectionRule;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.task.RejectionGuard;
+import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.text.credential.CredentialMasker;
 import java.util.List;
@@ -37,12 +39,15 @@ public record ApprovalPreviewer(DecisionContext context) {
     if (!RejectionRule.isApproval(step) || RejectionRule.isQuestion(step)) {
       return terms;
     }
-    List<WorkflowStep> later = DecisionFlow.of(context.definition(), step, Places.ROOT).later();
+    DecisionFlow flow = DecisionFlow.of(context.definition(), step, Places.ROOT);
+    List<WorkflowStep> later = flow.later();
     Optional<JsonNode> data =
         step.source().path("with").has("details")
             ? Optional.empty()
             : Optional.of(data(execution, step, later)).filter(it -> !it.isEmpty());
-    return new ApprovalPreview(ifApproved(later), ifRejected(step), data).storeIn(terms);
+    return new ApprovalPreview(
+            ifApproved(later) + earlierRejection(step), ifRejected(step, flow), data)
+        .storeIn(terms);
   }
 
   private static String ifApproved(List<WorkflowStep> later) {
@@ -64,7 +69,16 @@ public record ApprovalPreviewer(DecisionContext context) {
                 names.size() > MAX_NAMED_STEPS ? ", among others" : "");
   }
 
-  private String ifRejected(WorkflowStep step) {
+  private String earlierRejection(WorkflowStep step) {
+    return context.initialPhase() instanceof RunPhase.Faulted it
+            && it.error().errorCode() == ErrorCode.APPROVAL_DENIED
+            && it.error().instance().equals(step.pointer())
+        ? " This overrules an earlier request, after which the run was retried. "
+            + it.error().detail().orElse("")
+        : "";
+  }
+
+  private String ifRejected(WorkflowStep step, DecisionFlow flow) {
     String undo =
         context.state().saga().kept().isEmpty() ? "" : " A failed run undoes its earlier steps.";
     return switch (new RejectionGuard(context).ruleOf(step, Places.ROOT)) {
@@ -72,7 +86,9 @@ public record ApprovalPreviewer(DecisionContext context) {
       case STOP -> "The run fails, and no later step runs." + undo;
       case FINISH -> "The run ends without changing anything more.";
       case CONTINUE ->
-          "The run does not stop. The workflow gets the rejection and decides what follows.";
+          flow.isRead() || flow.later().isEmpty()
+              ? "The run does not stop. The workflow gets the rejection and decides what follows."
+              : "The run does not stop. No step reads the decision, so the same steps follow as after an approval.";
     };
   }
 

@@ -16,6 +16,7 @@ import io.signalbox.runtime.definition.DataSchemaValidator;
 import io.signalbox.runtime.definition.DslDurations;
 import io.signalbox.runtime.run.action.ActionLedger;
 import io.signalbox.runtime.run.state.JobCallCaller;
+import io.signalbox.runtime.run.state.RunPhase;
 import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunState;
 import io.signalbox.runtime.run.state.TaskExecution;
@@ -48,6 +49,7 @@ public final class DecisionContext {
   private final List<RunEvent> events = new ArrayList<>();
   private final Deque<Long> scheduled = new ArrayDeque<>();
   private final JsonMemoryEstimator weight = new JsonMemoryEstimator();
+  private final RunPhase initialPhase;
   private RunState state;
   private long bytes;
   private Optional<JobAnswer> jobAnswer = Optional.empty();
@@ -72,6 +74,7 @@ public final class DecisionContext {
     this.secretExists = secretExists;
     this.formatLevel = formatLevel;
     this.state = state;
+    this.initialPhase = state.phase();
     this.now = now;
   }
 
@@ -93,6 +96,11 @@ public final class DecisionContext {
 
   public Instant now() {
     return now;
+  }
+
+  /** Returns the phase in which this decision found the run. */
+  public RunPhase initialPhase() {
+    return initialPhase;
   }
 
   public RunState state() {
