@@ -2,9 +2,9 @@ package io.signalbox.journey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.signalbox.journey.RecordingService.Said;
 import java.util.List;
 import java.util.Map;
-import io.signalbox.journey.RecordingService.Said;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -92,47 +92,78 @@ class RetriedRunsJourney {
   }
 
   @Test
-void aCorrectedChildTakesOverTheEventsAndTheOldOneCannotContinue() throws Exception {
- var shapes = Map.of("looping", "{for: {in: '${ [range(4)] }'}, do: [{hear: {listen: {to: {one: OWN}}, output: {as: '.[0]'}}}, WORK]}", "handling", "{listen: {to: {any: [OWN], until: '${ length == 4 }'}}, foreach: {do: [WORK]}}");
- for (String name : shapes.keySet()) {
- try (RecordingService shop = RecordingService.open().on("/charge", _ -> Said.json(200, "{}"))) {
-  String child = ("do: [{all: " + shapes.get(name) + "}]").replace("OWN", "{with: {type: %s}, correlate: {c: {from: .data.job, expect: own}}}".formatted(name))
-   .replace("WORK", "{charge: {call: http, with: {method: post, endpoint: '%s/charge', body: {number: '${ .number }'}}, output: {as: 'if $input.number == 2 then {} + 1 else . end'}}}".formatted(shop.url()));
-  String parent = "do: [{one: {run: {workflow: {namespace: journey, name: %s, version: '1.0.0'}}}}]".formatted(name);
-  client.deploy(name, child);
-  client.deploy(name + "-parent", parent);
-  String run = client.start(name + "-parent", "");
-  Eventually.get("the child", () -> client.get("/v1/runs/" + run + "-2").json().path("status").asText(), "waiting"::equals);
-  for (int n = 1; n <= 4; n++) { new ExternalEventPublisher(client).publish(name + n, name, "{job: own, number: " + n + "}"); }
-  assertThat(client.ended(run).path("status").asText()).isEqualTo("faulted");
+  void aCorrectedChildTakesOverTheEventsAndTheOldOneCannotContinue() throws Exception {
+    var shapes =
+        Map.of(
+            "looping",
+            "{for: {in: '${ [range(4)] }'}, do: [{hear: {listen: {to: {one: OWN}}, output: {as: '.[0]'}}}, WORK]}",
+            "handling",
+            "{listen: {to: {any: [OWN], until: '${ length == 4 }'}}, foreach: {do: [WORK]}}");
+    for (String name : shapes.keySet()) {
+      try (RecordingService shop =
+          RecordingService.open().on("/charge", _ -> Said.json(200, "{}"))) {
+        String child =
+            ("do: [{all: " + shapes.get(name) + "}]")
+                .replace(
+                    "OWN",
+                    "{with: {type: %s}, correlate: {c: {from: .data.job, expect: own}}}"
+                        .formatted(name))
+                .replace(
+                    "WORK",
+                    "{charge: {call: http, with: {method: post, endpoint: '%s/charge', body: {number: '${ .number }'}}, output: {as: 'if $input.number == 2 then {} + 1 else . end'}}}"
+                        .formatted(shop.url()));
+        String parent =
+            "do: [{one: {run: {workflow: {namespace: journey, name: %s, version: '1.0.0'}}}}]"
+                .formatted(name);
+        client.deploy(name, child);
+        client.deploy(name + "-parent", parent);
+        String run = client.start(name + "-parent", "");
+        Eventually.get(
+            "the child",
+            () -> client.get("/v1/runs/" + run + "-2").json().path("status").asText(),
+            "waiting"::equals);
+        for (int n = 1; n <= 4; n++) {
+          new ExternalEventPublisher(client)
+              .publish(name + n, name, "{job: own, number: " + n + "}");
+        }
+        assertThat(client.ended(run).path("status").asText()).isEqualTo("faulted");
 
-  deployCorrection(name, child.replace("{} + 1", "."));
-  deployCorrection(name + "-parent", parent.replace("1.0.0", "1.0.1"));
-  client.post("/v1/runs/" + run + "-2/retry", "{}").expect(202);
-  client.ended(run + "-2");
-  client.post("/v1/runs/" + run + "/migrate", "{workflowVersion: '1.0.1'}").expect(200);
-  client.post("/v1/runs/" + run + "/retry", "{}").expect(202);
-  client.completed(run);
+        deployCorrection(name, child.replace("{} + 1", "."));
+        deployCorrection(name + "-parent", parent.replace("1.0.0", "1.0.1"));
+        client.post("/v1/runs/" + run + "-2/retry", "{}").expect(202);
+        client.ended(run + "-2");
+        client.post("/v1/runs/" + run + "/migrate", "{workflowVersion: '1.0.1'}").expect(200);
+        client.post("/v1/runs/" + run + "/retry", "{}").expect(202);
+        client.completed(run);
 
-  assertThat(shop.received("/charge")).map(it -> it.body().replaceAll("\\D", "")).containsExactly("1", "2", "3", "4");
-  client.post("/v1/runs/" + run + "-2/retry", "{}").problem(409);
-  assertThat(client.get("/v1/runs/" + run + "/diagnosis").json().path("causes")).isEmpty();
- }}
-}
+        assertThat(shop.received("/charge"))
+            .map(it -> it.body().replaceAll("\\D", ""))
+            .containsExactly("1", "2", "3", "4");
+        client.post("/v1/runs/" + run + "-2/retry", "{}").problem(409);
+        assertThat(client.get("/v1/runs/" + run + "/diagnosis").json().path("causes")).isEmpty();
+      }
+    }
+  }
 
-@Test
-void theAdviceWarnsThatAnUnansweredWriteMayHaveTakenEffect() throws Exception {
- try (RecordingService shop = RecordingService.open().on("/slow", _ -> Said.json(504, "{}"))) {
- for (String method : List.of("post", "get")) {
-  client.deploy(method, "do: [{a: {call: http, with: {method: %s, endpoint: '%s/slow'}}}]".formatted(method, shop.url()));
-  String run = client.start(method, "");
-  client.ended(run);
-  String next = client.get("/v1/runs/" + run + "/diagnosis").json().path("next").asText();
-  assertThat(next.contains("may have taken effect")).as(next).isEqualTo(method.equals("post"));
- }}
-}
+  @Test
+  void theAdviceWarnsThatAnUnansweredWriteMayHaveTakenEffect() throws Exception {
+    try (RecordingService shop = RecordingService.open().on("/slow", _ -> Said.json(504, "{}"))) {
+      for (String method : List.of("post", "get")) {
+        client.deploy(
+            method,
+            "do: [{a: {call: http, with: {method: %s, endpoint: '%s/slow'}}}]"
+                .formatted(method, shop.url()));
+        String run = client.start(method, "");
+        client.ended(run);
+        String next = client.get("/v1/runs/" + run + "/diagnosis").json().path("next").asText();
+        assertThat(next.contains("may have taken effect"))
+            .as(next)
+            .isEqualTo(method.equals("post"));
+      }
+    }
+  }
 
-private void deployCorrection(String name, String tasks) throws Exception {
+  private void deployCorrection(String name, String tasks) throws Exception {
     String document =
         "document: {dsl: '1.0.3', namespace: journey, name: %s, version: '1.0.1'}%n"
             .formatted(name);
