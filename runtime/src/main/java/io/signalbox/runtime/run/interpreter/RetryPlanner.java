@@ -311,7 +311,9 @@ public final class RetryPlanner {
   private static boolean continuesUnderItsKey(RunState state, KeptCall call) {
     return call.result().isEmpty()
         && call.runs().isEmpty()
-        && UnsettledCall.findByKey(state, call.key()).isPresent();
+        && UnsettledCall.findByKey(state, call.key())
+            .filter(it -> it.call().stage() != TaskState.Stage.TOLD)
+            .isPresent();
   }
 
   /** Parallel work shares the context, so one branch cannot take back its exports. */

@@ -151,7 +151,17 @@ public final class WriteHistory {
               .or(() -> Optional.ofNullable(byExecution.get(it.id())))
               .ifPresent(entry -> onSettled(entry, it.outcome()));
       case RunEvent.TaskCompleted it -> end(it.id()).ifPresent(entry -> entry.isCompleted = true);
-      case RunEvent.TaskFaulted it -> end(it.id());
+      case RunEvent.TaskFaulted it -> {
+        // These statuses come from a proxy, and the service behind it may have acted.
+        CallEventApplier.currentCall(before, it.id())
+            .filter(
+                call ->
+                    call.stage() == TaskState.Stage.TOLD && CallSideEffects.hasSideEffects(call))
+            .filter(_ -> Set.of(502, 504).contains(it.error().status()))
+            .flatMap(call -> find(call.key()))
+            .ifPresent(entry -> entry.isKept = true);
+        end(it.id());
+      }
       case RunEvent.TaskCancelled it -> end(it.id()).ifPresent(entry -> entry.isCompleted = true);
       case RunEvent.RetryScheduled it -> retriedAt.put(it.id(), state.nextSeq());
       case RunEvent.RunMigrated _ -> migratedAt = before.nextSeq();

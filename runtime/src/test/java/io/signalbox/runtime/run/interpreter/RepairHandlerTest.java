@@ -9,6 +9,7 @@ import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.definition.WorkflowDefinition;
 import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallTimeline;
+import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.Perform;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator's retry or migration repeats no write, and leaves no wanted one out. */
@@ -541,5 +543,32 @@ class RepairHandlerTest {
     deliver("e1", "1");
 
     assertThat(run.output()).isEqualTo(json("[1]"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "post,502,reject,1",
+    "post,504,approve,2",
+    "post,500,none,2",
+    "post,503,none,2",
+    "put,504,none,2"
+  })
+  void onlyAProxysErrorMakesTheRetryOfAnHttpWriteAsk(
+      String method, int status, String decision, int calls) {
+    define("- pay: {call: http, with: {method: " + method + ", endpoint: 'https://a.example/'}}");
+    run.start("{}");
+    var answer = new Outcome.Failed("communication", status, "no answer", Optional.empty());
+    run.give(
+        new RunInput.Performed(
+            run.lastSent().key(), 1, new Outcome.Unknown("no answer", Optional.of(answer), false)));
+    served = run.effects.size();
+    retry();
+    if (!decision.equals("none")) {
+      assertThat(sent()).hasSize(1);
+      decide(decision);
+    }
+
+    assertThat(run.status()).isEqualTo(RunStatus.COMPLETED);
+    assertThat(sent()).hasSize(calls);
   }
 }
