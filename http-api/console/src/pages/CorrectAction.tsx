@@ -1,3 +1,4 @@
+import { Link } from '@tanstack/react-router'
 import { gateway, unwrap } from '../api/gateway'
 import { usePermissions } from '../api/permissions'
 import { FormDialog } from '../ui/Form'
@@ -25,6 +26,7 @@ export function CorrectAction({ action: { id, run, tool, state } }: { action: Ac
     <FormDialog button={state === 'unknown' ? 'Settle …' : 'Correct …'} title={`What has become of this call of ${tool}?`} act="Record outcome" look="quiet"
       fields={[{ name: 'outcome', needed: true, options, value: options[0]! }, { name: 'reason', needed: true }]}
       send={({ outcome, reason }) => send(outcome as Outcome, reason!)}>
+      <p>This is the call <code>{id}</code>. <Link to="/runs/$id" params={{ id: run }}>Its run</Link> shows the arguments.</p>
       <p>Check in the service first, because Signalbox undoes nothing. After a failed or reversed action, the same call is no repetition, and its amount leaves every sum.</p>
     </FormDialog>
   )

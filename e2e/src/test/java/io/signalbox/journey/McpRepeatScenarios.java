@@ -68,6 +68,27 @@ final class McpRepeatScenarios {
     awaitActions("state", "denied", 2);
   }
 
+  void cancelInFlight() throws Exception {
+    define("write");
+    for (String name : List.of(tool, workflow())) {
+      try (var _ = begin("/mcp", params(name, "a"), "Mcp-Session-Id", client.session())) {
+        caller
+            .post(
+                "/mcp",
+                "{jsonrpc: '2.0', method: notifications/cancelled, params: {requestId: '9'}}",
+                "Mcp-Session-Id",
+                client.session())
+            .expect(202);
+        awaitActions("state", "unknown", 1);
+        assertThat(text(client, name, "a")).startsWith(NOT_SENT);
+        finish();
+        assertThat(text(client, name, "a")).startsWith(NOT_SENT).contains("succeeded");
+      }
+      assertThat(text(client, name, "a")).doesNotContain(NOT_SENT);
+    }
+    assertThat(effects()).isEqualTo(4);
+  }
+
   void readTwins() throws Exception {
     define("read");
     try (var _ = begin("/mcp", params(workflow(), "a"), "Mcp-Session-Id", client.session())) {
@@ -191,7 +212,7 @@ final class McpRepeatScenarios {
     admin
         .put(
             "/v1/tools/" + tool,
-            "{kind: http, description: Pays., config: {method: post, url: '%s/%s'}, risk: %s}"
+            "{kind: http, description: Pays., timeout: PT2M, config: {method: post, url: '%s/%s'}, risk: %s}"
                 .formatted(service.url(), tool, riskAndMore))
         .expect(201);
     admin.deploy(

@@ -233,6 +233,11 @@ class McpTasksJourney {
   }
 
   @Test
+  void aNoticeDoesNotUseUpTheOutcomeOfACancelledWriteInFlight() throws Exception {
+    new McpRepeatScenarios(admin, outside, "cancelled").cancelInFlight();
+  }
+
+  @Test
   void aWorkflowThatOnlyReadsRunsBesideItsTwin() throws Exception {
     new McpRepeatScenarios(admin, outside, "lookup").readTwins();
   }

@@ -152,7 +152,12 @@ class SessionLoadOrderTest {
                   case "withDetails" ->
                       List.of(
                           new Action.Details(
-                              payment(), Json.object(), Optional.empty(), Optional.empty(), false));
+                              payment(),
+                              Json.object(),
+                              Optional.empty(),
+                              Optional.empty(),
+                              false,
+                              false));
                   default -> throw new UnsupportedOperationException(method.getName());
                 });
   }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.action.Action;
 import io.signalbox.protocol.action.ActionLog;
 import io.signalbox.protocol.action.ActionNews;
 import io.signalbox.protocol.action.McpRequestLog;
@@ -21,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Decides from the record of actions which run answers one MCP request, and notes there what the
@@ -82,16 +84,21 @@ public record McpRequestDecider(
         || (hasEnded && earlier.requester() == Requester.POLLING)) {
       return Optional.empty();
     }
-    List<String> effects = findEffects(earlier.run());
+    List<Action> effects = findEffects(earlier.run());
     // An agent's writes are checked one by one, whereas a workflow's steps cannot take a notice.
     if (effects.isEmpty()
         && request.tool().startsWith(McpCatalog.AGENT_PREFIX)
         && (hasEnded || earlier.requester() != Requester.GONE)) {
       return Optional.empty();
     }
+    // The writes of a cancelled run can still be answered.
+    boolean hasOutcome =
+        hasEnded
+            && actions.withDetails(request.run().tenant(), effects).stream()
+                .noneMatch(Action.Details::inFlight);
     log()
         .offer(
-            request.run(), earlier.run(), ActionNews.of(isOwnSession, earlier.equal(), hasEnded));
+            request.run(), earlier.run(), ActionNews.of(isOwnSession, earlier.equal(), hasOutcome));
     String reason =
         found
             .filter(_ -> isOwnSession)
@@ -114,24 +121,27 @@ public record McpRequestDecider(
     return run.status() != RunStatus.CANCELLED && !McpConsentElicitor.hasGivenUp(run) && !isStale;
   }
 
-  private List<String> findEffects(String run) {
+  private List<Action> findEffects(String run) {
     return actions
         .ofConversation(
             request.run().tenant(), ActionScope.ofMcpCaller(request.owner()), MAX_ACTIONS)
         .stream()
         .filter(it -> it.request().equals(run) && it.state().mayHaveTakenEffect())
-        .map(it -> it.tool() + " (" + it.state().text() + ")")
         .toList();
   }
 
-  private static String describe(RunView run, List<String> effects) {
+  private static String describe(RunView run, List<Action> effects) {
     return "you have not seen the outcome of your earlier call of this tool with the input %s. Its run %s is %s%s.%s"
         .formatted(
             excerpt(run.input()),
             run.id(),
             run.status().text(),
             run.output().map(it -> " with the result " + excerpt(it)).orElse(""),
-            effects.isEmpty() ? "" : " It has called " + String.join(", ", effects) + ".");
+            effects.isEmpty()
+                ? ""
+                : effects.stream()
+                    .map(it -> it.tool() + " (" + it.stateText() + ")")
+                    .collect(Collectors.joining(", ", " It has called ", ".")));
   }
 
   private static String excerpt(JsonNode value) {

@@ -71,11 +71,13 @@ public record Action(
    * @param outcome absent until the call is settled
    * @param request present if a hosted agent requested the call
    * @param sensitive whether its run has called a tool whose results are sensitive
+   * @param inFlight whether its task has ended early, and its run still awaits the answer
    */
   public record Details(
       Action action,
       JsonNode arguments,
       Optional<Outcome> outcome,
       Optional<RunEvent.ToolRequested> request,
-      boolean sensitive) {}
+      boolean sensitive,
+      boolean inFlight) {}
 }

@@ -1,6 +1,7 @@
 package io.signalbox.protocol.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.approval.ApprovalTerms;
@@ -253,6 +254,18 @@ public final class CallTimeline {
 
     public <T extends RunEvent> Optional<Recorded<T>> last(Class<T> type) {
       return all(type).reduce((_, later) -> later);
+    }
+
+    /** Returns whether the call is in doubt only because its task ended before the answer came. */
+    public boolean isAbandonedInFlight() {
+      long sent = last(RunEvent.CallDispatched.class).map(Recorded::seq).orElse(0L);
+      return state == CallState.UNKNOWN
+          && outcome().isEmpty()
+          && all(RunEvent.CallUnknown.class)
+              .filter(it -> it.seq() > sent)
+              .map(it -> it.event().code())
+              .toList()
+              .equals(List.of(ErrorCode.CALL_ABANDONED.asField()));
     }
 
     /** Returns the latest outcome that was recorded. */

@@ -373,6 +373,7 @@ public final class ActionTable {
 
   /** Returns an action with the content of its call. */
   public static Action.Details details(Action action, CallTimeline.Call call, boolean sensitive) {
+
     return new Action.Details(
         action,
         call.all(RunEvent.ApprovalDecided.class)
@@ -381,7 +382,8 @@ public final class ActionTable {
             .orElse(call.request().event().arguments()),
         call.outcome(),
         call.first(RunEvent.ToolRequested.class).filter(_ -> !action.agent().isEmpty()),
-        sensitive);
+        sensitive,
+        call.isAbandonedInFlight());
   }
 
   /** Stores the claims of the batch that is to become this journal row. */

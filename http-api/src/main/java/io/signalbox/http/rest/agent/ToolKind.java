@@ -12,6 +12,7 @@ import io.signalbox.http.rest.resource.ResourceAccess;
 import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.account.ActingAccount;
 import io.signalbox.protocol.account.ConnectionTarget;
 import io.signalbox.protocol.approval.ApprovalPolicy;
@@ -29,6 +30,7 @@ import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.protocol.tool.ToolTaint;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -113,7 +115,44 @@ public record ToolKind(
     context.requireActionSupport(tool.action().stream());
     ConnectionTarget.of(tool)
         .ifPresent(it -> UserAuthenticationCheck.require(context, secrets, it));
-    return context.save(catalog -> catalog.putTool(context.call().caller(), tool));
+    Optional<String> twin = findGuardedTwin(context, tool);
+    Catalog.Saved saved = context.save(catalog -> catalog.putTool(context.call().caller(), tool));
+    ObjectNode body = saved.resource().body().deepCopy();
+    twin.map(
+            "does not share the identity of the tool %s, which calls the same address; if both have the same effect, give them an action.identity and the same action.name"
+                ::formatted)
+        .ifPresent(
+            it -> body.putArray("warnings").add(Json.tree(new ValidationError("/action", it))));
+    return new Catalog.Saved(saved.resource().withBody(body), saved.created());
+  }
+
+  /** Finds a visible tool with the same method and URL whose identity this tool would escape. */
+  private static Optional<String> findGuardedTwin(ResourceContext context, ToolDefinition tool) {
+    if (!tool.kind().equals("http")
+        || tool.risk() == ToolRisk.READ
+        || tool.action().flatMap(ActionDeclaration::name).isPresent()) {
+      return Optional.empty();
+    }
+    boolean hasIdentity = tool.action().filter(it -> !it.identity().isEmpty()).isPresent();
+    var listing = join(context.modules().catalog().mcpServers().listing(context.tenant()));
+    return listing.definitions().entrySet().stream()
+        .filter(it -> listing.owners().allowsUse(context.call().visibility(), it.getKey()))
+        .map(Map.Entry::getValue)
+        .filter(it -> !it.name().equals(tool.name()) && !it.body().at("/action/identity").isEmpty())
+        .filter(it -> addressOf(it.body().path("config")).equals(addressOf(tool.config())))
+        .filter(
+            it ->
+                !hasIdentity
+                    || !(it.body().path("config").equals(tool.config())
+                        || it.body().at("/action/name").asText().equals(tool.name())))
+        .map(CatalogResource::name)
+        .findFirst();
+  }
+
+  private static String addressOf(JsonNode config) {
+    return config.path("method").asText().toLowerCase(Locale.ROOT)
+        + " "
+        + config.path("url").asText();
   }
 
   @Override

@@ -96,6 +96,13 @@ public final class ActionLedger {
               .toList());
     }
 
+    /** Returns whether the answer to an owed action can still arrive. */
+    public boolean isInFlight(ActionRow row) {
+      return Optional.ofNullable(details.get(row.call().id()))
+          .filter(Action.Details::inFlight)
+          .isPresent();
+    }
+
     /** Returns the keyed digest of a tool's arguments or identity. */
     public String digest(String tool, JsonNode value) {
       byte[] text = (tool + "|" + JsonDigest.of(value)).getBytes(StandardCharsets.UTF_8);
@@ -245,7 +252,11 @@ public final class ActionLedger {
     var query = new ActionQuery.Owed(call);
     for (ActionRow row : earlier) {
       ActionRow.Delivery delivery = row.delivery();
-      ActionNews news = ActionNews.of(query.isOwnSession(row), query.isEqual(row), row.hasEnded());
+      ActionNews news =
+          ActionNews.of(
+              query.isOwnSession(row),
+              query.isEqual(row),
+              row.hasEnded() && !facts.isInFlight(row));
       boolean isLeftToRequester =
           delivery.report() == Report.PENDING && delivery.receipt().offer().isEmpty();
       if (delivery.report() == Report.REPORTED || isLeftToRequester) {

@@ -90,6 +90,21 @@ class AbandonedCallHandlerTest {
   }
 
   @Test
+  void aCancelledWriteIsInFlightUntilItsAnswerOrItsLeaseEnds() {
+    RunSimulator answered = cancelled(OnUnknownOutcome.ASK);
+    answered.succeed(answered.lastSent().key(), 1, "{}");
+    assertThat(
+            List.of(
+                cancelled(OnUnknownOutcome.ASK),
+                answered,
+                cancelled(OnUnknownOutcome.ASK).pass(LEASE),
+                cancelled(OnUnknownOutcome.FAIL).pass(LEASE),
+                control(paying(OnUnknownOutcome.ASK).pass(LEASE), Verb.CANCEL)))
+        .map(it -> CallTimeline.of(it.turns).calls().getFirst().isAbandonedInFlight())
+        .containsExactly(true, false, false, false, false);
+  }
+
+  @Test
   void onlyAConclusiveFailureIsAFailure() {
     RunSimulator refused = cancelled(OnUnknownOutcome.ASK);
     assertThat(state(refused.fail(refused.lastSent().key(), 1, "validation", 400)))

@@ -270,6 +270,12 @@ public record ActionClaimer(DecisionContext context) {
             Optional.of(arguments),
             Optional.empty()));
 
+    String hint =
+        conversation.get().isMcpCaller()
+                && call.content().identity().isEmpty()
+                && owed.stream().noneMatch(query::isEqual)
+            ? " The tool's owner can declare action.identity, so that different calls do not hold each other."
+            : "";
     return Optional.of(
         owed.stream()
             .map(it -> describe(it, query))
@@ -278,7 +284,8 @@ public record ActionClaimer(DecisionContext context) {
                     " ",
                     "This call was not sent, because an earlier request in this conversation has already called %s. What follows is no result of this call. "
                         .formatted(tool.name()),
-                    " Tell the user. Call the tool again only if they want a further, separate effect.")));
+                    " Tell the user. Call the tool again only if they want a further, separate effect."
+                        + hint)));
   }
 
   /**
@@ -340,7 +347,10 @@ public record ActionClaimer(DecisionContext context) {
           case REQUESTED, AWAITING_DECISION, HELD ->
               "still waits, and will be sent once it is released";
           case SENT, RESENT, WITH_CLIENT -> "was sent and is still in progress";
-          case UNKNOWN -> "was sent and may have taken effect, but its outcome is unknown";
+          case UNKNOWN ->
+              context.actions().facts().isInFlight(row)
+                  ? "was sent and is still in progress, so it may have taken effect"
+                  : "was sent and may have taken effect, but its outcome is unknown";
           case FAILED, DENIED, REJECTED, EXPIRED, WITHDRAWN -> "had no effect";
         };
     return "%s call %s%s %s."
