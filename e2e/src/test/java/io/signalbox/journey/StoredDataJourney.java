@@ -48,7 +48,8 @@ class StoredDataJourney {
     "format-5, 5",
     "format-6, 6",
     "release-0.4, 7",
-    "format-8, 8"
+    "format-8, 8",
+    "format-9, 9"
   })
   void aDatabaseOfAnEarlierReleaseOpensAndItsWorkContinues(
       String dump, int format, @TempDir Path data) throws Exception {
@@ -104,6 +105,9 @@ class StoredDataJourney {
       }
       if (format >= 8) {
         new Format8Scenarios(client, MODEL).run();
+      }
+      if (format >= 9) {
+        theKeptWriteAndTheEarlyEventAreUsed(client);
       }
       assertThat(client.get("/v1/cluster/upgrade").expect(200).json().path("level").asInt())
           .isEqualTo(Math.max(format, FormatLevel.PREVIOUS));
@@ -168,6 +172,20 @@ class StoredDataJourney {
         .isEqualTo("first");
   }
 
+  private static void theKeptWriteAndTheEarlyEventAreUsed(Client client) throws Exception {
+    String repeat = client.waiting("repaired", "approval").at("/waitingFor/0/id").asText();
+    client.post("/v1/approvals/" + repeat + "/decisions", "{decision: reject}").expect(200);
+    assertThat(client.completed("repaired").path("output").asText()).isEqualTo("echo");
+
+    String sign = client.waiting("early", "approval").at("/waitingFor/0/id").asText();
+    client
+        .keyFor("user:clerk", "clerk")
+        .post("/v1/approvals/" + sign + "/decisions", "{decision: approve}")
+        .expect(200);
+    assertThat(client.completed("early").path("output"))
+        .isEqualTo(Client.yaml("[{topic: trains}]"));
+  }
+
   private static void theStartersScopesStillApply(Client client) throws Exception {
     client
         .post(
@@ -189,6 +207,10 @@ class StoredDataJourney {
       statement.execute(new String(sql.readAllBytes(), StandardCharsets.UTF_8));
       // The restore procedure requires this step on a new server.
       statement.execute("set search_path = public; call renumber_journal()");
+      if (name.equals("format-9")) {
+        // The kept event would otherwise expire as the dump ages.
+        statement.execute("update inbox set received_at = now()");
+      }
       // This workflow differs from what its crew compiles to, so an upgrade must keep it.
       statement.execute(
           "insert into resource (tenant, kind, namespace, name, version, digest, body, source, scheduled)"
