@@ -2,6 +2,7 @@ package io.signalbox.runtime.catalog;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Refusal;
@@ -42,13 +43,17 @@ final class SafeguardCheck {
     JsonNode body = Json.tree(tool);
     String name = tool.name();
     Optional<Refusal.NotAllowed> refusal = checkCredentials(by, tool, rules);
-    if (refusal.isPresent()) {
-      // Sending a stored tool again needs no permission, so earlier files can still be applied.
-      return ResourceRepository.findLatest(connection, by.tenant(), "tool", "", name)
-          .filter(it -> it.digest().equals(DefinitionDigests.of(body)))
-          .map(it -> new Saved(it, false))
-          .orElseThrow(
-              () -> new RefusalException(refusal.get().withCode(ErrorCode.PERMISSION_DENIED)));
+    // Earlier files can still be applied. Only a stored secret also protects the description.
+    boolean hasStoredSecret =
+        CredentialRules.namesIn(tool.config()).stream()
+            .anyMatch(rules.connections().secrets()::containsKey);
+    if (refusal.isPresent()
+        && ResourceRepository.findLatest(connection, by.tenant(), "tool", "", name)
+            .filter(
+                it -> digestWithoutDescription(it.body()).equals(digestWithoutDescription(body)))
+            .filter(it -> !hasStoredSecret || it.digest().equals(DefinitionDigests.of(body)))
+            .isEmpty()) {
+      throw new RefusalException(refusal.get().withCode(ErrorCode.PERMISSION_DENIED));
     }
     if (!by.rights().allowsInAllNamespaces(ToolSafeguards.PERMISSION)) {
       Optional<CatalogResource> stored = lockAndFindLast(connection, by.tenant(), "tool", name);
@@ -145,6 +150,10 @@ final class SafeguardCheck {
       AgentVersionTable.recordAuthor(connection, by.tenant(), saved.resource(), by.id());
     }
     return saved;
+  }
+
+  private static String digestWithoutDescription(JsonNode tool) {
+    return DefinitionDigests.of(tool.<ObjectNode>deepCopy().put("description", ""));
   }
 
   private static boolean sendsAlike(JsonNode last, JsonNode next) {

@@ -27,6 +27,7 @@ import io.signalbox.protocol.access.Ownership;
 import io.signalbox.protocol.access.Permissions;
 import io.signalbox.protocol.access.Principal;
 import io.signalbox.protocol.catalog.CatalogResource;
+import io.signalbox.protocol.connection.CredentialReservation;
 import io.signalbox.protocol.reference.ReferenceExtractor;
 import io.signalbox.protocol.reference.ResourceId;
 import io.signalbox.protocol.reference.ResourceReference;
@@ -113,14 +114,18 @@ public final class ResourceFileRoutes {
     InternalApi api = api(call, endpoints);
     // The route admits everybody, but only leads can use it without the permission.
     boolean readsSecrets = call.caller().rights().allowsInAnyNamespace("admin:secret:read");
+    // A role that could export everything before reservations existed must still be able to export.
+    boolean readsReservations =
+        call.caller().rights().allowsInAnyNamespace("admin:reservation:read");
     return QueryParameters.pageResponse(
         kinds.all().stream()
             .map(KindAdapter::description)
             .map(
                 it ->
-                    call.visibility().overseesAll()
-                            || (api.admits(InternalApi.Target.of("GET", it.path()))
-                                && (!it.kind().equals(SecretKindAdapter.KIND) || readsSecrets))
+                    (!it.kind().equals(CredentialReservation.KIND) || readsReservations)
+                            && (call.visibility().overseesAll()
+                                || (api.admits(InternalApi.Target.of("GET", it.path()))
+                                    && (!it.kind().equals(SecretKindAdapter.KIND) || readsSecrets)))
                         ? it.toJson()
                         : it.toJson().put("hidden", true))
             .toList(),
