@@ -248,9 +248,21 @@ record SessionDecider(int maxQueue, BooleanSupplier isFinalized) {
   }
 
   Decision abandon(SessionState state, SessionCommand.Abandon abandon, Instant at) {
-    return state.open(abandon.key()).isPresent()
-        ? advance(state, at, new SessionEvent.Abandoned(abandon.key()))
-        : Decision.NOTHING;
+    Optional<AgentExchange> turn = state.open(abandon.key());
+    if (turn.isEmpty()) {
+      return Decision.NOTHING;
+    }
+    // An open call is remembered as possibly made, which would keep the model from making it.
+    List<SessionEvent> events = new ArrayList<>();
+    for (ModelAnswer.Call call : turn.get().pending()) {
+      turn.get()
+          .waits()
+          .findWithdrawal(call)
+          .map(it -> new SessionEvent.ToolSettled(abandon.key(), call.id(), it, Optional.empty()))
+          .ifPresent(events::add);
+    }
+    events.add(new SessionEvent.Abandoned(abandon.key()));
+    return advance(state, at, events.toArray(SessionEvent[]::new));
   }
 
   /** Returns the reason why the session's content cannot be erased now, if there is one. */

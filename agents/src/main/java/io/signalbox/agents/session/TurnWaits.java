@@ -3,11 +3,14 @@ package io.signalbox.agents.session;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEvent.WaitEnded;
+import io.signalbox.protocol.agent.SessionEvent.WaitSettled;
 import io.signalbox.protocol.agent.SessionEvent.WaitStarted;
 import io.signalbox.protocol.agent.SessionWait;
+import io.signalbox.protocol.run.Outcome;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -41,6 +44,21 @@ record TurnWaits(AgentExchange exchange) {
 
   boolean wasWithdrawn(SessionWait held) {
     return ended().anyMatch(it -> it.withdrawn() && it.waitId().startsWith(held.subject()));
+  }
+
+  /** Returns the outcome of a waiting call that, by the record of actions, was never sent. */
+  Optional<Outcome> findWithdrawal(ModelAnswer.Call call) {
+    List<String> subjects =
+        all()
+            .filter(it -> it.callId().equals(call.id()) && it.tool().equals(call.tool()))
+            .map(SessionWait::subject)
+            .toList();
+    return exchange
+        .steps(WaitSettled.class)
+        .filter(it -> subjects.contains(it.waitId()))
+        .map(WaitSettled::outcome)
+        .filter(WaitDecider::wasWithdrawn)
+        .findFirst();
   }
 
   /** Returns the version of the newest notice of this run that changed anything. */

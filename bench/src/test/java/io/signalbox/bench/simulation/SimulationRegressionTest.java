@@ -502,6 +502,22 @@ final class SimulationRegressionTest {
         .allMatch(it -> it.id().equals(evidence.deliveries().getFirst().key()));
   }
 
+  @Test
+  void aChatCanAskAgainAfterItsWaitingCallWasCancelled() {
+    var setup =
+        setup(
+            List.of(Entrance.AGENT),
+            Recovery.ASK,
+            HistorySetup.Review.ALWAYS,
+            HistorySetup.DailyLimit.NONE);
+    List<Step> steps =
+        List.of(ASK, PAUSE, new Step.Cancel(ORDER), PAUSE, new Step.Ask(ORDER, 2, false));
+
+    assertThat(play(new Simulation(new History(0, setup, steps), Set.of())).deliveries())
+        .extracting(Evidence.Delivery::paid)
+        .containsExactly(true);
+  }
+
   private static Evidence play(Entrance entrance, Recovery recovery, Step... steps) {
     return play(
         new Simulation(new History(0, setup(entrance, recovery), List.of(steps)), Set.of()));
