@@ -107,8 +107,9 @@ public record McpRequestDecider(
                 "an earlier request has made an equal call, which is %s."
                     .formatted(found.map(RunView::status).orElse(RunStatus.RUNNING).text()));
     String text =
-        "This call was not sent, because %s Tell the user. Call the tool again only if they want a further, separate effect."
-            .formatted(reason);
+        "This call was not sent, because %s%s Tell the user. Call the tool again only if they want a further, separate effect."
+            .formatted(
+                reason, hasEnded && !hasOutcome ? " One of its calls is still in progress." : "");
     return Optional.of(
         new Decision.Refuse(McpResults.failureWithCode(text, ErrorCode.ACTION_UNREPORTED.id())));
   }

@@ -94,7 +94,7 @@ public final class ActionStore {
       """
       where tenant = ? and conversation = ? and tool = ? and report <> 'reported'
         and call > 0 and (invitation is null or %s)
-        and (report <> 'mentioned' or arguments = ? or told_in is not null)
+        and (report <> 'mentioned' or arguments = ? or told_in is not null or told_at > ?)
         and (starts_with(request, ?) or (arguments = ? and not told_elsewhere))
       order by arguments = ? desc, (identity = ?) is true desc, report = 'unreported' desc, at desc
       limit 30
@@ -333,6 +333,7 @@ public final class ActionStore {
                 conversation,
                 call.tool(),
                 arguments,
+                query.knownUntil(),
                 session,
                 arguments,
                 arguments,

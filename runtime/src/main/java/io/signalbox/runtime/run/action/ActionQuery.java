@@ -105,7 +105,9 @@ public sealed interface ActionQuery {
       return isEqual(row)
           ? report != ActionRow.Report.REPORTED || isNewer || wasToldLater(row)
           : mayReword(row)
-              && (report == ActionRow.Report.UNREPORTED || (isNewer && mayBeOvertaken()));
+              && (report == ActionRow.Report.UNREPORTED
+                  || (report == ActionRow.Report.MENTIONED && wasToldLater(row))
+                  || (isNewer && mayBeOvertaken()));
     }
 
     public boolean concerns(ActionRow row) {

@@ -111,6 +111,18 @@ class ActionLedgerTest {
   }
 
   @Test
+  void aDelayedRewordingIsOwedANoticeThatOvertookIt() {
+    Instant told = Instant.EPOCH.plusSeconds(10);
+    ActionRow paid = earlier(MCP, CallState.SUCCEEDED, Report.MENTIONED, RunStatus.COMPLETED);
+    ActionRow row = paid.with(paid.delivery().with(McpReceipt.NONE.withToldAt(told)));
+    ActionRow.Call next = call("second", MCP, "Paris, France");
+
+    assertThat(new ActionQuery.Owed(next, Optional.of(told.minusMillis(1)), false).matches(row))
+        .isTrue();
+    assertThat(new ActionQuery.Owed(next, Optional.of(told), false).matches(row)).isFalse();
+  }
+
+  @Test
   void aLostClaimIgnoresTheTaskThatGetsItsNumber() {
     ActionRow lost = ActionRow.requested(call("first", CHAT, "paris"), Instant.EPOCH);
     RunEvent other =
