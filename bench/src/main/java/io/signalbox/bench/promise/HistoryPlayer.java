@@ -270,7 +270,7 @@ public final class HistoryPlayer {
     if (!(request instanceof Step.Resolve it)) {
       return request;
     }
-    if (held.flatMap(OpenWait::payment).filter(paid -> world.isPaid(paid.booking())).isPresent()) {
+    if (held.filter(world::hasEffect).isPresent()) {
       return new Step.Resolve(it.pick(), Step.Resolve.Resolution.SUCCEEDED);
     }
     return it.resolution() == Step.Resolve.Resolution.SUCCEEDED

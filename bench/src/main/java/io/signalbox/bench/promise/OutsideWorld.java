@@ -31,6 +31,7 @@ public final class OutsideWorld {
   private final List<ModelRequest> modelCalls = new ArrayList<>();
   private final List<Step.FailModel> modelFailures = new ArrayList<>();
   private final Deque<Step.FailTool> toolFailures = new ArrayDeque<>();
+  private final Set<String> otherEffects = new HashSet<>();
   private final Set<String> sessions = new HashSet<>();
   private final Map<String, Set<String>> chosenSessions = new HashMap<>();
   private long lastTime;
@@ -159,6 +160,17 @@ public final class OutsideWorld {
 
   public synchronized boolean isPaid(String booking) {
     return deliveries.stream().anyMatch(it -> it.paid() && it.payment().booking().equals(booking));
+  }
+
+  /** Records that a call which is no payment has taken effect. */
+  public synchronized void recordEffect(String key) {
+    otherEffects.add(key);
+  }
+
+  /** Returns whether the service shows an effect of the waiting call. */
+  synchronized boolean hasEffect(OpenWait wait) {
+    return otherEffects.contains(wait.id())
+        || wait.payment().filter(it -> isPaid(it.booking())).isPresent();
   }
 
   /** Opens a session at the MCP server. */

@@ -11,6 +11,7 @@ import io.signalbox.bench.promise.OutsideWorld;
 import io.signalbox.bench.promise.ProgressRule;
 import io.signalbox.bench.promise.Step;
 import io.signalbox.bench.promise.Violation;
+import io.signalbox.runtime.action.ActionTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,14 +72,18 @@ final class AftermathTheme implements Theme {
 
   @Override
   public Player open(SimulatedCluster cluster, OutsideWorld world, History history) {
-    return new Judge(cluster.queue);
+    return new Judge(cluster.queue, cluster.actions);
   }
 
-  private record Judge(EventQueue queue) implements Player {
+  private record Judge(EventQueue queue, SimulatedActions actions) implements Player {
     @Override
     public void handle(Step.Themed step, Consumer<Reply> replyTo) {
       // A delayed message or claim can still start work that no row shows yet.
-      queue.after(Duration.ofMinutes(2), () -> replyTo.accept(new Reply(Status.ACCEPTED, "", "")));
+      // A claim whose journal write has failed counts until it expires.
+      queue.after(
+          Duration.ofMinutes(2)
+              .plus(actions.hasUnwrittenClaim() ? ActionTable.CLAIM_LIFETIME : Duration.ZERO),
+          () -> replyTo.accept(new Reply(Status.ACCEPTED, "", "")));
     }
 
     @Override

@@ -101,7 +101,7 @@ final class McpTheme implements Theme {
 
   @Override
   public Player open(SimulatedCluster cluster, OutsideWorld world, History history) {
-    return new Clients(cluster, world.resources().principal(0));
+    return new Clients(cluster, world);
   }
 
   /** What has become of one step. */
@@ -127,16 +127,18 @@ final class McpTheme implements Theme {
     private final SimulatedCluster cluster;
     private final EventQueue queue;
     private final String key;
+    private final OutsideWorld world;
     private final int[] sessions = {1, 2, 0, 0};
     private final List<Write> open = new ArrayList<>();
     private final Map<String, Write> byRun = new LinkedHashMap<>();
     private final Set<Integer> haveMissed = new HashSet<>();
     private final List<Violation> violations = new ArrayList<>();
 
-    Clients(SimulatedCluster cluster, String key) {
+    Clients(SimulatedCluster cluster, OutsideWorld world) {
+      this.world = world;
       this.cluster = cluster;
       this.queue = cluster.queue;
-      this.key = key;
+      this.key = world.resources().principal(0);
       List.of(Target.PLAIN, Target.APPROVED, Target.IDENTIFIED).forEach(this::defineTool);
       ObjectNode workflow = Json.object();
       workflow
@@ -176,6 +178,7 @@ final class McpTheme implements Theme {
           target.tool,
           call -> {
             writeOf(call.run().id()).effects.add(call.key());
+            world.recordEffect(call.key());
             return new OutsideWorld.ServiceAnswer(
                 200, Json.object(), Duration.ofMillis(queue.nextInt(4000)));
           });

@@ -92,6 +92,12 @@ public final class SimulatedActions implements ActionLog {
     return resolve(Objects.requireNonNull(entries.get(id)).row());
   }
 
+  /** Returns whether a claim has no journal row. */
+  boolean hasUnwrittenClaim() {
+    catchUp();
+    return entries.values().stream().anyMatch(it -> it.claimedRow() > it.seen());
+  }
+
   /** A claim whose row is not written yet counts until it expires. */
   private ActionRow withClaim(Entry entry) {
     ActionRow row = resolve(entry.row());
