@@ -113,9 +113,15 @@ public final class SimulatedActions implements ActionLog {
   /** Stores the claims of the batch that is to become this journal row. */
   public void claim(ActionLedger ledger, int journalRow) {
     for (ActionRow offered : ledger.offers()) {
+      boolean hasGone = offered.delivery().report() == ActionRow.Report.UNREPORTED;
       change(
           offered.call().id(),
-          it -> it.with(it.receipt().withOffer(offered.delivery().receipt().offer())));
+          it ->
+              it.with(it.receipt().withOffer(offered.delivery().receipt().offer()))
+                  .with(
+                      hasGone && it.report() == ActionRow.Report.PENDING
+                          ? ActionRow.Report.UNREPORTED
+                          : it.report()));
     }
     for (ActionRow claimed : ledger.claims()) {
       ActionRow.Call call = claimed.call();

@@ -518,6 +518,26 @@ final class SimulationRegressionTest {
         .containsExactly(true);
   }
 
+  @Test
+  void aNoticeCountsBeforeTheCancelledRequestHasEnded() {
+    var other = new Order(2, 0, List.of(new Order.Payment("2a", 0, 20)));
+    Evidence evidence =
+        play(
+            Entrance.MCP,
+            Recovery.ASK,
+            new Step.FailTool(Step.FailTool.Failure.SLOW),
+            ASK,
+            new Step.Decide(0, true, 0),
+            new Step.Stop(0),
+            new Step.Ask(other, 2, false),
+            PAUSE,
+            new Step.Ask(other, 3, false));
+
+    assertThat(evidence.deliveries())
+        .extracting(it -> it.payment().booking())
+        .containsExactly("1a", "2a");
+  }
+
   private static Evidence play(Entrance entrance, Recovery recovery, Step... steps) {
     return play(
         new Simulation(new History(0, setup(entrance, recovery), List.of(steps)), Set.of()));

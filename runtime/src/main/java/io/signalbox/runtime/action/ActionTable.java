@@ -440,14 +440,19 @@ public final class ActionTable {
         receipt.invitation().orElse(null));
   }
 
-  /** Stores only the offer of a row. */
+  /** Stores the offer of a row, and that its requester has gone, so that the notice can count. */
   void setOffer(String tenant, ActionRow row) throws SQLException {
     McpReceipt.Offer offer = row.delivery().receipt().offer().orElseThrow();
     Sql.update(
         connection,
-        "update action set answer_run = ?, answer_news = ? where tenant = ? and run = ? and call = ?",
+        """
+        update action set answer_run = ?, answer_news = ?,
+          report = case when report = 'pending' and ? then 'unreported' else report end
+        where tenant = ? and run = ? and call = ?
+        """,
         offer.run(),
         text(offer.news()),
+        row.delivery().report() == ActionRow.Report.UNREPORTED,
         tenant,
         row.call().run(),
         row.call().number());
