@@ -114,8 +114,9 @@ class ListenJourney {
         "the index is used",
         () -> number("select idx_scan from pg_stat_user_tables where relname = 'subscription'"),
         seen -> seen >= looks + 40);
+    // Other connections report earlier scans late. A scan for each event would add at least 20.
     assertThat(number("select seq_scan from pg_stat_user_tables where relname = 'subscription'"))
-        .isEqualTo(scans);
+        .isLessThan(scans + 10);
     change("delete from subscription where run like 'straw-%'");
   }
 
