@@ -36,9 +36,10 @@ record Format8Scenarios(Client client, StubOpenAiModel model) {
 
   /** The release paid 400, and its rule allows a sum of 500. */
   private void theEarlierPaymentCountsTowardsTheLimit() throws Exception {
+    long before = payments("A-2");
     pay("A-2", 101).problem(403);
     pay("A-2", 100).expect(200);
-    assertThat(payments("A-2")).isEqualTo(1);
+    assertThat(payments("A-2")).isEqualTo(before + 1);
   }
 
   private void theDroppedTurnStaysDropped() throws Exception {
