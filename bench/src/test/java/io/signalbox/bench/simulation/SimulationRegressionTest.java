@@ -538,6 +538,20 @@ final class SimulationRegressionTest {
         .containsExactly("1a", "2a");
   }
 
+  @Test
+  void aCallThatIsCancelledWhileItsResultIsHeldIsShownAsMade() {
+    for (Entrance entrance : List.of(Entrance.WORKFLOW, Entrance.AGENT, Entrance.MCP)) {
+      var hold = new PermissionTheme.AddRule(PermissionTheme.Control.GUARDRAIL_HOLDS_RESULT, 0, 0);
+      Evidence evidence =
+          play(entrance, Recovery.ASK, hold, ASK, PAUSE, new Step.Cancel(ORDER), PAUSE);
+
+      assertThat(evidence.reports().readings())
+          .filteredOn(it -> it.reader() == Evidence.Reader.RECORDING)
+          .extracting(Evidence.Reading::verdict)
+          .containsExactly(Evidence.Verdict.MADE);
+    }
+  }
+
   private static Evidence play(Entrance entrance, Recovery recovery, Step... steps) {
     return play(
         new Simulation(new History(0, setup(entrance, recovery), List.of(steps)), Set.of()));

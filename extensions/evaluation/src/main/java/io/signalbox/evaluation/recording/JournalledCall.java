@@ -6,9 +6,11 @@ import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.definition.CallKind;
+import io.signalbox.protocol.guardrail.HeldResults;
 import io.signalbox.protocol.job.JobRequestFacts;
 import io.signalbox.protocol.recording.RecordedStep;
 import io.signalbox.protocol.recording.ReplayedCall;
+import io.signalbox.protocol.run.CallState;
 import io.signalbox.protocol.run.CallTimeline;
 import io.signalbox.protocol.run.CallTimeline.Call;
 import io.signalbox.protocol.run.CallTimeline.Recorded;
@@ -93,11 +95,24 @@ record JournalledCall(
                   error.detail().orElse(error.title()),
                   Optional.empty(),
                   Optional.of(error));
+          case RunEvent.TaskCancelled _ when isResultWithheld(call) ->
+              new Outcome.Succeeded(
+                  HeldResults.withheld("a guardrail held the result"), Usage.NONE);
           case RunEvent.ApprovalDecided it when isApproval && it.settled() ->
               decided(call, recorded.at());
           case RunEvent.ApprovalExpired _ when isApproval -> decided(call, recorded.at());
           default -> null;
         });
+  }
+
+  /** Returns whether the call took effect, and its task ended before the result was reviewed. */
+  private static boolean isResultWithheld(Call call) {
+    CallKind kind = call.request().event().kind();
+    return call.state() == CallState.SUCCEEDED
+        && call.outcome().isEmpty()
+        && call.first(RunEvent.CallGuarded.class).isPresent()
+        && kind != CallKind.MODEL
+        && !kind.durable();
   }
 
   private static Outcome decided(Call call, Instant at) {
