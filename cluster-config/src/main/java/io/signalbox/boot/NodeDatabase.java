@@ -2,7 +2,6 @@ package io.signalbox.boot;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.agents.tool.sql.GatewayDatabase;
 import io.signalbox.agents.tool.support.ConfiguredSecret;
 import io.signalbox.boot.cluster.ClusterFormation;
@@ -12,6 +11,7 @@ import io.signalbox.boot.config.InvalidConfigurationException;
 import io.signalbox.boot.database.ConnectionPools;
 import io.signalbox.boot.database.DatabaseAddress;
 import io.signalbox.boot.database.DatabasePathRepairer;
+import io.signalbox.boot.database.DatabaseSessions;
 import io.signalbox.boot.database.FailoverHandler;
 import io.signalbox.boot.database.JournalDatabaseProvider;
 import io.signalbox.boot.database.PrimaryConnections;
@@ -31,7 +31,6 @@ import io.signalbox.runtime.storage.ServerChanges;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -49,7 +48,6 @@ final class NodeDatabase implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NodeDatabase.class);
   private static final String NO_KEY = "none";
 
-  private final DatabaseAddress configuredAddress;
   private final DatabaseAddress address;
   private final Optional<RunningPostgres> embedded;
   private final PrimaryConnections connections;
@@ -57,7 +55,6 @@ final class NodeDatabase implements AutoCloseable {
   private final ServerChanges serverChanges = new ServerChanges();
   private final WatchedPool pool;
   private final WatchedPool journalPool;
-  private final HikariDataSource migrationPool;
   private final Optional<Path> contentKey;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -67,8 +64,7 @@ final class NodeDatabase implements AutoCloseable {
       Optional<Path> contentKey,
       DatabaseSettings settings) {
     this.contentKey = contentKey;
-    this.configuredAddress = withConnectionOptions(given, settings);
-    this.address = configuredAddress.withSessionTimeouts();
+    this.address = withConnectionOptions(given, settings);
     this.embedded = embedded;
     this.connections = new PrimaryConnections(address);
     this.probe = new WriteProbe(connections);
@@ -82,7 +78,6 @@ final class NodeDatabase implements AutoCloseable {
             connections,
             settings.journalConnections(),
             settings);
-    this.migrationPool = ConnectionPools.open(address.withoutStatementTimeout(), settings);
   }
 
   /** Validates the database address and the master key file. */
@@ -130,9 +125,7 @@ final class NodeDatabase implements AutoCloseable {
 
   /** Waits for the database without a time limit and migrates its schema to this version. */
   void migrate() throws IOException {
-    try (migrationPool) {
-      SchemaMigrations.run(migrationPool, address);
-    }
+    SchemaMigrations.run(address);
     // After an outage, a pool pauses between its attempts for longer than a caller waits.
     SchemaMigrations.awaitConnection(pool, address);
     SchemaMigrations.awaitConnection(journalPool, address);
@@ -140,9 +133,7 @@ final class NodeDatabase implements AutoCloseable {
 
   /** Fails if the stored content needs a master key that this configuration lacks. */
   void checkMasterKeys(Config config) throws IOException, SQLException {
-    DatabaseAddress patient = address.withoutStatementTimeout();
-    try (Connection connection =
-        DriverManager.getConnection(patient.url(), patient.user(), patient.password())) {
+    try (Connection connection = DatabaseSessions.openPatient(address)) {
       MasterKeyCheck.run(connection, config);
     }
   }
@@ -182,9 +173,7 @@ final class NodeDatabase implements AutoCloseable {
    */
   GatewayDatabase gatewayDatabase() {
     return new GatewayDatabase(
-        configuredAddress.url(),
-        configuredAddress.user(),
-        new ConfiguredSecret(configuredAddress.password()));
+        address.url(), address.user(), new ConfiguredSecret(address.password()));
   }
 
   /**
@@ -221,7 +210,6 @@ final class NodeDatabase implements AutoCloseable {
   }
 
   private void closePools() {
-    migrationPool.close();
     pool.close();
     journalPool.close();
     probe.close();

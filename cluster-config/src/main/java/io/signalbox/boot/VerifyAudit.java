@@ -9,11 +9,13 @@ import io.signalbox.boot.config.DatabaseSettings;
 import io.signalbox.boot.config.InvalidConfigurationException;
 import io.signalbox.boot.config.ServerArguments;
 import io.signalbox.boot.database.DatabaseAddress;
+import io.signalbox.boot.database.DatabaseSessions;
 import io.signalbox.boot.database.StoredFormatCheck;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
 import io.signalbox.boot.postgres.RunningPostgres;
 import io.signalbox.boot.telemetry.LoggingSetup;
 import io.signalbox.runtime.audit.OfflineAuditVerifier;
+import io.signalbox.runtime.storage.Sql;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -22,7 +24,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
@@ -148,10 +149,11 @@ public final class VerifyAudit {
       Path export, Optional<String> key, String url, String user, String password)
       throws IOException, SQLException {
     try (Connection connection =
-        user.isEmpty()
-            ? DriverManager.getConnection(url)
-            : DriverManager.getConnection(url, user, password)) {
+        DatabaseSessions.openPatient(new DatabaseAddress(url, user, password))) {
       StoredFormatCheck.requireReadable(connection);
+      // Verification reads a file of any size between its statements.
+      connection.setAutoCommit(false);
+      Sql.execute(connection, "set local idle_in_transaction_session_timeout = 0");
       return OfflineAuditVerifier.verifyDatabase(export, key, connection);
     }
   }

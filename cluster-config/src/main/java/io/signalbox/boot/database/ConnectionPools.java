@@ -1,29 +1,33 @@
 package io.signalbox.boot.database;
 
 import com.zaxxer.hikari.HikariConfig;
-import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.metrics.IMetricsTracker;
 import io.signalbox.boot.config.DatabaseSettings;
 import io.signalbox.protocol.outage.OutageDetector;
+import io.signalbox.runtime.storage.StatementBatcher;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
+import javax.sql.DataSource;
 import kamon.Kamon;
 import kamon.metric.Metric;
 import kamon.metric.Timer;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /** Creates connection pools. */
 public final class ConnectionPools {
   private ConnectionPools() {}
 
-  /** Opens a pool, which succeeds even while the database is unavailable. */
-  public static HikariDataSource open(DatabaseAddress address, DatabaseSettings settings) {
-    HikariConfig config = new HikariConfig();
-    config.setPoolName("signalbox");
-    config.setJdbcUrl(address.url());
-    if (!address.user().isEmpty()) {
-      config.setUsername(address.user());
-      config.setPassword(address.password());
-    }
-    return new HikariDataSource(configure(config, settings.poolSize(), settings));
+  /** Returns a data source that opens a new connection each time. */
+  static DataSource unpooled(StatementBatcher.Connections connections) {
+    return new PGSimpleDataSource() {
+      private static final long serialVersionUID = 1;
+
+      @Override
+      public Connection getConnection() throws SQLException {
+        return connections.open();
+      }
+    };
   }
 
   /** Opens a pool of connections to the primary, which follows a failover. */
@@ -37,16 +41,12 @@ public final class ConnectionPools {
     config.setPoolName(name);
     config.setMetricsTrackerFactory((pool, _) -> new PoolMetrics(pool));
     config.setDataSource(connections.dataSource());
-    return new WatchedPool(configure(config, size, settings), path);
-  }
-
-  private static HikariConfig configure(HikariConfig config, int size, DatabaseSettings settings) {
     config.setMaximumPoolSize(size);
     config.setMinimumIdle(1);
     config.setConnectionTimeout(settings.connectionTimeout().toMillis());
     config.setValidationTimeout(Math.min(2_000, settings.connectionTimeout().toMillis()));
     config.setInitializationFailTimeout(-1);
-    return config;
+    return new WatchedPool(config, path);
   }
 
   /** Measures the database's latency as the users of one connection pool see it. */

@@ -5,8 +5,6 @@ import io.signalbox.boot.config.InvalidConfigurationException;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.postgresql.Driver;
 
 /** The URL and credentials of the database. Its string form omits the password. */
@@ -14,21 +12,6 @@ public record DatabaseAddress(String url, String user, String password) {
   private static final String JDBC = "jdbc:postgresql:";
   private static final Pattern SCHEMA =
       Pattern.compile("[?&]currentSchema=([a-z_][a-z0-9_]*)(?:&|$)");
-
-  /**
-   * Session options that make the server detect a lost node in seconds instead of hours. The rows
-   * that the node had locked are the first that other nodes need.
-   */
-  private static final String SESSION_OPTIONS =
-      Stream.of(
-              "tcp_keepalives_idle=10",
-              "tcp_keepalives_interval=3",
-              "tcp_keepalives_count=3",
-              "tcp_user_timeout=20s",
-              "client_connection_check_interval=5s",
-              "idle_in_transaction_session_timeout=15s")
-          .map("-c%20"::concat)
-          .collect(Collectors.joining("%20"));
 
   /**
    * Parses {@code jdbc:postgresql://...} or {@code postgresql://user:password@...}. Both forms may
@@ -87,27 +70,9 @@ public record DatabaseAddress(String url, String user, String password) {
     return new DatabaseAddress(url + separator + property + "=" + value, user, password);
   }
 
-  /**
-   * Returns a copy that makes the server release the locks of a lost or hung node quickly. Options
-   * in the URL take precedence.
-   */
-  public DatabaseAddress withSessionTimeouts() {
-    return url.contains("options=")
-        ? new DatabaseAddress(
-            url.replaceFirst("options=", "options=" + SESSION_OPTIONS + "%20"), user, password)
-        : with("options", SESSION_OPTIONS);
-  }
-
-  /**
-   * Returns a copy of a {@link #withSessionTimeouts} address without socket and statement timeouts,
-   * wherever they were set.
-   */
-  public DatabaseAddress withoutStatementTimeout() {
+  DatabaseAddress withoutSchema() {
     return new DatabaseAddress(
-        url.replaceAll("socketTimeout=[0-9]+", "socketTimeout=0")
-            .replaceAll("(options=[^&]*)", "$1%20-c%20statement_timeout=0"),
-        user,
-        password);
+        url.replaceAll("(?<=[?&])currentSchema=[^&]*&?", ""), user, password);
   }
 
   @Override

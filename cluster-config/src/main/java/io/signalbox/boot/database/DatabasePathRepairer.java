@@ -1,5 +1,6 @@
 package io.signalbox.boot.database;
 
+import com.google.common.primitives.Ints;
 import io.signalbox.protocol.outage.OutageDetector;
 import io.signalbox.protocol.outage.OutageDetector.Path;
 import io.signalbox.runtime.storage.Sql;
@@ -31,6 +32,11 @@ public final class DatabasePathRepairer {
       where wait_event_type is distinct from 'Client' or (not ? and state <> 'idle')
         or state_change > clock_timestamp() - ? * interval '1 millisecond'
       """;
+
+  /** A pooler hides which session serves a connection, so any long transaction may be its own. */
+  private static final String WORKING_LONG =
+      "select from pg_stat_activity where (datname, application_name) = (current_database(), current_setting('application_name'))"
+          + " and xact_start < clock_timestamp() - interval '1 second' and pid = any (?)";
 
   /** No entity has this ID, and the same transaction deletes the row. */
   private static final String JOURNAL_TRIAL =
@@ -93,6 +99,10 @@ public final class DatabasePathRepairer {
       fresh.setNetworkTimeout(Runnable::run, detector.commitTimeoutMillis(0));
       List<Integer> working =
           Sql.query(fresh, WORKING, row -> row.getInt("pid"), isAway, silence.toMillis());
+      if (DatabaseSessions.isPooled(fresh)
+          && Sql.exists(fresh, WORKING_LONG, Ints.toArray(working))) {
+        return;
+      }
       for (WatchedPool pool : pools) {
         // In an outage, unused connections go too, because the pool tests each for two seconds.
         for (WatchedPool.Loan loan : pool.loansOlderThan(silence, isAway)) {

@@ -3,7 +3,6 @@ package io.signalbox.boot.database;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +16,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.postgresql.ds.PGSimpleDataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -116,10 +114,7 @@ public final class PrimaryConnections {
   }
 
   private Connection open(DatabaseAddress address) throws SQLException {
-    Connection connection =
-        address.user().isEmpty()
-            ? DriverManager.getConnection(address.url())
-            : DriverManager.getConnection(address.url(), address.user(), address.password());
+    Connection connection = DatabaseSessions.open(address);
     try {
       for (Connection other : List.copyOf(connections)) {
         if (other.isClosed()) {
@@ -137,14 +132,7 @@ public final class PrimaryConnections {
 
   /** Returns this source of connections in the form that a pool needs. */
   DataSource dataSource() {
-    return new PGSimpleDataSource() {
-      private static final long serialVersionUID = 1;
-
-      @Override
-      public Connection getConnection() throws SQLException {
-        return open();
-      }
-    };
+    return ConnectionPools.unpooled(this::open);
   }
 
   /** Checks that a connection leads to a writable server, and handles a change of server. */

@@ -28,19 +28,25 @@ public final class SchemaMigrations {
   /**
    * Waits without a time limit for the database, logging the wait, and then migrates it. If a
    * migration fails while the database is available, startup fails.
-   *
-   * @param pool a pool whose connections have no statement timeout
    */
-  public static void run(DataSource pool, DatabaseAddress address) throws IOException {
-    awaitConnection(pool, address);
-    try (Connection connection = pool.getConnection()) {
+  public static void run(DatabaseAddress address) throws IOException {
+    // In the extended protocol, an idle transaction keeps the snapshot of its last query, and
+    // concurrent index builds would wait forever for the transaction that holds the lock.
+    DatabaseAddress simple = address.with("preferQueryMode", "simple");
+    DataSource source = ConnectionPools.unpooled(() -> DatabaseSessions.openPatient(simple));
+    FluentConfiguration settings = configure().dataSource(source);
+    awaitConnection(source, address);
+    try (Connection connection = source.getConnection()) {
+      // Behind a pooler, only a transaction can hold a lock.
+      settings
+          .getConfigurationExtension(PostgreSQLConfigurationExtension.class)
+          .setTransactionalLock(DatabaseSessions.isPooled(connection));
       StoredFormatCheck.requireReadable(connection);
       StoredFormatCheck.requireOldReleaseStopped(connection);
     } catch (SQLException e) {
       throw new IOException("The database's format could not be read: " + e.getMessage(), e);
     }
     try {
-      FluentConfiguration settings = configure().dataSource(pool);
       address.schema().ifPresent(settings::schemas);
       Flyway flyway = settings.load();
       int pending = flyway.info().pending().length;
@@ -111,19 +117,13 @@ public final class SchemaMigrations {
   /** Fails on errors that waiting cannot fix: a wrong login, database name or address. */
   static void failIfPermanent(SQLException failure, DatabaseAddress address) throws IOException {
     String state = String.valueOf(failure.getSQLState());
-    if (state.startsWith("28") || state.equals("3D000")) {
+    if (state.startsWith("28")
+        || state.equals("3D000")
+        || state.equals(DatabaseSessions.WRONG_SCHEMA)
+        || DatabaseSessions.isRefusedParameter(failure)) {
       throw new IOException(
           "The database at %s rejected the connection as %s: %s"
               .formatted(address, address.user(), failure.getMessage()),
-          failure);
-    }
-    if (state.equals("08P01") && String.valueOf(failure.getMessage()).contains("options")) {
-      throw new IOException(
-          "The server at %s is a pooler such as PgBouncer, which breaks the session locks that nodes hold."
-                  .formatted(address)
-              + " Use the database's own address ("
-              + failure.getMessage()
-              + ").",
           failure);
     }
   }

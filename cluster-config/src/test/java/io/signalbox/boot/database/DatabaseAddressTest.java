@@ -50,16 +50,6 @@ class DatabaseAddressTest {
         .isEqualTo("jdbc:postgresql://db/x?a=1&b=2");
   }
 
-  @Test
-  void socketAndStatementTimeoutsCanBeDisabled() throws Exception {
-    assertThat(
-            parse("jdbc:postgresql://db/x?socketTimeout=60&options=-ca=1&b=2")
-                .withoutStatementTimeout()
-                .url())
-        .isEqualTo(
-            "jdbc:postgresql://db/x?socketTimeout=0&options=-ca=1%20-c%20statement_timeout=0&b=2");
-  }
-
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

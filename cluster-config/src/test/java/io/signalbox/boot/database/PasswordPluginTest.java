@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.config.BootSettings;
 import io.signalbox.boot.config.DatabaseSettings;
@@ -82,8 +81,9 @@ class PasswordPluginTest {
     DatabaseSettings settings =
         settings(Map.of("password-command", slow, "connection-timeout", "250ms"));
     int before = DriverManager.getLoginTimeout();
-    try (HikariDataSource _ = ConnectionPools.open(DatabaseAddress.parse(settings), settings)) {
-      assertThat(DriverManager.getLoginTimeout()).isOne();
+    try {
+      // A pool sets this timeout for the whole process.
+      DriverManager.setLoginTimeout(1);
       connect(DatabaseAddress.parse(settings));
     } finally {
       DriverManager.setLoginTimeout(before);

@@ -3,8 +3,6 @@ package io.signalbox.boot.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.zaxxer.hikari.HikariConfig;
-import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.cluster.NodeRegistry;
 import java.io.IOException;
@@ -22,15 +20,7 @@ class SchemaMigrationsTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
   private static void start(String url, String password) throws IOException {
-    HikariConfig config = new HikariConfig();
-    config.setJdbcUrl(url);
-    config.setUsername(DATABASE.user());
-    config.setPassword(password);
-    config.setInitializationFailTimeout(-1);
-    config.setConnectionTimeout(1000);
-    try (HikariDataSource pool = new HikariDataSource(config)) {
-      SchemaMigrations.run(pool, new DatabaseAddress(url, DATABASE.user(), password));
-    }
+    SchemaMigrations.run(new DatabaseAddress(url, DATABASE.user(), password));
   }
 
   @Test

@@ -108,8 +108,7 @@ class StoredFormatCheckTest {
   }
 
   private static void migrate(String url) throws IOException {
-    SchemaMigrations.run(
-        source(url), new DatabaseAddress(url, DATABASE.user(), DATABASE.password()));
+    SchemaMigrations.run(new DatabaseAddress(url, DATABASE.user(), DATABASE.password()));
   }
 
   private static PGSimpleDataSource source(String url) {

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import org.postgresql.Driver;
 
 /**
  * One database for SQL tools. Its init script runs once, and after that it is only read, through a
@@ -33,7 +34,17 @@ final class SqlToolDatasource implements AutoCloseable {
   private volatile boolean initialized;
 
   /** The address and credentials of a database login. */
-  record Login(String url, String user, ConfiguredSecret password) {}
+  record Login(String url, String user, ConfiguredSecret password) {
+    /** A pooler refuses a schema at login, so each transaction selects it. */
+    String urlWithoutSchema() {
+      return url.replaceAll("(?<=[?&])currentSchema=[^&]*&?", "");
+    }
+
+    Optional<String> schema() {
+      return Optional.ofNullable(Driver.parseURL(url, null))
+          .map(it -> it.getProperty("currentSchema"));
+    }
+  }
 
   SqlToolDatasource(String name, DatasourceSettings settings, Optional<GatewayDatabase> gateway) {
     this.name = name;
@@ -74,7 +85,9 @@ final class SqlToolDatasource implements AutoCloseable {
     config.setPoolName("sql-tools-" + name);
     // The driver takes a read-only session for a standby, so it would never find a primary.
     config.setJdbcUrl(
-        reader.url().replaceAll("(?<=[?&]targetServerType=)(primary|master)\\b", "any"));
+        reader
+            .urlWithoutSchema()
+            .replaceAll("(?<=[?&]targetServerType=)(primary|master)\\b", "any"));
     if (!reader.user().isEmpty()) {
       config.setUsername(reader.user());
       reader.password().toOptional().ifPresent(config::setPassword);
@@ -88,7 +101,8 @@ final class SqlToolDatasource implements AutoCloseable {
     config.setAutoCommit(false);
     config.addDataSourceProperty("connectTimeout", Long.toString(CONNECT_TIMEOUT.toSeconds()));
     config.addDataSourceProperty("ApplicationName", "signalbox-sql-tools");
-    config.addDataSourceProperty("options", "-c default_transaction_read_only=on");
+    // A pooler such as PgBouncer keeps no prepared statements.
+    config.addDataSourceProperty("prepareThreshold", "0");
     return new HikariDataSource(config);
   }
 
@@ -101,10 +115,10 @@ final class SqlToolDatasource implements AutoCloseable {
   }
 
   Optional<String> schema() {
-    return settings.schema();
+    return settings.schema().or(owner::schema);
   }
 
-  /** Borrows a pooled connection whose transaction and session are read-only. */
+  /** Borrows a pooled connection whose transaction is read-only. */
   Connection borrow() throws SQLException, IOException {
     initialize();
     return pool.getConnection();
@@ -145,6 +159,10 @@ final class SqlToolDatasource implements AutoCloseable {
       connection.setNetworkTimeout(Runnable::run, Math.toIntExact(INIT_TIMEOUT.toMillis()));
       // The lock serializes nodes that start at the same time.
       statement.execute("select pg_advisory_xact_lock(" + INIT_LOCK + ")");
+      if (owner.schema().isPresent()) {
+        String path = statement.enquoteLiteral(owner.schema().get());
+        statement.execute("select set_config('search_path', " + path + ", true)");
+      }
       statement.execute(text);
       connection.commit();
     }
@@ -152,12 +170,13 @@ final class SqlToolDatasource implements AutoCloseable {
 
   private Connection connectAsOwner() throws SQLException {
     var properties = new Properties();
+    properties.setProperty("prepareThreshold", "0");
     properties.setProperty("connectTimeout", Long.toString(CONNECT_TIMEOUT.toSeconds()));
     if (!owner.user().isEmpty()) {
       properties.setProperty("user", owner.user());
       owner.password().toOptional().ifPresent(it -> properties.setProperty("password", it));
     }
-    return DriverManager.getConnection(owner.url(), properties);
+    return DriverManager.getConnection(owner.urlWithoutSchema(), properties);
   }
 
   @Override

@@ -73,7 +73,8 @@ public record SqlToolExecutor(SqlDatasourceRegistry datasources, InstantSource c
     try (var set =
         connection.prepareStatement(
             """
-            select set_config('statement_timeout', ?, true),
+            select set_config('transaction_read_only', 'on', true),
+              set_config('statement_timeout', ?, true),
               set_config('search_path', coalesce(?, current_setting('search_path')), true),
               set_config('role', coalesce(?, current_setting('role')), true)\
             """)) {
