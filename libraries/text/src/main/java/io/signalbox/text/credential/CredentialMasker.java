@@ -100,6 +100,11 @@ public final class CredentialMasker {
     } else {
       markUnescaped(text, isKnown, hidden);
     }
+    return replace(text, hidden);
+  }
+
+  /** Returns the text with one mask for each run of hidden characters. */
+  public static String replace(String text, BitSet hidden) {
     if (hidden.isEmpty()) {
       return text;
     }

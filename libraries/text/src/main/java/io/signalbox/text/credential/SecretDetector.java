@@ -93,7 +93,7 @@ public final class SecretDetector {
 
   private static final Pattern KEY_BLOCK =
       Pattern.compile(
-          "-----BEGIN (?:[A-Z0-9]+ )*PRIVATE KEY(?: BLOCK)?-----(?:[^-]|-(?!----))*(?:-----END"
+          "-----BEGIN (?:[A-Z0-9]+ )*PRIVATE KEY(?: BLOCK)?-----(?:[^-]++|-(?!----))*+(?:-----END"
               + " (?:[A-Z0-9]+ )*PRIVATE KEY(?:"
               + " BLOCK)?-----)?|PuTTY-User-Key-File-\\d:[\\s\\S]*?Private-MAC: [0-9a-f]+");
   private static final Pattern JWT =

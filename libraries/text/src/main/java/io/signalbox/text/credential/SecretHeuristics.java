@@ -4,14 +4,14 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Estimates how random a text is, and whether it is only a placeholder for a secret. */
-final class SecretHeuristics {
+public final class SecretHeuristics {
   private static final Pattern PLACEHOLDER =
       Pattern.compile(
           "(?i).*(?:x{5,}|\\*{3,}|\\.{3,}|•{2,}|placeholder|changeme|change_me|example|your[_-]?\\w*(?:key|token|secret|password|here)|redacted|<[^>]*>|\\$\\{?[a-z_]|\\{\\{|%\\w+%|insert|dummy|sample|foobar|todo).*",
           Pattern.DOTALL);
 
   /** Returns the Shannon entropy in bits per character. */
-  static double entropy(String text) {
+  public static double entropy(String text) {
     int[] counts = new int[128];
     int nonAscii = 0;
     for (int i = 0; i < text.length(); i++) {

@@ -1,7 +1,9 @@
 package io.signalbox.protocol.support.concurrent;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
@@ -77,6 +79,20 @@ public final class EcmaPattern {
   public boolean find(String text) {
     try {
       return pattern.matcher(new ReadLimitedText(text)).find();
+    } catch (StackOverflowError _) {
+      throw new IllegalArgumentException("the text is too long for the pattern " + source);
+    }
+  }
+
+  /**
+   * Returns the matches in a part of the text. Anchors and lookarounds refer to the whole text.
+   *
+   * @throws IllegalArgumentException if matching exceeds the work limit
+   */
+  public List<MatchResult> findAll(String text, int start, int end) {
+    var matcher = pattern.matcher(new ReadLimitedText(text)).region(start, end);
+    try {
+      return matcher.useAnchoringBounds(false).useTransparentBounds(true).results().toList();
     } catch (StackOverflowError _) {
       throw new IllegalArgumentException("the text is too long for the pattern " + source);
     }
