@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
 import io.signalbox.protocol.Json;
+import io.signalbox.runtime.audit.OfflineAuditVerifier;
+import io.signalbox.runtime.storage.Sql;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -14,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks that ended runs are deleted on request or by retention, and that the deletion is recorded.
@@ -28,7 +34,8 @@ class DeletionJourney {
             check-every = 1 s
             batch = 3
           }
-          """);
+          """
+              + LiveGateway.masterKey());
 
   private final Client client = GATEWAY.client();
 
@@ -119,12 +126,6 @@ class DeletionJourney {
     assertThat(count("blob_reference where persistence_id = 'run|default|mortal-1'")).isZero();
     assertThat(count("pseudonym where run = 'mortal-1'")).isZero();
     assertThat(count("wake where entity_id = 'default|mortal-1'")).isZero();
-    assertThat(
-            count(
-                "tombstone where run = 'mortal-1' and status = 'completed' and turns = "
-                    + turns
-                    + " and deleted_by = 'user:admin' and ended_at is not null"))
-        .isEqualTo(1);
     assertThat(client.get("/v1/runs?workflow=mortal").json().path("items")).isEmpty();
   }
 
@@ -133,9 +134,7 @@ class DeletionJourney {
         Statement statement = connection.createStatement();
         ResultSet row =
             statement.executeQuery(
-                "select digest from entity_head where persistence_id = 'run|default|"
-                    + run
-                    + "'")) {
+                "select digest from chain_head where persistence_id = 'run|default|" + run + "'")) {
       row.next();
       return row.getString(1);
     }
@@ -162,7 +161,7 @@ class DeletionJourney {
     client.start("lasting", "id: lasting-1");
     Eventually.get(
         "all seven go",
-        () -> count("tombstone where run like 'brief-%' and purged"),
+        () -> count("deletion_record where persistence_id like '%|brief-_'"),
         gone -> gone == 7);
     for (int i = 0; i < 7; i++) {
       client.get("/v1/runs/brief-" + i).problem(404);
@@ -171,11 +170,81 @@ class DeletionJourney {
     assertThat(client.run("brief-failed").path("status").asText()).isEqualTo("faulted");
     assertThat(client.run("brief-waiting").path("status").asText()).isEqualTo("waiting");
     assertThat(client.run("lasting-1").path("status").asText()).isEqualTo("completed");
-    assertThat(
-            count(
-                "tombstone where run = 'brief-0' and deleted_by = 'system:retention'"
-                    + " and reason like 'completed runs of brief%'"))
-        .isEqualTo(1);
+    for (String filter :
+        List.of("run=brief-0", "target=brief-0&actor=system:retention&action=run")) {
+      JsonNode entries = client.get("/v1/audit?" + filter).expect(200).json().path("items");
+      assertThat(entries).as(filter).hasSize(1);
+      assertThat(entries.at("/0/action").asText()).isEqualTo("run.deleted");
+      assertThat(entries.at("/0/detail/reason").asText()).startsWith("completed runs of brief");
+    }
+    assertThat(client.get("/v1/audit/feed?run=brief-0&limit=100").expect(200).json().path("items"))
+        .anyMatch(it -> it.path("action").asText().equals("run.deleted"));
+  }
+
+  @Test
+  void oneRowOfAnExpiredRunKeepsItsIdAndCannotBeChangedUnnoticed(@TempDir Path folder)
+      throws Exception {
+    brief("last", "do: [{pass: {call: tool, with: {tool: echo, arguments: {a: 1}}}}]");
+    client.put("/v1/audit/holds/export", "{run: expired, reason: export}").expect(200);
+    begin("brief", "last", "expired");
+    client.completed("expired");
+    Eventually.get("a checkpoint exists", () -> count("audit_checkpoint"), it -> it > 0);
+    Path earlier = folder.resolve("checkpoint");
+    Files.writeString(
+        earlier,
+        Eventually.get(
+            "a checkpoint covers the run",
+            () -> client.get("/v1/audit/checkpoint?with=heads").response().body(),
+            it -> it.contains("|expired")));
+    client.send("DELETE", "/v1/audit/holds/export", "").expect(204);
+    String its = " where persistence_id = 'run|default|expired'";
+    Eventually.get("it is compacted", () -> count("deletion_record" + its), it -> it == 1);
+    assertThat(count("event_journal j" + its + " and pg_column_size(j.*) < 500")).isOne();
+    Eventually.get(
+        "no other table names it",
+        () ->
+            Maps.filterValues(
+                    DatabaseDump.everything(GATEWAY.database()),
+                    it -> it.contains("default|expired"))
+                .keySet(),
+        tables -> tables.stream().allMatch(it -> it.startsWith("event_journal")));
+    client.post("/v1/runs", "{workflow: {namespace: brief, name: last}, id: expired}").problem(409);
+
+    try (Connection connection = JournalChainReader.open(GATEWAY.database())) {
+      Sql.execute(connection, "create temp table kept as select * from event_journal" + its);
+      for (String change :
+          List.of(
+              "update event_journal set event_payload = event_payload || ' '",
+              "update event_journal set writer = 'user:mallory'",
+              "update event_journal set meta_ser_manifest = split_part(meta_ser_manifest, ' ', 1) || ' 1'",
+              "update event_journal set meta_payload = sha256('')",
+              "delete from event_journal")) {
+        Sql.execute(connection, change + its);
+        JsonNode result = client.get("/v1/audit/verify").expect(200).json();
+        Sql.execute(
+            connection,
+            "delete from event_journal" + its + "; insert into event_journal select * from kept");
+        assertThat(result.path("valid").asBoolean()).as(change).isFalse();
+      }
+      // A checkpoint may have been signed while the row was changed, so another one must follow.
+      begin("brief", "last", "later");
+      Eventually.get(
+          "the log is valid again",
+          () -> client.get("/v1/audit/verify").json(),
+          it -> it.path("valid").asBoolean());
+      connection.setAutoCommit(false);
+      assertThat(
+              OfflineAuditVerifier.verifyInTransaction(earlier, Optional.empty(), connection)
+                  .path("broken"))
+          .isEmpty();
+      Sql.execute(connection, "delete from event_journal" + its);
+      assertThat(
+              OfflineAuditVerifier.verifyInTransaction(earlier, Optional.empty(), connection)
+                  .at("/firstBroken/id")
+                  .asText())
+          .isEqualTo("run|default|expired");
+      connection.rollback();
+    }
   }
 
   private void brief(String name, String tasks) throws Exception {

@@ -89,7 +89,8 @@ class SessionRetentionJourney {
         "the cleanup is postponed",
         () -> database.count("run_cleanup where run = 'source' and due > now()"),
         it -> it == 1);
-    assertThat(database.count("tombstone where persistence_id like '%|source|one'")).isZero();
+    assertThat(database.count("deleted_rows('conversation|default|source|one') n where n > 0"))
+        .isZero();
 
     client.send("DELETE", "/v1/runs/" + fork, "").expect(204);
     Eventually.get(
@@ -99,6 +100,18 @@ class SessionRetentionJourney {
           return database.tablesWithMarker();
         },
         List::isEmpty);
+    Eventually.get("the tombstones go", () -> database.count("tombstone"), it -> it == 0);
+    database.assertAuditLogIsValid();
+
+    // A session of which only the deletion is left keeps its leaf when it is used again.
+    client.completed(client.start("talks", "id: later"));
+    client.get(shared).expect(200);
+    database.assertAuditLogIsValid();
+    Eventually.get("it is deleted again", () -> client.get(shared).status(), it -> it == 404);
+    Eventually.get(
+        "its head goes",
+        () -> database.count("entity_head where persistence_id like '%|shared'"),
+        it -> it == 0);
     database.assertAuditLogIsValid();
   }
 }

@@ -52,7 +52,8 @@ final class AuditFeed {
       select cast(j.xid as text) as id, j.ordering, j.write_timestamp, j.persistence_id,
         j.sequence_number, (select true from audit_entry e
           where (e.persistence_id, e.seq_nr) = (j.persistence_id, j.sequence_number)
-            and e.tenant = any (?) limit 1) as has_entries
+            and e.tenant = any (?) limit 1)
+          or (j.meta_ser_manifest is not null and split_part(j.persistence_id, '|', 2) = ?) as has_entries
       from event_journal j
       where (j.xid, j.ordering) >= (cast(? as xid8), ?)
         and (j.xid, j.ordering) <= (select xid, ordering from view_offset where name = 'views')
@@ -159,6 +160,7 @@ final class AuditFeed {
         search.includeUnattributed()
             ? new String[] {search.tenant(), AuditNote.NO_TENANT}
             : new String[] {search.tenant()},
+        search.tenant(),
         Long.toString(after.xid()),
         after.ordering() + (after.item().isEmpty() ? 1 : 0),
         MAX_ROWS);
@@ -356,6 +358,14 @@ final class AuditFeed {
 
     private static final String ROW = " where (j.persistence_id, j.sequence_number) = (?, ?)";
 
+    private static final String ENTRIES =
+        """
+        select e.*, j.event_payload from event_journal j cross join lateral (
+          select * from (select %1$s from audit_entry e union all select %1$s from %2$s e) e
+          where (e.persistence_id, e.seq_nr) = (j.persistence_id, j.sequence_number) offset 0) e %3$s
+        """
+            .formatted(AuditSearch.COLUMNS, AuditSource.DELETIONS.relation(), ROW);
+
     private static final String CALLS =
         """
         select cast(written_xid as text) as xid, id, started_at, run, caller, model, requested_model,
@@ -367,15 +377,7 @@ final class AuditFeed {
     List<ObjectNode> storedEntries(String entity, long seq) throws SQLException {
       AuditSearch search = new AuditSearch(connection, keys);
       return Sql.query(
-          connection,
-          "select "
-              + AuditSearch.COLUMNS
-              + ", j.event_payload from event_journal j join audit_entry e"
-              + " on (e.persistence_id, e.seq_nr) = (j.persistence_id, j.sequence_number)"
-              + ROW,
-          row -> search.withDetails(row).put("kind", "entry"),
-          entity,
-          seq);
+          connection, ENTRIES, row -> search.withDetails(row).put("kind", "entry"), entity, seq);
     }
 
     /** Returns the entries and attempts of the calls in a row of the call log that still exist. */

@@ -5,11 +5,10 @@ import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Streams the stored rows of the journal and the checkpoint tables, holding few rows in memory at a
@@ -19,13 +18,25 @@ record AuditJournalReader(Connection connection) {
   /** The fetch size is small because a row can be several MiB. */
   private static final int FETCH_SIZE = 20;
 
+  private static final int HEAD_FETCH_SIZE = 1_000;
+
+  /** On a large journal, the database may work for long before it has the next row. */
+  private static final int TIMEOUT_MILLIS = 3_600_000;
+
+  private static final String HEADS = "select ordinal, persistence_id, seq_nr, digest from ";
+  private static final String OF_TENANT = "? in ('', split_part(persistence_id, '|', 2))";
+
   private static final String ROWS =
       """
-      select persistence_id, sequence_number, event_ser_id, event_ser_manifest, deleted,
-        (xid, ordering) <= (cast(? as xid8), ?) as within, event_payload
-      from event_journal where cast(? as text) = '' or split_part(persistence_id, '|', 2) = ?
-      order by persistence_id, sequence_number
+      select persistence_id as id, sequence_number, event_ser_id, event_ser_manifest, deleted,
+        (xid, ordering) <= (cast(? as xid8), ?) as within, event_payload from event_journal j
       """;
+
+  /** Receives a row with the stored head of its entity, which a new entity does not have yet. */
+  @FunctionalInterface
+  interface RowVisitor<E extends Exception> {
+    void accept(Row row, Optional<ChainHead> head) throws E;
+  }
 
   /** A consumer that may throw a checked exception. */
   @FunctionalInterface
@@ -36,47 +47,84 @@ record AuditJournalReader(Connection connection) {
   /** Makes all further reads in this transaction see one consistent snapshot. */
   void useSnapshotIsolation() throws SQLException {
     Sql.execute(connection, "set transaction isolation level repeatable read, read only");
+    connection.setNetworkTimeout(Runnable::run, TIMEOUT_MILLIS);
   }
 
+  /**
+   * Visits the rows of one entity after another, in tree order. Entities without a head come last.
+   *
+   * @param missing receives each head whose entity has no rows
+   */
   <E extends Exception> void forEachRow(
-      Optional<String> tenant, AuditCheckpoint upTo, RowConsumer<Row, E> consumer)
+      Optional<String> tenant,
+      AuditCheckpoint upTo,
+      RowVisitor<E> visitor,
+      Consumer<ChainHead> missing)
       throws SQLException, E {
-    try (ResultSet row =
-        Sql.open(
-            connection,
-            FETCH_SIZE,
-            ROWS,
-            upTo.xid(),
-            upTo.ordering(),
-            tenant.orElse(""),
-            tenant.orElse(""))) {
+    String heads = headsQuery();
+    String name = tenant.orElse("");
+    // A lateral join keeps the order of both sides, so the database need not sort the payloads.
+    String sql =
+        """
+        select * from (%s where %s order by ordinal) h
+        left join lateral (%s where j.persistence_id = h.persistence_id order by sequence_number) j on true
+        """
+            .formatted(heads, OF_TENANT, ROWS);
+    try (ResultSet row = Sql.open(connection, FETCH_SIZE, sql, name, upTo.xid(), upTo.ordering())) {
       while (row.next()) {
-        consumer.accept(
-            new Row(
-                row.getString("persistence_id"),
-                row.getLong("sequence_number"),
-                row.getInt("event_ser_id"),
-                row.getString("event_ser_manifest"),
-                row.getBoolean("deleted"),
-                row.getBoolean("within"),
-                row.getBytes("event_payload")));
+        if (row.getString("id") == null) {
+          missing.accept(readHead(row));
+        } else {
+          visitor.accept(readRow(row), Optional.of(readHead(row)));
+        }
+      }
+    }
+    sql =
+        """
+        select * from (%s where %s and not exists (select from (%s) h where h.persistence_id = j.persistence_id)
+          offset 0) j order by id, sequence_number
+        """
+            .formatted(ROWS, OF_TENANT, heads);
+    try (ResultSet row = Sql.open(connection, FETCH_SIZE, sql, upTo.xid(), upTo.ordering(), name)) {
+      while (row.next()) {
+        visitor.accept(readRow(row), Optional.empty());
       }
     }
   }
 
   /** Passes all chain heads to the consumer in tree order. */
   <E extends Exception> void heads(RowConsumer<ChainHead, E> consumer) throws SQLException, E {
-    String sql = "select ordinal, persistence_id, seq_nr, digest from entity_head order by ordinal";
-    try (ResultSet row = Sql.open(connection, FETCH_SIZE, sql)) {
+    try (ResultSet row =
+        Sql.open(connection, HEAD_FETCH_SIZE, headsQuery() + " order by ordinal")) {
       while (row.next()) {
-        consumer.accept(
-            new ChainHead(
-                row.getLong("ordinal"),
-                row.getString("persistence_id"),
-                row.getLong("seq_nr"),
-                row.getString("digest")));
+        consumer.accept(readHead(row));
       }
     }
+  }
+
+  /** The backup of an earlier release is verified without being migrated. */
+  private String headsQuery() throws SQLException {
+    boolean isEarlier = Sql.exists(connection, "select where to_regclass('chain_head') is null");
+    return HEADS + (isEarlier ? "entity_head" : "chain_head");
+  }
+
+  private static Row readRow(ResultSet row) throws SQLException {
+    return new Row(
+        row.getString("id"),
+        row.getLong("sequence_number"),
+        row.getInt("event_ser_id"),
+        row.getString("event_ser_manifest"),
+        row.getBoolean("deleted"),
+        row.getBoolean("within"),
+        row.getBytes("event_payload"));
+  }
+
+  private static ChainHead readHead(ResultSet row) throws SQLException {
+    return new ChainHead(
+        row.getLong("ordinal"),
+        row.getString("persistence_id"),
+        row.getLong("seq_nr"),
+        row.getString("digest"));
   }
 
   /** Returns the first row in the search view for each entity that is older than the view. */
@@ -100,21 +148,5 @@ record AuditJournalReader(Connection connection) {
                 row.getString("key_id"),
                 row.getString("public_key"),
                 row.getString("signature")));
-  }
-
-  /** The root over all heads, and the heads of one tenant by id. */
-  record Heads(String root, Map<String, ChainHead> ofTenant) {}
-
-  Heads heads(Optional<String> tenant) throws SQLException {
-    List<String> leaves = new ArrayList<>();
-    Map<String, ChainHead> wanted = new HashMap<>();
-    heads(
-        head -> {
-          leaves.add(MerkleTree.leaf(head));
-          if (tenant.isEmpty() || head.id().split("\\|", 3)[1].equals(tenant.get())) {
-            wanted.put(head.id(), head);
-          }
-        });
-    return new Heads(MerkleTree.root(leaves), wanted);
   }
 }

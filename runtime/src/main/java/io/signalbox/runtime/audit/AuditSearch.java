@@ -225,8 +225,16 @@ final class AuditSearch {
     Condition where = new Condition(new StringBuilder(), new ArrayList<>());
     search.actor().ifPresent(it -> where.and("e.actor = ?", it));
     search.target().ifPresent(it -> where.and("e.target = ?", it));
-    if (source == AuditSource.STORED) {
-      String prefix = "run|" + search.tenant() + "|";
+    String prefix = "run|" + search.tenant() + "|";
+    if (source == AuditSource.DELETIONS) {
+      search.run().ifPresent(it -> where.and("e.persistence_id = ?", prefix + it));
+      // These two conditions change no result, but spare a scan of all deletions.
+      search.target().ifPresent(it -> where.and("e.persistence_id in (?, ?)", prefix + it, it));
+      search
+          .action()
+          .ifPresent(
+              it -> where.and("? ~ '^(run|session|conversation)([.](deleted|erased))?$'", it));
+    } else if (source == AuditSource.STORED) {
       search
           .run()
           .ifPresent(it -> where.and("(e.persistence_id = ? or e.about = ?)", prefix + it, it));

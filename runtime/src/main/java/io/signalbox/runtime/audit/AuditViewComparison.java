@@ -15,6 +15,7 @@ import io.signalbox.runtime.audit.entry.AuditEntryExtractor;
 import io.signalbox.runtime.calllog.CallExpiryJournal;
 import io.signalbox.runtime.calllog.LoggedCallIndex;
 import io.signalbox.runtime.calllog.LoggedCallReader;
+import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.thread.LoggedCallRows;
 import java.io.UncheckedIOException;
@@ -23,84 +24,116 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Compares the audit search view with the entries derived from the journal. For each entity it
- * compares the number of entries and the sum of their hashes.
+ * Compares the audit search view with the entries derived from the journal, by their number and the
+ * sum of their hashes. It sums over a fixed number of groups of entities, so its memory does not
+ * grow with the journal. If a group differs, a second pass finds the entities in it.
  */
 final class AuditViewComparison {
-  private static final String AHEAD =
+  private static final int GROUPS = 1 << 16;
+
+  /** A row beyond its head can be in the view during a batch, or after a failed one. */
+  private static final String IN_VIEW =
+      "select from audit_entry where (persistence_id, seq_nr) = (?, ?) limit 1";
+
+  /** Finds the last row that the view has from the journal of each call that has become a run. */
+  private static final String ADOPTED =
       """
-      select distinct e.persistence_id, e.seq_nr from audit_entry e
-      left join entity_head h using (persistence_id)
-      where e.tenant = ? and e.seq_nr > coalesce(h.seq_nr, 0)
+      select id, greatest((select max(seq_nr) from chain_head where persistence_id = id),
+        (select max(seq_nr) from audit_entry where persistence_id = id and seq_nr <= last_row)) as seq_nr
+      from unnest(cast(? as text[])) id cross join lateral (select sequence_number as last_row
+        from event_journal_live where persistence_id = id order by sequence_number desc limit 1) j
       """;
 
-  private final Map<String, long[]> sums = new HashMap<>();
-  private final Map<String, String> starters = new HashMap<>();
-  private final Map<String, ChainHead> heads;
+  private final Connection connection;
+  private final ContentKeyStore keys;
+  private final String tenant;
+  private final Set<String> suspects;
   private final Map<String, Long> searchedFrom;
-  private final Set<RowId> ahead;
   private final LoggedCallEntries loggedEntries;
+  private final Map<String, Sum> sums = new HashMap<>();
 
-  /** The sums of logged calls by row, until the journal of the same id takes their place. */
-  private final Map<RowId, long[]> loggedSums = new HashMap<>();
+  // These fields describe the entity whose rows are being read.
+  private String entity = "";
+  private String startedBy = "";
+  private Sum ofEntity = Sum.ZERO;
 
-  private record RowId(String id, long seq) {}
+  private record Sum(long count, long high, long low) {
+    static final Sum ZERO = new Sum(0, 0, 0);
 
-  /**
-   * Compares a tenant's entries up to the given heads. Later rows count if the view already has
-   * them, which can happen during a batch or after a failed one.
-   */
-  AuditViewComparison(Connection connection, String tenant, Map<String, ChainHead> heads)
-      throws SQLException {
-    this.heads = heads;
-    this.loggedEntries = new LoggedCallEntries(connection, tenant);
-    this.searchedFrom = new AuditJournalReader(connection).searchedFrom();
-    this.ahead =
-        Set.copyOf(
-            Sql.query(
-                connection,
-                AHEAD,
-                it -> new RowId(it.getString("persistence_id"), it.getLong("seq_nr")),
-                tenant));
+    static Sum of(AuditEntry entry) {
+      String hash = Sha256.hex(entry.toJson().put("tenant", entry.tenant()).toString());
+      return new Sum(
+          1, Long.parseUnsignedLong(hash, 0, 16, 16), Long.parseUnsignedLong(hash, 16, 32, 16));
+    }
+
+    Sum plus(Sum other) {
+      return new Sum(count + other.count, high + other.high, low + other.low);
+    }
+
+    Sum negate() {
+      return new Sum(-count, -high, -low);
+    }
   }
 
-  /** Adds a row if it belongs to the call log. Those rows come before the rows of runs. */
-  void addLoggedCalls(ChainVerifier.Row row) throws SQLException {
+  /**
+   * Creates a comparison of one tenant's entries.
+   *
+   * @param suspects the groups whose entities are compared one by one; empty to compare all groups
+   */
+  AuditViewComparison(
+      Connection connection, ContentKeyStore keys, String tenant, Set<String> suspects)
+      throws SQLException {
+    this.connection = connection;
+    this.keys = keys;
+    this.tenant = tenant;
+    this.suspects = suspects;
+    this.loggedEntries = new LoggedCallEntries(connection, tenant);
+    this.searchedFrom = new AuditJournalReader(connection).searchedFrom();
+  }
+
+  /** Adds the next row. Rows must arrive in order, one entity after another. */
+  void addRow(ChainVerifier.Row row, Optional<ChainHead> head, ChainLink link) throws SQLException {
+    if (!row.id().equals(entity)) {
+      add(entity, ofEntity);
+      entity = row.id();
+      startedBy = "";
+      ofEntity = Sum.ZERO;
+    }
     if (LoggedCallReader.isChain(row.id())) {
       addLogged(loggedEntries.of(row));
     }
-  }
-
-  /** Adds the entries of calls that have no journal, before the rows of runs. */
-  void addLogged(List<AuditEntry> entries) {
-    entries.forEach(it -> add(loggedSums, new RowId(it.source(), it.seq()), it, 1));
-  }
-
-  void addRow(ChainVerifier.Row row, ChainLink link) {
-    ChainHead head = heads.get(row.id());
-    boolean covered = head != null && row.seq() <= head.seq();
-    boolean inView =
-        covered
-            ? row.seq() >= searchedFrom.getOrDefault(row.id(), 1L)
-            : ahead.contains(new RowId(row.id(), row.seq()));
+    boolean covered = head.filter(it -> row.seq() <= it.seq()).isPresent();
     if (covered && link.deletesEarlierRows()) {
-      sums.remove(row.id()); // The view dropped the earlier entries when the run was deleted.
-      loggedSums.remove(new RowId(row.id(), 1));
-      loggedSums.remove(new RowId(row.id(), 2));
+      ofEntity = Sum.ZERO; // The view dropped the earlier entries when the run was deleted.
     }
-    if (inView) {
-      loggedSums.remove(new RowId(row.id(), row.seq()));
-      entries(row, link).forEach(entry -> add(sums, row.id(), entry, 1));
-    } else if (row.seq() == 1) {
-      entries(row, link); // The first row names the actor of the later rows.
+    List<AuditEntry> entries = entries(row, link);
+    if (covered
+        ? row.seq() >= searchedFrom.getOrDefault(row.id(), 1L)
+        : Sql.exists(connection, IN_VIEW, row.id(), row.seq())) {
+      ofEntity = entries.stream().map(Sum::of).reduce(ofEntity, Sum::plus);
     }
+  }
+
+  /** Adds the entries of logged calls, unless a journal of the same id has taken their place. */
+  private void addLogged(List<AuditEntry> entries) throws SQLException {
+    Map<String, Long> adopted = new HashMap<>();
+    Sql.forEach(
+        connection,
+        ADOPTED,
+        it -> adopted.put(it.getString("id"), it.getLong("seq_nr")),
+        entries.stream().map(AuditEntry::source).distinct().toList());
+    entries.stream()
+        .filter(it -> it.seq() > adopted.getOrDefault(it.source(), 0L))
+        .forEach(it -> add(it.source(), Sum.of(it)));
   }
 
   private List<AuditEntry> entries(ChainVerifier.Row row, ChainLink link) {
@@ -115,50 +148,56 @@ final class AuditViewComparison {
       }
       RunEventBatch batch = JournalRow.read(row.payload(), RunEventBatch.class).batch();
       if (batch.facts().getFirst() instanceof RunEvent.RunStarted start) {
-        starters.put(row.id(), start.startedBy());
+        startedBy = start.startedBy();
       }
-      return AuditEntryExtractor.ofRun(
-          row.id(), row.seq(), batch, starters.getOrDefault(row.id(), ""));
+      return AuditEntryExtractor.ofRun(row.id(), row.seq(), batch, startedBy);
     } catch (UncheckedIOException unreadable) {
       return List.of(); // The chain verification reports the damaged row.
     }
   }
 
-  private static <K> void add(Map<K, long[]> sums, K id, AuditEntry entry, int sign) {
-    long[] sum = sums.computeIfAbsent(id, _ -> new long[3]);
-    String hash = Sha256.hex(canonicalText(entry));
-    sum[0] += sign;
-    sum[1] += sign * Long.parseUnsignedLong(hash.substring(0, 16), 16);
-    sum[2] += sign * Long.parseUnsignedLong(hash.substring(16, 32), 16);
+  private void add(String id, Sum sum) {
+    String group = Integer.toString(Math.floorMod(id.hashCode(), GROUPS));
+    if (suspects.isEmpty() || suspects.contains(group)) {
+      sums.merge(suspects.isEmpty() ? group : id, sum, Sum::plus);
+    }
   }
 
-  /** Returns the entities whose entries in the view differ from those in the journal. */
-  List<Violation> differences(Connection connection, String tenant) throws SQLException {
+  /** Returns entities whose entries in the view differ from those in the added rows. */
+  List<Violation> differences(AuditCheckpoint upTo) throws SQLException {
+    Set<String> groups =
+        findUnequal().limit(ChainVerifier.MAX_VIOLATIONS).collect(Collectors.toSet());
+    if (groups.isEmpty()) {
+      return List.of();
+    }
+    var second = new AuditViewComparison(connection, keys, tenant, groups);
+    new AuditJournalReader(connection)
+        .forEachRow(
+            Optional.of(tenant),
+            upTo,
+            (row, head) -> second.addRow(row, head, ChainLink.of(row.payload())),
+            _ -> {});
+    return second
+        .findUnequal()
+        .map(id -> new Violation(id, 0, "the search view does not show what the journal holds"))
+        .toList();
+  }
+
+  /** Subtracts the view's entries, and returns the groups or entities that have a remainder. */
+  private Stream<String> findUnequal() throws SQLException {
+    add(entity, ofEntity);
+    // A call enters its chain when it ends. Until then, its stored start stands for it.
+    for (LoggedCall call : LoggedCallReader.findInFlight(connection, keys, tenant)) {
+      addLogged(LoggedCallIndex.auditEntries(call));
+    }
     String sql = "select * from " + AuditSource.ALL + " e where tenant = ?";
     try (ResultSet row = Sql.open(connection, 500, sql, tenant)) {
       while (row.next()) {
         AuditEntry entry = AuditSearch.readEntry(row);
-        add(sums, entry.source(), entry, -1);
+        add(entry.source(), Sum.of(entry).negate());
       }
     }
-    loggedSums.forEach(
-        (row, logged) -> {
-          long[] sum = sums.computeIfAbsent(row.id(), _ -> new long[3]);
-          Arrays.setAll(sum, i -> sum[i] + logged[i]);
-        });
-    List<Violation> differences = new ArrayList<>();
-    sums.forEach(
-        (id, sum) -> {
-          if (sum[0] != 0 || sum[1] != 0 || sum[2] != 0) {
-            differences.add(
-                new Violation(id, 0, "the search view does not show what the journal holds"));
-          }
-        });
-    return differences;
-  }
-
-  private static String canonicalText(AuditEntry entry) {
-    return entry.toJson().put("tenant", entry.tenant()).toString();
+    return sums.keySet().stream().filter(it -> !Sum.ZERO.equals(sums.get(it)));
   }
 
   /** Derives the entries that the audit search must show for the rows of a tenant's call log. */
@@ -170,16 +209,22 @@ final class AuditViewComparison {
     /** By status, the end of the latest call that retention has deleted. */
     private final Map<String, Instant> expiredUpTo = new HashMap<>();
 
-    LoggedCallEntries(Connection connection, String tenant) {
+    LoggedCallEntries(Connection connection, String tenant) throws SQLException {
       this.connection = connection;
       this.expiryJournal = CallExpiryJournal.persistenceId(tenant);
+      String sql = "select event_payload from event_journal where persistence_id = ?";
+      try (ResultSet row = Sql.open(connection, 500, sql, expiryJournal)) {
+        while (row.next()) {
+          byte[] payload = row.getBytes("event_payload");
+          UnreadableRows.read("event_journal", expiryJournal, () -> CallExpiryJournal.read(payload))
+              .ifPresent(it -> expiredUpTo.merge(it.status(), it.endedAt(), Comparators::max));
+        }
+      }
     }
 
     /** A damaged row has no entries. The chain verification reports it. */
     List<AuditEntry> of(ChainVerifier.Row row) throws SQLException {
       if (row.id().equals(expiryJournal)) {
-        UnreadableRows.read("event_journal", row.id(), () -> CallExpiryJournal.read(row.payload()))
-            .ifPresent(it -> expiredUpTo.merge(it.status(), it.endedAt(), Comparators::max));
         return List.of();
       }
       List<LoggedCall> calls =

@@ -4,19 +4,18 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
  * Verifies stored rows against the heads of a checkpoint. It detects and locates any covered row
  * that was changed, removed, moved or truncated. Rows must arrive in order, one entity after
- * another. Only the stored bytes are needed.
+ * another. Only the stored bytes are needed, and only one entity is kept in memory.
  */
 public final class ChainVerifier {
-  private static final int MAX_VIOLATIONS = 100;
+  static final int MAX_VIOLATIONS = 100;
   private static final int SERIALIZER = 7001;
   private static final Map<String, String> MANIFESTS =
       Map.of(
@@ -31,10 +30,7 @@ public final class ChainVerifier {
           "calls",
           "call-log");
 
-  private final Map<String, ChainHead> heads;
-  private final Map<String, ChainHead> found = new HashMap<>();
   private final List<Violation> violations = new ArrayList<>();
-  private final BiConsumer<Row, ChainLink> listener;
   private Optional<EntityChain> current = Optional.empty();
   private long rows;
   private long entities;
@@ -76,27 +72,21 @@ public final class ChainVerifier {
   }
 
   /**
-   * Creates a verifier.
+   * Checks the next row and returns it as a link.
    *
-   * @param heads the expected heads by persistence id; empty to derive the heads instead
-   * @param listener receives every row in order
+   * @param heads is asked once for the expected head of each entity, by its persistence id
    */
-  ChainVerifier(Map<String, ChainHead> heads, BiConsumer<Row, ChainLink> listener) {
-    this.heads = new HashMap<>(heads);
-    this.listener = listener;
-  }
-
-  void addRow(Row row) {
+  ChainLink addRow(Row row, Function<String, Optional<ChainHead>> heads) {
     if (current.filter(it -> it.id.equals(row.id())).isEmpty()) {
       finishEntity();
-      current = Optional.of(new EntityChain(row.id(), Optional.ofNullable(heads.remove(row.id()))));
+      current = Optional.of(new EntityChain(row.id(), heads.apply(row.id())));
       entities++;
     }
     rows++;
-    check(current.orElseThrow(), row);
+    return check(current.orElseThrow(), row);
   }
 
-  private void check(EntityChain entity, Row row) {
+  private ChainLink check(EntityChain entity, Row row) {
     ChainLink link = ChainLink.of(row.payload());
     boolean first = entity.last == 0;
     if (first && row.seq() > 1) {
@@ -122,7 +112,6 @@ public final class ChainVerifier {
         .head
         .filter(head -> head.seq() == row.seq() && !head.digest().equals(link.digest()))
         .ifPresent(_ -> report(row, "it does not match the head in the checkpoint"));
-    listener.accept(row, link);
     entity.last = row.seq();
     entity.digest = link.digest();
     // A deleted session can be used again, so its deletion need not be its last row.
@@ -130,9 +119,7 @@ public final class ChainVerifier {
         link.deletesEarlierRows() || (entity.hasDeletion && row.id().startsWith("session|"));
     entity.carriedOver |= row.id().startsWith("quota|") && link.carriesStateOver();
     erased += link.erasesContent() ? 1 : 0;
-    if (row.within()) {
-      found.put(row.id(), new ChainHead(0, row.id(), row.seq(), link.digest()));
-    }
+    return link;
   }
 
   private static boolean hasExpectedManifest(Row row) {
@@ -141,7 +128,8 @@ public final class ChainVerifier {
     return manifest == null || (manifest.equals(row.manifest()) && row.serializer() == SERIALIZER);
   }
 
-  private void finishEntity() {
+  /** Completes the checks of the current entity. It must follow the last row. */
+  void finishEntity() {
     current.ifPresent(
         entity -> {
           if (entity.hasDeletion) {
@@ -176,21 +164,9 @@ public final class ChainVerifier {
     }
   }
 
-  /** Finishes the verification, and reports the checkpoint's entities that have no rows left. */
-  void end() {
-    finishEntity();
-    heads
-        .values()
-        .forEach(
-            head ->
-                report(
-                    new Violation(head.id(), 1, "all rows up to " + head.seq() + " are missing")));
-    heads.clear();
-  }
-
-  /** Returns each entity's last row up to the checkpoint, without its tree position. */
-  Map<String, ChainHead> foundHeads() {
-    return Map.copyOf(found);
+  /** Reports an entity of the checkpoint that has no rows left. */
+  void reportMissing(ChainHead head) {
+    report(new Violation(head.id(), 1, "all rows up to " + head.seq() + " are missing"));
   }
 
   boolean isValid() {

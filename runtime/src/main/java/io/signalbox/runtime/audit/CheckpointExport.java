@@ -1,19 +1,22 @@
 package io.signalbox.runtime.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.runtime.audit.ChainVerifier.Row;
-import java.io.BufferedReader;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Base64;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Writes and reads an exported checkpoint in JSON Lines. It consists of the signed statement, the
@@ -46,7 +49,7 @@ final class CheckpointExport {
       journal.<IOException>forEachRow(
           Optional.empty(),
           newest.get().checkpoint(),
-          row -> {
+          (row, _) -> {
             count[1]++;
             writeLine(
                 out,
@@ -57,7 +60,8 @@ final class CheckpointExport {
                     .put("manifest", row.manifest())
                     .put("deleted", row.deleted())
                     .put("payload", Base64.getEncoder().encodeToString(row.payload())));
-          });
+          },
+          _ -> {});
     }
     writeLine(
         out,
@@ -76,48 +80,37 @@ final class CheckpointExport {
   /**
    * The contents of an export before its rows.
    *
-   * @param heads absent if only the signed statement was exported
+   * @param root the root over the exported heads; absent if only the signed statement was exported
    */
-  record Contents(
-      AuditCheckpoint.Signed signed, Optional<Map<String, ChainHead>> heads, String root) {}
+  record Contents(AuditCheckpoint.Signed signed, Optional<String> root) {}
 
   /** Parses an export and passes each row to the consumer. */
-  static Contents read(BufferedReader in, AuditJournalReader.RowConsumer<Row, IOException> rows)
-      throws IOException {
+  static Contents read(Path export, Consumer<Row> rows) throws IOException {
     Optional<AuditCheckpoint.Signed> signed = Optional.empty();
-    Map<String, ChainHead> heads = new HashMap<>();
-    java.util.TreeMap<Long, String> leaves = new java.util.TreeMap<>();
+    MerkleTree tree = new MerkleTree();
     boolean complete = false;
     boolean hasHeads = false;
-    for (String text = in.readLine(); text != null; text = in.readLine()) {
-      if (text.isBlank()) {
-        continue;
-      }
-      JsonNode json = Json.MAPPER.readTree(text);
-      if (json.has("checkpoint")) {
-        signed = Optional.of(AuditCheckpoint.Signed.of(json));
-      } else if (json.has("head")) {
-        hasHeads = true;
-        ChainHead head =
-            new ChainHead(
-                json.path("ordinal").asLong(),
-                json.path("head").asText(),
-                json.path("seq").asLong(),
-                json.path("digest").asText());
-        heads.put(head.id(), head);
-        leaves.put(head.ordinal(), MerkleTree.leaf(head));
-      } else if (json.has("row")) {
-        rows.accept(
-            new Row(
-                json.path("row").asText(),
-                json.path("seq").asLong(),
-                json.path("serializer").asInt(),
-                json.path("manifest").asText(),
-                json.path("deleted").asBoolean(),
-                true,
-                Base64.getDecoder().decode(json.path("payload").asText())));
-      } else if (json.has("end")) {
-        complete = true;
+    try (MappingIterator<JsonNode> lines = open(export)) {
+      while (lines.hasNextValue()) {
+        JsonNode json = lines.nextValue();
+        if (json.has("checkpoint")) {
+          signed = Optional.of(AuditCheckpoint.Signed.of(json));
+        } else if (json.has("head")) {
+          hasHeads = true;
+          tree.add(parseHead(json));
+        } else if (json.has("row")) {
+          rows.accept(
+              new Row(
+                  json.path("row").asText(),
+                  json.path("seq").asLong(),
+                  json.path("serializer").asInt(),
+                  json.path("manifest").asText(),
+                  json.path("deleted").asBoolean(),
+                  true,
+                  Base64.getDecoder().decode(json.path("payload").asText())));
+        } else if (json.has("end")) {
+          complete = true;
+        }
       }
     }
     if (signed.isEmpty()) {
@@ -126,11 +119,57 @@ final class CheckpointExport {
     if (hasHeads && !complete) {
       throw new IOException("The file is truncated. Export it again.");
     }
-    return new Contents(
-        signed.get(),
-        hasHeads || signed.get().checkpoint().entities() == 0
-            ? Optional.of(heads)
-            : Optional.empty(),
-        MerkleTree.root(java.util.List.copyOf(leaves.values())));
+    boolean isBare = !hasHeads && signed.get().checkpoint().entities() > 0;
+    return new Contents(signed.get(), isBare ? Optional.empty() : Optional.of(tree.finish()));
+  }
+
+  private static MappingIterator<JsonNode> open(Path export) throws IOException {
+    return Json.MAPPER.readerFor(JsonNode.class).readValues(export.toFile());
+  }
+
+  private static ChainHead parseHead(JsonNode json) {
+    return new ChainHead(
+        json.path("ordinal").asLong(),
+        json.path("head").asText(),
+        json.path("seq").asLong(),
+        json.path("digest").asText());
+  }
+
+  /**
+   * Hands out each head of an export once. It keeps only the heads that it had to pass over, which
+   * are none if entities come in tree order.
+   */
+  static final class HeadCursor implements Closeable {
+    private final MappingIterator<JsonNode> lines;
+    private final Map<String, ChainHead> passed = new LinkedHashMap<>();
+
+    HeadCursor(Path export) throws IOException {
+      this.lines = open(export);
+    }
+
+    Optional<ChainHead> take(String id) {
+      while (!passed.containsKey(id) && lines.hasNext()) {
+        next().ifPresent(it -> passed.put(it.id(), it));
+      }
+      return Optional.ofNullable(passed.remove(id));
+    }
+
+    void forEachRemaining(Consumer<ChainHead> action) {
+      passed.values().forEach(action);
+      while (lines.hasNext()) {
+        next().ifPresent(action);
+      }
+    }
+
+    private Optional<ChainHead> next() {
+      return Optional.of(lines.next())
+          .filter(it -> it.has("head") && !it.has("checkpoint"))
+          .map(CheckpointExport::parseHead);
+    }
+
+    @Override
+    public void close() throws IOException {
+      lines.close();
+    }
   }
 }

@@ -134,14 +134,17 @@ public final class CheckpointSigner {
    */
   private record MerkleTreeTable(Connection connection) {
     // The limits tell the planner that few rows are needed. Without them it may scan the whole
-    // table
-    // for each lookup.
+    // table for each lookup.
     private static final String LEAVES =
         """
         select h.ordinal, h.persistence_id, h.seq_nr, h.digest
         from unnest(cast(? as bigint[])) as p (place) cross join lateral (
-          select * from entity_head where ordinal >= p.place * %1$d and ordinal < (p.place + 1) * %1$d
-          order by ordinal limit %1$d) h
+          (select ordinal, persistence_id, seq_nr, digest from entity_head
+            where ordinal >= p.place * %1$d and ordinal < (p.place + 1) * %1$d order by ordinal limit %1$d)
+          union all
+          select ordinal, persistence_id, seq_nr, digest from (select * from deletion_record
+            where ordinal >= p.place * %1$d and ordinal < (p.place + 1) * %1$d order by ordinal limit %1$d) d
+          where is_head) h
         order by h.ordinal
         """
             .formatted(MerkleTree.WIDTH);
@@ -159,7 +162,7 @@ public final class CheckpointSigner {
     /** Updates the ancestors of the changed leaves and returns the new root. */
     String update(Collection<Long> changed, long leaves) throws SQLException {
       if (leaves == 0) {
-        return MerkleTree.root(List.of());
+        return MerkleTree.root(0, "");
       }
       // Any leaf leads to the root.
       Set<Long> positions = parentsOf(changed.isEmpty() ? List.of(0L) : changed);

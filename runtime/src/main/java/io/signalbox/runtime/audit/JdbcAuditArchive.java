@@ -11,8 +11,6 @@ import io.signalbox.protocol.audit.CallRetention;
 import io.signalbox.protocol.audit.DeletionRequest;
 import io.signalbox.protocol.audit.ErasureRequest;
 import io.signalbox.runtime.audit.ChainVerifier.Violation;
-import io.signalbox.runtime.calllog.LoggedCallIndex;
-import io.signalbox.runtime.calllog.LoggedCallReader;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.history.RunJournalReader;
 import io.signalbox.runtime.storage.Database;
@@ -32,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -146,19 +145,16 @@ public record JdbcAuditArchive(
     AuditJournalReader journal = new AuditJournalReader(connection);
     journal.useSnapshotIsolation();
     Optional<AuditCheckpoint.Signed> latest = journal.latestCheckpoint();
-    AuditJournalReader.Heads heads = journal.heads(Optional.of(tenant));
-    AuditViewComparison view = new AuditViewComparison(connection, tenant, heads.ofTenant());
-    // A call enters its chain when it ends. Until then, its stored start stands for it.
-    LoggedCallReader.findInFlight(connection, contentKeys, tenant)
-        .forEach(it -> view.addLogged(LoggedCallIndex.auditEntries(it)));
-    ChainVerifier verifier = new ChainVerifier(heads.ofTenant(), view::addRow);
+    MerkleTree tree = new MerkleTree();
+    journal.heads(tree::add);
+    ChainVerifier verifier = new ChainVerifier();
     latest.ifPresent(
         signed -> {
           if (!signed.hasValidSignature()) {
             verifier.report(
                 new Violation("checkpoint", 0, "the signature does not match the statement"));
           }
-          if (!signed.checkpoint().root().equals(heads.root())) {
+          if (!signed.checkpoint().root().equals(tree.finish())) {
             verifier.report(
                 new Violation("checkpoint", 0, "the heads do not produce the signed root"));
           }
@@ -167,15 +163,14 @@ public record JdbcAuditArchive(
         latest
             .map(AuditCheckpoint.Signed::checkpoint)
             .orElseGet(() -> new AuditCheckpoint(0, Instant.EPOCH, "", 0, "", "0", 0));
+    AuditViewComparison view = new AuditViewComparison(connection, contentKeys, tenant, Set.of());
     journal.forEachRow(
         Optional.of(tenant),
         upTo,
-        row -> {
-          view.addLoggedCalls(row);
-          verifier.addRow(row);
-        });
-    verifier.end();
-    view.differences(connection, tenant).forEach(verifier::report);
+        (row, head) -> view.addRow(row, head, verifier.addRow(row, _ -> head)),
+        verifier::reportMissing);
+    verifier.finishEntity();
+    view.differences(upTo).forEach(verifier::report);
     ObjectNode result = verifier.toJson();
     latest.ifPresent(
         signed ->

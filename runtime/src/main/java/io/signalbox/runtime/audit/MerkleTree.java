@@ -36,16 +36,39 @@ final class MerkleTree {
     return Sha256.hex("root\n" + leaves + "\n" + top + "\n");
   }
 
-  /** Computes the root from all leaves, as a verifier does. */
-  static String root(List<String> leaves) {
-    List<String> level = leaves;
-    while (level.size() > 1) {
-      List<String> parents = new ArrayList<>(level.size() / WIDTH + 1);
-      for (int from = 0; from < level.size(); from += WIDTH) {
-        parents.add(node(level.subList(from, Math.min(level.size(), from + WIDTH))));
-      }
-      level = parents;
+  /** The nodes of each level that have no parent yet, beginning with the leaves. */
+  private final List<List<String>> levels = new ArrayList<>();
+
+  private long leaves;
+
+  /** Adds the next leaf, as a verifier does. The tree keeps one node's children for each level. */
+  void add(ChainHead head) {
+    leaves++;
+    add(0, leaf(head));
+  }
+
+  private void add(int level, String hash) {
+    if (level == levels.size()) {
+      levels.add(new ArrayList<>());
+    } else if (levels.get(level).size() == WIDTH) {
+      close(level);
     }
-    return root(leaves.size(), level.isEmpty() ? "" : level.getFirst());
+    levels.get(level).add(hash);
+  }
+
+  private void close(int level) {
+    add(level + 1, node(levels.get(level)));
+    levels.get(level).clear();
+  }
+
+  /** Returns the root over the added leaves. The tree cannot be used afterwards. */
+  String finish() {
+    for (int level = 0; level < levels.size(); level++) {
+      if (level == levels.size() - 1 && levels.get(level).size() == 1) {
+        return root(leaves, levels.get(level).getFirst());
+      }
+      close(level);
+    }
+    return root(0, "");
   }
 }

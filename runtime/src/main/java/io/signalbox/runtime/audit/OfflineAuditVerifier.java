@@ -2,17 +2,13 @@ package io.signalbox.runtime.audit;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.runtime.audit.ChainVerifier.Violation;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Verifies a journal against an exported checkpoint, without running or trusting a gateway. */
 public final class OfflineAuditVerifier {
@@ -33,26 +29,32 @@ public final class OfflineAuditVerifier {
   /** Verifies the rows that the connection's open transaction sees. */
   public static ObjectNode verifyInTransaction(
       Path export, Optional<String> key, Connection connection) throws IOException, SQLException {
-    CheckpointExport.Contents contents = readExport(export, _ -> {});
-    ChainVerifier verifier = new ChainVerifier(contents.heads().orElse(Map.of()), (_, _) -> {});
-    verifySignature(contents, key).forEach(verifier::report);
+    CheckpointExport.Contents contents = CheckpointExport.read(export, _ -> {});
+    ChainVerifier verifier = verifySignature(contents, key);
     AuditJournalReader journal = new AuditJournalReader(connection);
-    journal.forEachRow(Optional.empty(), contents.signed().checkpoint(), verifier::addRow);
-    verifier.end();
-    if (contents.heads().isEmpty()) {
-      verifyDerivedRoot(journal, contents.signed().checkpoint(), verifier);
+    AuditCheckpoint checkpoint = contents.signed().checkpoint();
+    try (var heads = new CheckpointExport.HeadCursor(export)) {
+      if (contents.root().isEmpty()) {
+        verifyDerivedRoot(journal, checkpoint, verifier);
+      } else {
+        journal.forEachRow(
+            Optional.empty(), checkpoint, (row, _) -> verifier.addRow(row, heads::take), _ -> {});
+      }
+      return finish(verifier, heads, contents);
     }
-    return toResult(verifier, contents);
   }
 
   /** Verifies the rows in the export itself. */
   public static ObjectNode verifyFile(Path export, Optional<String> key) throws IOException {
-    CheckpointExport.Contents contents = readExport(export, _ -> {});
-    ChainVerifier verifier = new ChainVerifier(contents.heads().orElse(Map.of()), (_, _) -> {});
-    verifySignature(contents, key).forEach(verifier::report);
-    readExport(export, verifier::addRow);
-    verifier.end();
-    return toResult(verifier, contents);
+    CheckpointExport.Contents contents = CheckpointExport.read(export, _ -> {});
+    ChainVerifier verifier = verifySignature(contents, key);
+    if (contents.root().isEmpty()) {
+      verifier.report(new Violation("checkpoint", 0, "the export has no heads"));
+    }
+    try (var heads = new CheckpointExport.HeadCursor(export)) {
+      CheckpointExport.read(export, row -> verifier.addRow(row, heads::take));
+      return finish(verifier, heads, contents);
+    }
   }
 
   /** Returns whether the export includes the rows. */
@@ -62,30 +64,23 @@ public final class OfflineAuditVerifier {
     }
   }
 
-  private static CheckpointExport.Contents readExport(
-      Path export, AuditJournalReader.RowConsumer<ChainVerifier.Row, IOException> rows)
-      throws IOException {
-    try (BufferedReader in = Files.newBufferedReader(export)) {
-      return CheckpointExport.read(in, rows);
-    }
-  }
-
-  private static List<Violation> verifySignature(
+  /** Returns a new verifier that has checked the statement and the exported heads. */
+  private static ChainVerifier verifySignature(
       CheckpointExport.Contents contents, Optional<String> key) {
-    List<Violation> errors = new ArrayList<>();
+    ChainVerifier verifier = new ChainVerifier();
     AuditCheckpoint.Signed signed = contents.signed();
     if (!signed.hasValidSignature()) {
-      errors.add(new Violation("checkpoint", 0, "the signature does not match the statement"));
+      verifier.report(new Violation("checkpoint", 0, "the signature does not match the statement"));
     }
     if (key.filter(it -> !it.equals(signed.publicKey())).isPresent()) {
-      errors.add(
+      verifier.report(
           new Violation("checkpoint", 0, "it was signed with another key: " + signed.keyId()));
     }
-    if (contents.heads().isPresent() && !contents.root().equals(signed.checkpoint().root())) {
-      errors.add(
+    if (contents.root().filter(it -> !it.equals(signed.checkpoint().root())).isPresent()) {
+      verifier.report(
           new Violation("checkpoint", 0, "the exported heads do not produce the signed root"));
     }
-    return errors;
+    return verifier;
   }
 
   /**
@@ -95,25 +90,27 @@ public final class OfflineAuditVerifier {
   private static void verifyDerivedRoot(
       AuditJournalReader journal, AuditCheckpoint checkpoint, ChainVerifier verifier)
       throws SQLException {
-    Map<Long, String> leaves = new HashMap<>();
-    Map<String, ChainHead> found = verifier.foundHeads();
-    journal.heads(
-        stored -> {
-          ChainHead head = found.get(stored.id());
-          if (stored.ordinal() < checkpoint.entities()) {
-            leaves.put(
-                stored.ordinal(),
-                head == null
-                    ? ""
-                    : MerkleTree.leaf(
-                        new ChainHead(stored.ordinal(), head.id(), head.seq(), head.digest())));
+    MerkleTree tree = new MerkleTree();
+    // This holds the current entity's last covered row, which is a leaf once the next entity
+    // begins.
+    AtomicReference<ChainHead> last = new AtomicReference<>();
+    journal.forEachRow(
+        Optional.empty(),
+        checkpoint,
+        (row, stored) -> {
+          ChainLink link = verifier.addRow(row, _ -> Optional.empty());
+          long ordinal = stored.map(ChainHead::ordinal).orElse(Long.MAX_VALUE);
+          if (row.within() && ordinal < checkpoint.entities()) {
+            ChainHead before =
+                last.getAndSet(new ChainHead(ordinal, row.id(), row.seq(), link.digest()));
+            Optional.ofNullable(before)
+                .filter(it -> !it.id().equals(row.id()))
+                .ifPresent(tree::add);
           }
-        });
-    List<String> ordered = new ArrayList<>();
-    for (long ordinal = 0; ordinal < checkpoint.entities(); ordinal++) {
-      ordered.add(leaves.getOrDefault(ordinal, ""));
-    }
-    if (!MerkleTree.root(ordered).equals(checkpoint.root())) {
+        },
+        _ -> {});
+    Optional.ofNullable(last.get()).ifPresent(tree::add);
+    if (!tree.finish().equals(checkpoint.root())) {
       verifier.report(
           new Violation(
               "checkpoint",
@@ -123,7 +120,12 @@ public final class OfflineAuditVerifier {
     }
   }
 
-  private static ObjectNode toResult(ChainVerifier verifier, CheckpointExport.Contents contents) {
+  private static ObjectNode finish(
+      ChainVerifier verifier,
+      CheckpointExport.HeadCursor heads,
+      CheckpointExport.Contents contents) {
+    verifier.finishEntity();
+    heads.forEachRemaining(verifier::reportMissing);
     ObjectNode json = verifier.toJson();
     AuditCheckpoint checkpoint = contents.signed().checkpoint();
     return json.put("checkpoint", checkpoint.number())

@@ -158,16 +158,18 @@ public final class ContentKeyStore implements Extension {
    * @return the number of keys rewrapped
    */
   public int rewrap(Connection connection, int max) throws SQLException {
-    if (masterKeys.isEmpty()) {
+    List<String> older = masterIds().stream().filter(it -> !it.equals(currentMasterId())).toList();
+    if (older.isEmpty()) {
       return 0;
     }
+    Sql.forceIndexScans(connection);
     List<List<Object>> updates = new ArrayList<>();
     String outdated =
         "select persistence_id, master, wrapped from content_key"
-            + " where master <> ? and master = any (?) and wrapped is not null"
+            + " where master = any (?) and wrapped is not null"
             + " for update skip locked";
     // A cursor locks only the rows that it fetches. A limit could be filled by damaged keys.
-    try (ResultSet row = Sql.open(connection, max, outdated, currentMasterId(), masterIds())) {
+    try (ResultSet row = Sql.open(connection, max, outdated, older)) {
       while (updates.size() < max && row.next()) {
         String id = row.getString("persistence_id");
         UnreadableRows.read(

@@ -17,8 +17,17 @@ import java.util.Set;
  */
 public final class MasterKeyCheck {
   static final String LOST_KEYS = "signalbox.runtime.erasure.lost-keys";
+
+  /** Steps through the index from one master key to the next, however many rows each one has. */
   private static final String FIND_MISSING =
-      "select master from content_key where master <> all (?) and wrapped is not null limit 1";
+      """
+      with recursive used (master) as (
+        select min(master) from content_key where wrapped is not null
+        union all
+        select (select min(k.master) from content_key k where k.wrapped is not null and k.master > used.master)
+        from used where used.master is not null)
+      select master from used where master is not null and master <> all (?) limit 1
+      """;
 
   private MasterKeyCheck() {}
 

@@ -340,8 +340,9 @@ public final class ContentEraser {
           copied as (select tenant, run from extension_cleanup join given using (tenant) where extension = any (?)
             union select tenant, m.run from memory m join memory_scope s on s.id = m.scope join given using (tenant)
               where m.expires = to_timestamp(0) and m.note is not null and ?)
-        select 'run' as kind, run as id from copied c join content_key k
-          on k.persistence_id = concat_ws('|', 'run', c.tenant, c.run) where k.wrapped is null
+        select 'run' as kind, run as id from copied c, concat_ws('|', 'run', c.tenant, c.run) entity
+          where coalesce((select wrapped is null from content_key where persistence_id = entity),
+            deleted_rows(entity) is not null)
         union select 'run', run from model_cleanup join given using (tenant) where reason = 'erased'
         union select 'session', regexp_replace(persistence_id, '^session[|][^|]*[|]([^|]*)[|]', '\\1/')
           from tombstone join given using (tenant)

@@ -45,7 +45,7 @@ public record IdleJournalCleaner(Database database, JournalRemover journals) {
           on (j.persistence_id, j.sequence_number) = (h.persistence_id, h.seq_nr)
         where h.persistence_id like 'conversation|%'
           and j.write_timestamp < extract(epoch from now()) * 1000 - ?
-          and not exists (select 1 from tombstone t where t.persistence_id = h.persistence_id)) idle
+          and deleted_rows(h.persistence_id) is null) idle
       where id > ? and not exists (select 1 from run_view v
         where v.tenant = idle.tenant and v.ended_at is null and (v.id = idle.run or v.id in (
           select f.run from run_fork f where (f.tenant, f.source) = (idle.tenant, idle.run))))

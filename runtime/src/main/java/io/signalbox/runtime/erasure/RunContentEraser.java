@@ -81,7 +81,9 @@ record RunContentEraser(
     // A logged call gets its key when the command makes it a run.
     boolean getsKey =
         keys.isEnabled() && new RunRowReader(connection, keys).findCall(run).isPresent();
-    if (!getsKey && keys.isErased(connection, "run|" + run.text()).isEmpty()) {
+    // A deleted run has no row for its key, but may have left children and sessions to erase.
+    boolean hadKey = keys.isEnabled() && new JournalMetadata(connection).isErasedOrDeleted(run);
+    if (!getsKey && !hadKey && keys.isErased(connection, "run|" + run.text()).isEmpty()) {
       return Optional.of(
           "There is no such run, or it began without a content key and can only be deleted.");
     }

@@ -60,7 +60,7 @@ public final class LostCommitDetector implements Extension {
 
   /**
    * A row that is absent before a later row was archived or deleted on purpose. A row of another
-   * writer replaced a lost one.
+   * writer replaced a lost one, unless it is a deletion record, which names no writer.
    */
   private static final String LOST =
       """
@@ -72,7 +72,8 @@ public final class LostCommitDetector implements Extension {
                          order by j.sequence_number desc limit 1) last on true
       where coalesce(last.number, 0) < w.number
          or (select j.writer from event_journal_live j
-             where j.persistence_id = w.id and j.sequence_number = w.number) <> w.writer
+             where j.persistence_id = w.id and j.sequence_number = w.number
+               and j.meta_ser_manifest is null) <> w.writer
       order by w.n
       """;
 

@@ -158,7 +158,7 @@ final class QuotaCleaner {
                   """
           select r.id from unnest(?::text[]) r(id), concat('run|', ?::text, '|', r.id) entity
           where exists (select 1 from event_journal_live where persistence_id = entity offset 0)
-            and not exists (select 1 from tombstone where persistence_id = entity)
+            and deleted_rows(entity) is null
             and not exists (select 1 from run_view v where v.tenant = ? and v.id = r.id
                             and v.ended_at < ? and not (v.status = 'faulted' and ?))
           """,

@@ -2,6 +2,7 @@ package io.signalbox.runtime.retention;
 
 import com.google.common.collect.Lists;
 import io.signalbox.protocol.NodeRole;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
@@ -169,6 +170,7 @@ public final class RetentionService {
     repeat(PURGE_INTERVAL, () -> remains.cleanBatch() ? Duration.ZERO : PURGE_INTERVAL);
     repeat(PURGE_INTERVAL, batches(PURGE_INTERVAL, it -> purgeBatch(it, batch) >= batch));
     repeat(PURGE_INTERVAL, batches(PURGE_INTERVAL, this::cleanThreads));
+    repeat(PURGE_INTERVAL, batches(PURGE_INTERVAL, this::compactTombstones));
     // The master key changes only with a restart.
     loops.repeat(
         PURGE_INTERVAL,
@@ -190,6 +192,11 @@ public final class RetentionService {
   private boolean cleanThreads(Connection connection) throws SQLException {
     var keep = settings.keepCompleted().filter(_ -> !NodeClock.SOURCE.hasJumped());
     return new ThreadCleaner(keys, keep).cleanBatch(connection);
+  }
+
+  private boolean compactTombstones(Connection connection) throws SQLException {
+    return FormatLevel.of(system).atLeast(9)
+        && TombstoneCompactor.compactBatch(connection, settings.batch()) == settings.batch();
   }
 
   private boolean isLeader() {

@@ -55,7 +55,7 @@ public record ThreadCleaner(ContentKeyStore keys, Optional<Duration> keepWithout
         queued as (insert into model_cleanup (tenant, run, reason)
           select split_part(run, '|', 1), substr(run, strpos(run, '|') + 1), reason
           from (select run, case
-              when exists (select 1 from tombstone t where t.persistence_id = r.id) then 'deleted'
+              when deleted_rows(r.id) is not null then 'deleted'
               when (select wrapped is null from content_key k where k.persistence_id = r.id)
                 then 'erased'
               when %s then 'unstarted' end as reason

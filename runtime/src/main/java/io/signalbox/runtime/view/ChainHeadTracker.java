@@ -51,7 +51,7 @@ final class ChainHeadTracker {
     Map<String, TrackedHead> heads = new HashMap<>();
     Sql.forEach(
         connection,
-        "select ordinal, persistence_id, seq_nr, digest, started_by from entity_head"
+        "select ordinal, persistence_id, seq_nr, digest, started_by from chain_head"
             + " where persistence_id = any(?)",
         row -> {
           ChainHead head =

@@ -101,8 +101,8 @@ public record JdbcSessionJournals(Database database, ContentKeyStore keys)
   }
 
   private static long countDeleted(Connection connection, String id) throws SQLException {
-    String sql = "select turns from tombstone where persistence_id = ?";
-    return Sql.first(connection, sql, row -> row.getLong("turns"), id).orElse(0L);
+    String sql = "select coalesce(deleted_rows(?), 0) as turns";
+    return Sql.single(connection, sql, row -> row.getLong("turns"), id);
   }
 
   @Override

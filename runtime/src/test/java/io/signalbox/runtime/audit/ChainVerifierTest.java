@@ -2,6 +2,7 @@ package io.signalbox.runtime.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import io.signalbox.protocol.audit.AuditLogEvent;
 import io.signalbox.protocol.audit.AuditLogEventBatch;
 import io.signalbox.protocol.audit.AuditNote;
@@ -41,9 +42,11 @@ class ChainVerifierTest {
   }
 
   private boolean isValid(List<Row> stored) {
-    ChainVerifier check = new ChainVerifier(heads, (_, _) -> {});
-    stored.forEach(check::addRow);
-    check.end();
+    ChainVerifier check = new ChainVerifier();
+    Map<String, ChainHead> unseen = new HashMap<>(heads);
+    stored.forEach(row -> check.addRow(row, id -> Optional.ofNullable(unseen.remove(id))));
+    check.finishEntity();
+    unseen.values().forEach(check::reportMissing);
     return check.isValid();
   }
 
@@ -55,6 +58,25 @@ class ChainVerifierTest {
 
   private static Row with(Row row, byte[] payload, String manifest, boolean deleted) {
     return new Row(row.id(), row.seq(), row.serializer(), manifest, deleted, true, payload);
+  }
+
+  @Test
+  void aTreeThatIsBuiltLeafByLeafHasTheRootOfOneThatIsBuiltLevelByLevel() {
+    for (int size : new int[] {0, 1, 2, 63, 64, 65, 128, 4095, 4096, 4097, 4161}) {
+      MerkleTree tree = new MerkleTree();
+      List<String> level = new ArrayList<>();
+      for (int i = 0; i < size; i++) {
+        ChainHead head = new ChainHead(i, "run|acme|" + i, 1, "digest");
+        tree.add(head);
+        level.add(MerkleTree.leaf(head));
+      }
+      while (level.size() > 1) {
+        level = Lists.partition(level, MerkleTree.WIDTH).stream().map(MerkleTree::node).toList();
+      }
+      assertThat(tree.finish())
+          .as("%d leaves", size)
+          .isEqualTo(MerkleTree.root(size, String.join("", level)));
+    }
   }
 
   @Test

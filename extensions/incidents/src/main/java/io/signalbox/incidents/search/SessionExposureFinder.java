@@ -91,7 +91,7 @@ final class SessionExposureFinder {
   }
 
   private long deletedRows(String id) {
-    String sql = "select coalesce(max(turns), 0) as turns from tombstone where persistence_id = ?";
+    String sql = "select coalesce(deleted_rows(?), 0) as turns";
     return stores
         .database()
         .callOrRefuse(connection -> Sql.query(connection, sql, row -> row.getLong("turns"), id))

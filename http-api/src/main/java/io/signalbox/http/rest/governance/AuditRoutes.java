@@ -18,6 +18,7 @@ import io.signalbox.http.rest.support.AuditSearcher;
 import io.signalbox.http.runs.ModuleClients;
 import io.signalbox.http.runs.RunCredentialMask;
 import io.signalbox.http.runs.RunReadings;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.access.Owner;
 import io.signalbox.protocol.audit.AuditArchive;
@@ -58,13 +59,14 @@ public record AuditRoutes(
   private static final Duration DEFAULT_REPORT_PERIOD = Duration.ofDays(30);
   private static final Range<Duration> RETENTION_TIMES =
       Range.closed(Duration.ofSeconds(1), Duration.ofDays(36_500));
+  private static final Duration HEARTBEAT = Duration.ofSeconds(20);
   private static final ContentType NDJSON =
       ContentTypes.create(MediaTypes.applicationBinary("x-ndjson", true));
 
   public List<HttpEndpoint> endpoints() {
     return List.of(
         HttpEndpoint.get("/v1/audit", this::search).requires("admin:audit:read", OwnerRule.NONE),
-        HttpEndpoint.get("/v1/audit/verify", call -> ok(archive.verify(call.tenant())))
+        HttpEndpoint.get("/v1/audit/verify", this::verify)
             .requires("admin:audit:read", OwnerRule.NONE),
         HttpEndpoint.get("/v1/audit/export", this::export)
             .requires("admin:audit:read", OwnerRule.NONE),
@@ -96,6 +98,23 @@ public record AuditRoutes(
 
   private static ApiResponse ok(CompletionStage<JsonNode> result) {
     return ApiResponse.ok(join(result));
+  }
+
+  /** A large journal takes longer than a request may, so spaces then keep the response open. */
+  private ApiResponse verify(ApiCall call) {
+    var result = archive.verify(call.tenant()).toCompletableFuture();
+    if (Blocking.awaitDone(result, HEARTBEAT)) {
+      return ok(result);
+    }
+    return stream(
+        ContentTypes.APPLICATION_JSON,
+        out -> {
+          do {
+            out.write(' ');
+            out.flush();
+          } while (!Blocking.awaitDone(result, HEARTBEAT));
+          out.write(Json.MAPPER.writeValueAsBytes(join(result)));
+        });
   }
 
   private ApiResponse search(ApiCall call) {

@@ -78,7 +78,7 @@ public record RunControlRoutes(ModuleClients modules, AuditArchive audit, Action
         .thenApply(ApiResponse::accepted);
   }
 
-  /** Deletes an ended run. A tombstone records who deleted it, and its ID cannot be reused. */
+  /** Deletes an ended run. One row records who deleted it, and its ID cannot be reused. */
   private ApiResponse delete(ApiCall call) {
     RunId run = RunIds.fromPathOrInvalid(call);
     Optional<String> reason = call.query("reason");
