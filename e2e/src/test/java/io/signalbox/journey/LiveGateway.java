@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -26,6 +27,8 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
   private final String settings;
   private final ExtensionRegistry extensions;
   private final List<AutoCloseable> open = new java.util.ArrayList<>();
+  private LiveNodes.Layout layout = LiveNodes.Layout.selected();
+  private List<Client> clients = List.of();
   private List<HttpEndpoint> routes = List.of();
   private Client client = new Client(java.net.URI.create("http://127.0.0.1:1"), "");
 
@@ -68,6 +71,17 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
     }
   }
 
+  /** Starts these nodes, whichever the test run selects. The caller states the reason. */
+  LiveGateway on(LiveNodes.Layout nodes) {
+    layout = nodes;
+    return this;
+  }
+
+  /** Returns the administrator's client for each node. */
+  List<Client> clients() {
+    return clients;
+  }
+
   /** The administrator of local mode. */
   Client client() {
     return client;
@@ -86,11 +100,12 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
     database.beforeAll(context);
     Path data = TestDataFolders.make("live");
     open.add(() -> TestDataFolders.delete(data));
-    GatewayNode gateway = start(data, address(database), settings, extensions);
+    LiveNodes gateway = LiveNodes.start(layout, data, address(database), settings, extensions);
     open.addFirst(gateway);
     gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
     client = new Client(gateway.address(), key(data));
-    routes = gateway.routes().toCompletableFuture().getNow(List.of());
+    clients = gateway.addresses().stream().map(it -> new Client(it, client.key())).toList();
+    routes = gateway.front().routes().toCompletableFuture().getNow(List.of());
   }
 
   @Override
@@ -102,13 +117,20 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
     database.afterAll(context);
   }
 
-  /** A gateway in this folder that has not yet become ready. */
+  /** Starts exactly one node, which is not yet ready. Ordinary journeys use {@link LiveNodes}. */
   static GatewayNode start(Path data, String database, String settings) throws Exception {
     return start(data, database, settings, ExtensionRegistry.installed());
   }
 
   static GatewayNode start(
       Path data, String database, String settings, ExtensionRegistry extensions) throws Exception {
+    return startNode(1, data, database, settings, extensions);
+  }
+
+  /** Starts one of the nodes that share a folder, and with it their keys. */
+  static GatewayNode startNode(
+      int index, Path data, String database, String settings, ExtensionRegistry extensions)
+      throws Exception {
     // Pekko resets a new connection that is not set up within five seconds. Loading the classes for
     // the first one can take longer on a busy machine.
     String defaults =
@@ -123,16 +145,16 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
             .formatted(ASK_TIMEOUT);
     Path file = Files.writeString(data.resolve("settings.conf"), defaults + settings);
     ServerArguments arguments =
-        ServerArguments.parse(
-            List.of(
-                "--data",
-                data.toString(),
-                "--db-url",
-                database,
-                "--port",
-                "0",
-                "--config",
-                file.toString()));
+        new ServerArguments(
+            Optional.of(file),
+            Optional.empty(),
+            Optional.of(0),
+            Optional.of(data.toString()),
+            Optional.of(database),
+            index,
+            1,
+            Optional.empty(),
+            false);
     return GatewayNode.start(ConfigLoader.load(arguments, Map.of()), arguments, extensions);
   }
 
