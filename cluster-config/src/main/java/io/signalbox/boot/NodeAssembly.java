@@ -29,6 +29,7 @@ import io.signalbox.protocol.outage.OutageSettings;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.thread.CallLog;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer;
+import io.signalbox.protocol.transport.UndeliverableMessages;
 import io.signalbox.runtime.RuntimeModule;
 import io.signalbox.runtime.RuntimeSettings;
 import io.signalbox.runtime.SharedServicesModule;
@@ -144,6 +145,7 @@ final class NodeAssembly implements AutoCloseable {
   /** Starts the modules that need the database. */
   void startModules(ClusterUpgrade upgrade) throws SQLException {
     rejectForeignTenants();
+    UndeliverableMessages.watch(system);
     CompletableFuture<TenantConnectionSource> catalog = new CompletableFuture<>();
     TenantConnectionSource stored = TenantConnectionSource.deferred(catalog);
     AgentsSettings agentSettings =

@@ -441,6 +441,10 @@ public enum ErrorCode {
       Category.AVAILABILITY,
       "An upgrade cannot be finalized, because a node cannot read the new format level or is still starting.",
       "Upgrade or stop the nodes that the detail names, and try again."),
+  MESSAGE_UNDELIVERABLE(
+      Category.AVAILABILITY,
+      "A request or its result is too large to travel between nodes, or cannot be encoded. The request may have taken effect.",
+      "Use smaller values, finalize the upgrade, or raise `signalbox.cluster.max-message-size`."),
   DATABASE_UNAVAILABLE(
       Category.AVAILABILITY,
       "The gateway cannot reach its database.",
