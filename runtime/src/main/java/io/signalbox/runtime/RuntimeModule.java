@@ -176,6 +176,7 @@ public final class RuntimeModule {
       ExtensionEraser extensions) {
     InstantSource clock = NodeClock.SOURCE;
     ContentKeyStore keys = ContentKeyStore.of(Adapter.toClassic(system));
+    database.poller().start(system, database.pool());
     UnreadableEntityTable.start(system, database);
     Expressions.setLimits(settings.expressions());
     NodeCatalog catalog =
@@ -254,7 +255,8 @@ public final class RuntimeModule {
                 .withRole(NodeRole.RUNTIME.text())
                 .withSettings(withoutAutoPassivation(system)));
     AffectedRunMonitor.start(system, database);
-    SharedServicesModule.scheduleMaintenance(system, "erasure hooks", extensions::cleanBatch);
+    SharedServicesModule.scheduleWhenDue(
+        system, database, "erasure hooks", extensions::cleanBatch, extensions.dueQuery());
     boolean executesCalls = Cluster.get(system).selfMember().hasRole(NodeRole.RUNTIME.text());
     if (executesCalls) {
       startBackgroundWork(system, database, settings, clock);

@@ -41,6 +41,7 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
  */
 public final class SharedServicesModule {
   private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(2);
+  private static final String FAILED = "Maintenance of %s failed and will be retried";
 
   private SharedServicesModule() {}
 
@@ -66,9 +67,14 @@ public final class SharedServicesModule {
     scheduleMaintenance(system, "the call log", callJournal::reportMetrics);
     CallLog callLog = new PostgresCallLog(database, keys, pricing);
     ActionStore actions = new ActionStore(database, keys);
-    scheduleMaintenance(system, "the record of actions", actions::sweep);
-    scheduleMaintenance(
-        system, "compensated actions", new ActionCorrector(database, keys)::applyCompensations);
+    scheduleWhenDue(
+        system, database, "the record of actions", actions::sweep, ActionStore.ANY_OVERDUE);
+    scheduleWhenDue(
+        system,
+        database,
+        "compensated actions",
+        new ActionCorrector(database, keys)::applyCompensations,
+        "select min(id) from action_reversal_due");
     var mcpRequests =
         new McpUpgradeBridge(
             new McpRequestRecorder(new McpRequestTable(database, keys, actions), NodeClock.SOURCE),
@@ -101,9 +107,18 @@ public final class SharedServicesModule {
         settings.notifications().publicUrl());
   }
 
+  /** Runs the work on the elected node, every two seconds while the query finds a value. */
+  public static void scheduleWhenDue(
+      ActorSystem<?> system, Database database, String name, Runnable work, String query) {
+    database
+        .poller()
+        .register(name, MAINTENANCE_INTERVAL, query)
+        .repeat(new BackgroundLoops(system), FAILED.formatted(name), work::run);
+  }
+
   /** Runs the work every two seconds on a virtual thread. */
   public static void scheduleMaintenance(ActorSystem<?> system, String name, Runnable work) {
-    String onFailure = "Maintenance of " + name + " failed and will be retried";
-    new BackgroundLoops(system).every(MAINTENANCE_INTERVAL, onFailure, work::run);
+
+    new BackgroundLoops(system).every(MAINTENANCE_INTERVAL, FAILED.formatted(name), work::run);
   }
 }

@@ -27,7 +27,10 @@ public record A2aExtension() implements Extension {
   @Override
   public void start(ExtensionContext node) {
     if (node.hasRuntimeRole()) {
-      node.schedule("pushes", new A2aPushStore(node)::sendDue);
+      node.scheduleWhenDue(
+          "pushes",
+          new A2aPushStore(node)::sendDue,
+          "select min(due_at) from a2a_push where not done or due_at < now() - interval '1 h'");
     }
   }
 

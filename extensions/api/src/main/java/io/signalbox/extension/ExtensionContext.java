@@ -61,4 +61,12 @@ public record ExtensionContext(
   public void schedule(String name, Runnable work) {
     SharedServicesModule.scheduleMaintenance(system, name, work);
   }
+
+  /**
+   * Like {@link #schedule}, but normally on one node only, and only while a cheap query returns a
+   * value that is not null. The work must tolerate running on several nodes and finding nothing.
+   */
+  public void scheduleWhenDue(String name, Runnable work, String query) {
+    SharedServicesModule.scheduleWhenDue(system, database, name, work, query);
+  }
 }

@@ -53,11 +53,18 @@ public record KnowledgeExtension() implements Extension {
     KnowledgeRepository knowledge =
         new KnowledgeRepository(node.database(), memories, memorySettings(node.config()));
     node.schedule("memories", memories::runMaintenance);
+    node.scheduleWhenDue(
+        "expired memories",
+        memories::deleteExpired,
+        "select min(expires) from memory where expires <= now()");
     if (node.hasRuntimeRole()) {
       var synchronizer =
           new KnowledgeSynchronizer(
               node.database(), knowledge, node.tools(), node.guard(), node::isFrozen);
-      node.schedule("knowledge", synchronizer::synchronize);
+      node.scheduleWhenDue(
+          "knowledge",
+          synchronizer::synchronize,
+          "select min(due) from library where due <= now()");
     }
     return Optional.of(new MemoryServices(memories, knowledge));
   }

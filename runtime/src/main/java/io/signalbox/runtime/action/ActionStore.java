@@ -50,6 +50,11 @@ import org.slf4j.LoggerFactory;
  * node. Thread-safe.
  */
 public final class ActionStore {
+  /** Finds work for {@link #sweep}. */
+  public static final String ANY_OVERDUE =
+      "select min(at) from action where (state is null or state = 'sent') and at < now() - interval '%s'"
+          .formatted(ActionTable.CLAIM_LIFETIME);
+
   /** A batch ends after this many claims, which limits its locks and its attempts. */
   public static final int MAX_CLAIMS = 16;
 

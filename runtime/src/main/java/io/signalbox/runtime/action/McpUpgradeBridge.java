@@ -4,7 +4,9 @@ import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.action.ActionNews;
 import io.signalbox.protocol.action.McpRequestLog;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.PolledQuery;
 import io.signalbox.runtime.storage.Sql;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -14,6 +16,9 @@ import java.util.function.BooleanSupplier;
  * level 9. Once that table is empty at level 9, it only delegates. Thread-safe.
  */
 public final class McpUpgradeBridge implements McpRequestLog {
+  private static final String EXPIRED =
+      " from owed_answer where since < now() - interval '30 days'";
+
   private static final String UNCOPIED =
       """
       select run from owed_answer o where tenant = ? and call = ? and not exists (select from action a
@@ -34,19 +39,27 @@ public final class McpUpgradeBridge implements McpRequestLog {
   private final McpRequestLog log;
   private final Database database;
   private final BooleanSupplier isFinalized;
+  private final PolledQuery invitations;
+  private final PolledQuery expired;
   private volatile boolean isNeeded = true;
 
   public McpUpgradeBridge(McpRequestLog log, Database database, BooleanSupplier isFinalized) {
     this.log = log;
     this.database = database;
     this.isFinalized = isFinalized;
+    Duration interval = Duration.ofSeconds(2);
+    this.invitations =
+        database.poller().register("invitations", interval, "select 1 from owed_answer limit 1");
+    this.expired =
+        database.poller().register("expired invitations", interval, "select min(since)" + EXPIRED);
   }
 
   /** Deletes expired invitations, and notices that none is left. It blocks. */
   public void sweep() {
-    update("delete from owed_answer where since < now() - interval '30 days'");
-    isNeeded =
-        !isFinalized.getAsBoolean() || findRun("select run from owed_answer limit 1").isPresent();
+    if (expired.isDue()) {
+      update("delete" + EXPIRED);
+    }
+    isNeeded = !isFinalized.getAsBoolean() || invitations.mayHaveRows();
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.outage.OutageDetector;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.PolledQuery;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -26,6 +27,7 @@ final class CallLogRecovery {
   private final CallLogApplier applier;
   private final CallLogSettings settings;
   private final DatabaseOutage outage;
+  private final PolledQuery silence;
   private boolean hasImported;
   private long observedSince = System.nanoTime();
   private long observedUntil = observedSince;
@@ -37,6 +39,15 @@ final class CallLogRecovery {
     this.applier = applier;
     this.settings = settings;
     this.outage = outage;
+    String lostAfter = Long.toString(settings.lostAfter().toMillis());
+    this.silence =
+        database
+            .poller()
+            .register(
+                "call writers",
+                CallLogWorkers.RECOVERY_INTERVAL,
+                CallStageTable.ABANDONED + "limit 1",
+                OpenCallTable.SILENT.replace("?", lostAfter) + "limit 1");
   }
 
   /** Does a bounded amount of work, and returns whether more is waiting. */
@@ -47,6 +58,11 @@ final class CallLogRecovery {
     if (!hasImported) {
       importSpools();
       hasImported = true;
+    }
+    // Every node helps, because the silent writer may be the elected node's.
+    if (!silence.mayHaveRows()) {
+      var _ = observe();
+      return false;
     }
     boolean hasMore = false;
     for (long writer : others(database.callBlocking(CallStageTable::findAbandoned))) {
@@ -62,11 +78,7 @@ final class CallLogRecovery {
     List<Long> silent =
         others(
             database.callBlocking(it -> OpenCallTable.findSilentWriters(it, settings.lostAfter())));
-    // Every writer is silent during an outage, so only the time since then counts.
-    long now = System.nanoTime();
-    observedSince = now - observedUntil > MAX_GAP.toNanos() ? now : observedSince;
-    observedUntil = now;
-    if (now - observedSince >= settings.lostAfter().toNanos()) {
+    if (observe().compareTo(settings.lostAfter()) >= 0) {
       for (long writer : silent) {
         var _ =
             UnreadableRows.read(
@@ -74,6 +86,14 @@ final class CallLogRecovery {
       }
     }
     return hasMore;
+  }
+
+  /** Returns the time since the last outage, during which every writer was silent. */
+  private Duration observe() {
+    long now = System.nanoTime();
+    observedSince = now - observedUntil > MAX_GAP.toNanos() ? now : observedSince;
+    observedUntil = now;
+    return Duration.ofNanos(now - observedSince);
   }
 
   private void importSpools() throws SQLException, IOException {

@@ -24,7 +24,7 @@ final class CallLogWorkers {
   private static final Logger log = LoggerFactory.getLogger(CallLogWorkers.class);
   private static final Duration APPLY_INTERVAL = Duration.ofMillis(200);
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
-  private static final Duration RECOVERY_INTERVAL = Duration.ofMillis(500);
+  static final Duration RECOVERY_INTERVAL = Duration.ofMillis(500);
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(3);
   private static final long VACUUM_BYTES = 2 << 20;
   private static final Metric.Gauge BACKLOG =
@@ -113,7 +113,7 @@ final class CallLogWorkers {
   private boolean apply() throws SQLException {
     boolean isHeartbeatDue =
         applied > 0 && System.nanoTime() - appliedAt > HEARTBEAT_INTERVAL.toNanos();
-    if (applied >= unapplied.committed() && !isHeartbeatDue) {
+    if (applied >= unapplied.committed() && (!isHeartbeatDue || sendHeartbeat())) {
       return false;
     }
     // New entries queue behind an imported spool, and must not fill the memory meanwhile.
@@ -128,6 +128,14 @@ final class CallLogWorkers {
           appliedAt = System.nanoTime();
         });
     return progress.filter(CallLogApplier.Progress::hasMore).isPresent();
+  }
+
+  private boolean sendHeartbeat() throws SQLException {
+    try (Connection connection = database.pool().getConnection()) {
+      boolean isCurrent = new CallStageTable(connection, id).sendHeartbeat(applied);
+      appliedAt = System.nanoTime();
+      return isCurrent;
+    }
   }
 
   /** Autovacuum comes once a minute, by when the staging table would have grown by all content. */

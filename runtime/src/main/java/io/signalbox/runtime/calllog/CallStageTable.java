@@ -25,7 +25,7 @@ record CallStageTable(Connection connection, long writer) {
       """;
 
   /** A writer is silent if it has neither applied entries nor sent a heartbeat for a while. */
-  private static final String ABANDONED =
+  static final String ABANDONED =
       """
       select id from call_writer w where seen_at < now() - interval '1 second'
         and (select staged_at from call_stage where writer = w.id order by last limit 1)
@@ -105,6 +105,12 @@ record CallStageTable(Connection connection, long writer) {
         last,
         isOwn,
         writer);
+  }
+
+  /** Shows that the writer lives. Returns false if the database has another position for it. */
+  boolean sendHeartbeat(long applied) throws SQLException {
+    String sql = "update call_writer set seen_at = clock_timestamp() where id = ? and applied = ?";
+    return Sql.update(connection, sql, writer, applied) > 0;
   }
 
   /** Returns whether the writer has applied nothing for so long that it will not recover. */

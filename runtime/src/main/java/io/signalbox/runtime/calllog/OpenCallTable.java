@@ -24,7 +24,7 @@ record OpenCallTable(Connection connection, long writer) {
       select ?, * from unnest(?, ?, cast(? as timestamptz[]), ?, ?, ?, ?, ?)
       """;
 
-  private static final String SILENT =
+  static final String SILENT =
       """
       select id from call_writer w where id in (select writer from call_open)
         and seen_at < now() - ? * interval '1 millisecond'

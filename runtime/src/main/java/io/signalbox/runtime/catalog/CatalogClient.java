@@ -461,7 +461,10 @@ record CatalogClient(
 
     @Override
     public CompletionStage<List<McpServerStatus>> listAll() {
-      return client.transaction(client.node.mcp::allServers);
+      return client.submit(
+          _ ->
+              CompletableFuture.supplyAsync(
+                  () -> client.node.mcpServers.awaitCurrent().value(), Thread::startVirtualThread));
     }
 
     @Override

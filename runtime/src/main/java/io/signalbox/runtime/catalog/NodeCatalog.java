@@ -3,6 +3,7 @@ package io.signalbox.runtime.catalog;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import io.signalbox.jq.ExpressionException;
 import io.signalbox.jq.Expressions;
@@ -19,6 +20,7 @@ import io.signalbox.protocol.catalog.WorkflowCatalog.DryRun;
 import io.signalbox.protocol.catalog.WorkflowCatalog.DryRunResult;
 import io.signalbox.protocol.catalog.WorkflowCatalog.Evaluated;
 import io.signalbox.protocol.definition.WorkflowDefinition;
+import io.signalbox.protocol.mcp.McpServerStatus;
 import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.reference.ReferenceExtractor;
 import io.signalbox.protocol.reference.ReferenceGraph;
@@ -81,6 +83,7 @@ public final class NodeCatalog {
   final WorkflowLookup lookup;
   final CatalogPager pages;
   final McpListingCache mcp;
+  final CatalogChangeWatcher<List<McpServerStatus>> mcpServers;
   final DryRunQueue dryRuns;
   final AuthorRightsMonitor authors;
   final WorkflowCredentialCache credentials;
@@ -123,6 +126,9 @@ public final class NodeCatalog {
     lookup = new WorkflowLookup(database);
     pages = new CatalogPager(builtins);
     mcp = new McpListingCache(database, catalogs, pages.builtinTools());
+    mcpServers =
+        new CatalogChangeWatcher<>(
+            database, Comparators.min(refreshInterval, Duration.ofSeconds(1)), mcp::allServers);
     dryRuns = new DryRunQueue(dryRunner);
     authors = new AuthorRightsMonitor(database, catalogs, reader);
     credentials = new WorkflowCredentialCache(database);
@@ -156,16 +162,22 @@ public final class NodeCatalog {
           DefinitionReader.warmUp();
           return BackgroundLoops.NEVER;
         });
-    loops.every(
-        refreshInterval,
+    var revisions =
+        new CatalogChangeWatcher<>(database, refreshInterval, TenantCatalogCache::allVersions);
+    // Each round begins by waiting for the next poll, so it needs no pause.
+    loops.repeat(
+        Duration.ZERO,
+        Duration.ZERO,
         "The catalog may be out of date",
         () -> {
           try {
-            Blocking.join(catalogs.refresh());
+            var current = revisions.awaitCurrent();
+            Blocking.join(catalogs.refresh(current.value(), current.at()));
           } finally {
             // One tenant that cannot be read must not keep the others from being reviewed.
             authors.reviewChangedTenants();
           }
+          return Duration.ZERO;
         });
   }
 

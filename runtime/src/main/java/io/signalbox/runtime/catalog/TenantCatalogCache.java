@@ -194,21 +194,21 @@ final class TenantCatalogCache {
     return database.call(it -> versions(it, List.of(tenant)).getOrDefault(tenant, 0L));
   }
 
-  /** Reloads the catalogs that other nodes have changed. */
-  CompletionStage<Void> refresh() {
-    if (snapshots.isEmpty()) {
-      return CompletableFuture.completedStage(null);
-    }
-    long beganAt = System.nanoTime();
-    List<String> tenants = List.copyOf(snapshots.keySet());
-    return database
-        .call(connection -> versions(connection, tenants))
-        .thenCompose(
-            versions ->
-                CompletableFuture.allOf(
-                    tenants.stream()
-                        .map(it -> refresh(it, versions.getOrDefault(it, 0L), beganAt))
-                        .toArray(CompletableFuture[]::new)));
+  /** Reloads the catalogs that are older than these revisions, and confirms the others. */
+  CompletionStage<Void> refresh(Map<String, Long> versions, long readAt) {
+    return CompletableFuture.allOf(
+        List.copyOf(snapshots.keySet()).stream()
+            .map(it -> refresh(it, versions.getOrDefault(it, 0L), readAt))
+            .toArray(CompletableFuture[]::new));
+  }
+
+  static Map<String, Long> allVersions(Connection connection) throws SQLException {
+    Map<String, Long> versions = new HashMap<>();
+    Sql.forEach(
+        connection,
+        "select tenant, version from catalog_version",
+        row -> versions.put(row.getString("tenant"), row.getLong("version")));
+    return versions;
   }
 
   private CompletableFuture<Snapshot> refresh(String tenant, long revision, long beganAt) {

@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,18 @@ public record ExtensionEraser(
 
   public ExtensionEraser {
     hooks = Map.copyOf(hooks);
+  }
+
+  /** Returns a query for the work of this node's hooks. Other nodes may have other hooks. */
+  public String dueQuery() {
+    return hooks.keySet().stream()
+        .sorted()
+        .map(it -> it.replace("'", "''"))
+        .collect(
+            Collectors.joining(
+                "', '",
+                "select min(extension) from extension_cleanup where due <= now() and extension in ('",
+                "')"));
   }
 
   /** Records this node's hooks. It must precede the first content that an extension stores. */

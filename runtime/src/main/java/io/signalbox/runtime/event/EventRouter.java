@@ -18,6 +18,7 @@ import io.signalbox.runtime.event.EventDelivery.Lane;
 import io.signalbox.runtime.event.EventStore.PublicationWriter.Published;
 import io.signalbox.runtime.event.SubscriptionTable.Subscription;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.PolledQuery;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -59,6 +60,8 @@ public final class EventRouter {
   private final WriteBatcher<PendingSubscription> subscriptions;
   private final WriteBatcher<DeliveryAttempt> answers;
   private final WriteBatcher<Lane> lanes;
+  private final PolledQuery due;
+  private final PolledQuery trimming;
   private boolean polling;
 
   /** A subscription change and the actor to reply to. An unsubscribe has no reply. */
@@ -97,6 +100,17 @@ public final class EventRouter {
     this.tables =
         new EventStore(database, definitions, settings, FormatLevel.of(context.getSystem()));
     this.dispatcher = new EventDispatcher(context, definitions, blobs, settings);
+    // A result may be a second old when the timer fires, so the queries look that far ahead.
+    this.due =
+        database
+            .poller()
+            .register(
+                "deliveries",
+                settings.pollInterval(),
+                "select min(tenant) from delivery where taken_at is null and next_try <= now() + interval '1 s'",
+                "select min(remind_at) from subscription where remind_at <= now() + interval '1 s'");
+    this.trimming =
+        database.poller().register("old events", settings.trimInterval(), PolledQuery.ALWAYS);
     this.publications =
         new WriteBatcher<>(
             settings.batch(), settings.writers(), p -> Math.max(1, p.events().size()));
@@ -140,7 +154,11 @@ public final class EventRouter {
               claimNext();
             }
             case Flush _ -> writeSubscriptions();
-            case Poll _ -> poll();
+            case Poll _ -> {
+              if (due.isDue()) {
+                poll();
+              }
+            }
             case EventStore.Due f -> {
               f.incomplete().forEach(dispatcher::load);
               polling = false;
@@ -149,7 +167,11 @@ public final class EventRouter {
                 poll();
               }
             }
-            case Trim _ -> warnOnFailure(tables.trim(), "Could not delete expired events");
+            case Trim _ -> {
+              if (trimming.isDue()) {
+                warnOnFailure(tables.trim(), "Could not delete expired events");
+              }
+            }
             default ->
                 throw new IllegalArgumentException(
                     "The event router received an unknown message: " + message);

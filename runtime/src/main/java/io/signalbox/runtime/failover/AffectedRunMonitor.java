@@ -6,6 +6,7 @@ import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.BackgroundLoops;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.PolledQuery;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ public final class AffectedRunMonitor {
   private static final Duration AUDIT_TIMEOUT = Duration.ofSeconds(10);
   private static final int AUDIT_BATCH = 200;
   private static final int MAX_WAKE_UPS = 1_000;
-  private static final int POLLS_PER_CLEANUP = 3_600;
+  private static final Duration CLEANUP_INTERVAL = Duration.ofHours(1);
   private static final int FAILURES_BEFORE_WARNING = 5;
   private static final int FAILURES_PER_WARNING = 60;
 
@@ -45,7 +46,7 @@ public final class AffectedRunMonitor {
   private final LostCommitDetector detector;
 
   private String loadedVersion = "";
-  private long polls;
+  private boolean hasOpenEntries = true;
   private long failures;
 
   private AffectedRunMonitor(ActorSystem<?> system, Database database) {
@@ -57,18 +58,36 @@ public final class AffectedRunMonitor {
   /** Starts the monitor of this node. The sharded entities must be initialized. */
   public static void start(ActorSystem<?> system, Database database) {
     AffectedRunMonitor monitor = new AffectedRunMonitor(system, database);
-    new BackgroundLoops(system)
-        .every(INTERVAL, "The affected runs could not be updated", monitor::poll);
+    PolledQuery listed =
+        database
+            .poller()
+            .register(
+                "affected runs",
+                INTERVAL,
+                "select min(number) from affected_run where closed_at is null",
+                "select min(number) from affected_run where pending",
+                "select min(audit_at) from affected_run");
+    BackgroundLoops loops = new BackgroundLoops(system);
+    String onFailure = "The affected runs could not be updated";
+    loops.repeat(
+        INTERVAL,
+        INTERVAL,
+        onFailure,
+        listed.when(() -> listed.mayHaveRows() || monitor.hasLocalWork(), monitor::poll));
+    loops.every(
+        CLEANUP_INTERVAL, onFailure, () -> database.callBlocking(AffectedRunTable::deleteExpired));
   }
 
-  private void poll() {
+  private boolean hasLocalWork() {
+    return hasOpenEntries || !detector.suspensions().isEmpty() || !detector.notes().isEmpty();
+  }
+
+  private Duration poll() {
 
     try {
       followTable();
       writeAuditEntries();
-      if (++polls % POLLS_PER_CLEANUP == 0) {
-        database.callBlocking(AffectedRunTable::deleteExpired);
-      }
+
       failures = 0;
     } catch (SQLException | RuntimeException e) {
       log.atLevel(levelOf(++failures))
@@ -77,6 +96,7 @@ public final class AffectedRunMonitor {
               failures,
               e.toString());
     }
+    return INTERVAL;
   }
 
   /** A brief failure is normal during a failover. A lasting one gets a warning at intervals. */
@@ -102,7 +122,8 @@ public final class AffectedRunMonitor {
           .entityRefFor(RunCommand.KEY, run.text())
           .tell(new RunCommand.Wake(0));
     }
-    if (totals.open() > 0) {
+    hasOpenEntries = totals.open() > 0;
+    if (hasOpenEntries) {
       database.callBlocking(AffectedRunTable::closeContinued);
     }
   }

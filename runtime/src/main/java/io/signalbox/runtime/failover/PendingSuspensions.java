@@ -61,6 +61,10 @@ public final class PendingSuspensions {
     suspension.entries().forEach(id -> handled.put(id, row));
   }
 
+  boolean isEmpty() {
+    return byRun.isEmpty() && handled.isEmpty();
+  }
+
   boolean hasUnsavedChanges() {
     return !handled.isEmpty();
   }

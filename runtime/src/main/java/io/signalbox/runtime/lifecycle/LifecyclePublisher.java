@@ -11,6 +11,7 @@ import io.signalbox.runtime.lifecycle.LifecycleSinkTable.Page;
 import io.signalbox.runtime.lifecycle.LifecycleSinkTable.Position;
 import io.signalbox.runtime.lifecycle.LifecycleSinkTable.Row;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.PolledQuery;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +51,7 @@ public final class LifecyclePublisher {
   private final HttpClient client = HttpClient.newBuilder().build();
   private final String holder = UUID.randomUUID().toString();
   private Retry retry = Retry.NONE;
+  private boolean hasLease;
 
   private LifecyclePublisher(
       Database database, ContentKeyStore keys, LifecycleSettings settings, Sink sink) {
@@ -66,7 +69,14 @@ public final class LifecyclePublisher {
       LifecyclePublisher publisher = new LifecyclePublisher(database, keys, settings, sink);
       var _ = system.getWhenTerminated().thenRun(publisher.client::shutdownNow);
       String onFailure = "Delivery to " + sink + " failed and will be retried";
-      loops.repeat(Duration.ZERO, sink.longest(), onFailure, publisher::deliver);
+      PolledQuery unsent =
+          database
+              .poller()
+              .register("sink", settings.interval(), LifecycleSinkTable.anyUnsent(sink.name()));
+      // The holder goes on after an election, because no other node could until the lease ends.
+      BooleanSupplier isDue = () -> publisher.hasLease ? unsent.mayHaveRows() : unsent.isDue();
+      loops.repeat(
+          Duration.ZERO, sink.longest(), onFailure, unsent.when(isDue, publisher::deliver));
     }
   }
 
@@ -79,8 +89,10 @@ public final class LifecyclePublisher {
     Retry previous = retry;
     retry = Retry.NONE;
     Duration withoutLease = settings.lease().dividedBy(2);
-    if (!database.callBlocking(
-        it -> LifecycleSinkTable.acquireLease(it, sink.name(), holder, settings.lease()))) {
+    hasLease =
+        database.callBlocking(
+            it -> LifecycleSinkTable.acquireLease(it, sink.name(), holder, settings.lease()));
+    if (!hasLease) {
       return withoutLease;
     }
     Page next =

@@ -214,4 +214,14 @@ final class LifecycleSinkTable {
             + " on conflict do nothing";
     return Sql.update(connection, sql, sink, event.id(), event.toJson().toString(), reason);
   }
+
+  /** Returns a query that finds a value unless the sink is known and has received every row. */
+  static String anyUnsent(String sink) {
+    return """
+    select 1 where not exists (select from lifecycle_sink s where s.name = '%s'
+      and (select true from event_journal j where (j.xid, j.ordering) > (s.xid, s.ordering)
+        order by j.xid, j.ordering limit 1) is null)
+    """
+        .formatted(sink.replace("'", "''"));
+  }
 }

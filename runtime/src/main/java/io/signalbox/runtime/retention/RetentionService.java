@@ -1,7 +1,6 @@
 package io.signalbox.runtime.retention;
 
 import com.google.common.collect.Lists;
-import io.signalbox.protocol.NodeRole;
 import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.RunCommand;
@@ -18,6 +17,7 @@ import io.signalbox.runtime.erasure.IdleJournalCleaner;
 import io.signalbox.runtime.erasure.JournalRemover;
 import io.signalbox.runtime.erasure.RunRemainsCleaner;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.PolledQuery;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.thread.ThreadCleaner;
 import java.sql.Connection;
@@ -33,14 +33,12 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
-import org.apache.pekko.cluster.typed.Cluster;
 
 /**
  * Performs the periodic cleanup. It deletes expired runs and model calls, purges the journals of
  * deleted runs, deletes their sessions and idle ones, collects unreferenced blobs and model calls,
  * archives old journals, prunes checkpoints, and rewraps content keys after a master key change.
- * Every node runs one, and all of its work is idempotent. Only the leader of those nodes looks for
- * expired runs and calls.
+ * The elected node does this work, all of which is idempotent.
  */
 public final class RetentionService {
   private static final Duration MEASURE_INTERVAL = Duration.ofMinutes(1);
@@ -90,6 +88,7 @@ public final class RetentionService {
   private final RetentionSettings settings;
   private final ContentKeyStore keys;
   private final BackgroundLoops loops;
+  private final PolledQuery election;
 
   private RetentionService(ActorSystem<?> system, Database database, RetentionSettings settings) {
     this.system = system;
@@ -97,6 +96,7 @@ public final class RetentionService {
     this.settings = settings;
     this.keys = ContentKeyStore.of(system.classicSystem());
     this.loops = new BackgroundLoops(system);
+    this.election = database.poller().register("retention", MEASURE_INTERVAL, PolledQuery.ALWAYS);
   }
 
   /** Starts the cleanup of this node. The sharded entities must be initialized. */
@@ -116,11 +116,11 @@ public final class RetentionService {
     Duration interval = settings.checkEvery();
 
     var idle = new IdleJournalCleaner(database, new JournalRemover(system, database, keys));
-    expire(interval, () -> isLeader() && deleteExpiredRuns() ? VIEW_DELAY : interval);
+    expire(interval, () -> deleteExpiredRuns() ? VIEW_DELAY : interval);
     expire(
         interval,
         () -> {
-          new ExpiredCallCleaner(database, keys, settings).clean(this::isLeader);
+          new ExpiredCallCleaner(database, keys, settings).clean(election::isDue);
           return interval;
         });
     expire(
@@ -160,17 +160,32 @@ public final class RetentionService {
 
   /** A wrong time would remove data too early, so no round runs after the clock has jumped. */
   private void expire(Duration interval, PacedRound round) {
-    repeat(interval, () -> NodeClock.SOURCE.hasJumped() ? settings.checkEvery() : round.run());
+    loops.repeat(
+        interval,
+        interval,
+        FAILED,
+        election.whenDue(() -> NodeClock.SOURCE.hasJumped() ? settings.checkEvery() : round.run()));
   }
 
   /** Starts the steps that do not depend on the time. */
   private void startUpkeep() {
     int batch = settings.batch();
     var remains = new RunRemainsCleaner(system, database, keys);
-    repeat(PURGE_INTERVAL, () -> remains.cleanBatch() ? Duration.ZERO : PURGE_INTERVAL);
-    repeat(PURGE_INTERVAL, batches(PURGE_INTERVAL, it -> purgeBatch(it, batch) >= batch));
-    repeat(PURGE_INTERVAL, batches(PURGE_INTERVAL, this::cleanThreads));
-    repeat(PURGE_INTERVAL, batches(PURGE_INTERVAL, this::compactTombstones));
+
+    purge(
+        "remains",
+        () -> remains.cleanBatch() ? Duration.ZERO : PURGE_INTERVAL,
+        "select min(due) from run_cleanup where due <= now()",
+        "select min(due) from suite_case_copy where due <= now()");
+    purge(
+        "tombstones",
+        batches(PURGE_INTERVAL, it -> purgeBatch(it, batch) >= batch),
+        "select min(deleted_at) from tombstone where not purged");
+    purge(
+        "threads",
+        batches(PURGE_INTERVAL, this::cleanThreads),
+        new ThreadCleaner(keys, settings.keepCompleted()).dueQuery());
+purge("purged tombstones", batches(PURGE_INTERVAL, this::compactTombstones), "select 1 from tombstone where purged and (select level from format_level) >= 9 limit 1");
     // The master key changes only with a restart.
     loops.repeat(
         PURGE_INTERVAL,
@@ -180,8 +195,9 @@ public final class RetentionService {
     loops.repeat(Duration.ZERO, MEASURE_INTERVAL, FAILED, this::measureBacklog);
   }
 
-  private void repeat(Duration interval, PacedRound round) {
-    loops.repeat(interval, interval, FAILED, round);
+  private void purge(String name, PacedRound round, String... dueQueries) {
+    PolledQuery due = database.poller().register(name, PURGE_INTERVAL, dueQueries);
+    loops.repeat(PURGE_INTERVAL, PURGE_INTERVAL, FAILED, due.whenDue(round));
   }
 
   /** Returns a round of one transaction, which is repeated at once while it reports more work. */
@@ -194,19 +210,13 @@ public final class RetentionService {
     return new ThreadCleaner(keys, keep).cleanBatch(connection);
   }
 
+
   private boolean compactTombstones(Connection connection) throws SQLException {
     return FormatLevel.of(system).atLeast(9)
         && TombstoneCompactor.compactBatch(connection, settings.batch()) == settings.batch();
   }
 
-  private boolean isLeader() {
-    Cluster cluster = Cluster.get(system);
-    return cluster
-        .selfMember()
-        .address()
-        .equals(cluster.state().getRoleLeader(NodeRole.RUNTIME.text()));
-  }
-
+  
   private Duration measureBacklog() {
     publish("runs", it -> ExpiredRunFinder.backlog(it, settings));
     publish("calls", it -> CallRetentionRule.backlog(it, CallRetentionRule.findAll(it, settings)));
@@ -214,7 +224,7 @@ public final class RetentionService {
   }
 
   private void publish(String kind, Database.Work<RetentionBacklog> backlog) {
-    (isLeader() ? database.callOrRefuse(backlog) : RetentionBacklog.NONE).publish(kind);
+    (election.isDue() ? database.callOrRefuse(backlog) : RetentionBacklog.NONE).publish(kind);
   }
 
   /**

@@ -37,18 +37,31 @@ public final class ScheduleTable {
       "update schedule set paused_at = coalesce(paused_at, now()), claimed_until = 'infinity' where tenant = ? and ";
 
   /** A run whose end the views have lost or never saw must not block its schedule permanently. */
-  private static final String RESCHEDULE_ENDED =
+  private static final String ENDED =
       """
-      update schedule s
-         set next_at = coalesce(
-           (select r.ended_at from run_view r where r.tenant = s.tenant and r.id = s.last_run),
-           now()) + s.pause
        where s.kind = 'after' and s.next_at is null and s.last_run is not null
          and (exists (select 1 from run_view r where r.tenant = s.tenant and r.id = s.last_run
                          and r.ended_at is not null)
               or (s.last_at < now() - interval '1 hour' and not exists (
                     select 1 from run_view r where r.tenant = s.tenant and r.id = s.last_run)))
       """;
+
+  /** Finds work for {@link #claimDue}. */
+  static final String ANY_DUE =
+      """
+      select 1 from schedule where next_at <= now() and paused_at is null
+      union all select 1 from schedule s %s limit 1
+      """
+          .formatted(ENDED);
+
+  private static final String RESCHEDULE_ENDED =
+      """
+      update schedule s
+         set next_at = coalesce(
+           (select r.ended_at from run_view r where r.tenant = s.tenant and r.id = s.last_run),
+           now()) + s.pause
+      """
+          + ENDED;
 
   // Takes rows from the tenants round-robin, so that no tenant waits behind another's backlog.
   private static final String CLAIM =

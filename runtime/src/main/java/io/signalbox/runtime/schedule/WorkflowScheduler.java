@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts scheduled workflows. Every node has a scheduler, and a row's lock and lease let only one
- * fire it at a time. Firing twice is harmless, because the run id derives from the definition and
- * the time. Firings that were missed while no node was running are collapsed into one.
+ * Starts scheduled workflows on the elected node. A row's lock and lease let only one node fire it
+ * at a time. Firing twice is harmless, because the run id derives from the definition and the time.
+ * Firings that were missed while no node was running are collapsed into one.
  */
 public record WorkflowScheduler(
     Database database, ScheduleSettings settings, ClusterSharding sharding) {
@@ -25,7 +25,10 @@ public record WorkflowScheduler(
 
   /** Starts a node's scheduler. Sharding for runs must already be initialized. */
   public void start(BackgroundLoops loops) {
-    loops.every(settings.interval(), "Could not read the due schedules", this::poll);
+    database
+        .poller()
+        .register("schedules", settings.interval(), ScheduleTable.ANY_DUE)
+        .repeat(loops, "Could not read the due schedules", this::poll);
   }
 
   private void poll() throws SQLException {

@@ -17,16 +17,18 @@ import org.slf4j.LoggerFactory;
  * concurrency and the wait for a connection.
  *
  * @param flushRequests gets a permit from a reader that waits for this node's deferred writes
+ * @param poller tells background tasks when the database has work for them
  */
 public record Database(
     DataSource pool,
     Executor threads,
     ServerChanges serverChanges,
     Semaphore flushRequests,
+    ClusterPoller poller,
     boolean commits) {
   /** Creates a database that commits its transactions. */
   public Database(DataSource pool, Executor threads, ServerChanges serverChanges) {
-    this(pool, threads, serverChanges, new Semaphore(0), true);
+    this(pool, threads, serverChanges, new Semaphore(0), new ClusterPoller(), true);
   }
 
   /** Creates a database whose server never changes. */
@@ -36,7 +38,7 @@ public record Database(
 
   /** Returns the same database with every transaction rolled back at its end. */
   public Database withoutCommits() {
-    return new Database(pool, threads, serverChanges, flushRequests, false);
+    return new Database(pool, threads, serverChanges, flushRequests, poller, false);
   }
 
   /** Returns whether a statement failed because of its values, so that it would fail again. */

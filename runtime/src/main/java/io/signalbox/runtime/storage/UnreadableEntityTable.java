@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.support.cluster.UnreadableEntityReporter;
 import io.signalbox.protocol.support.cluster.UnreadableEntityReporter.Failure;
+import io.signalbox.protocol.support.concurrent.BackgroundLoops;
+import io.signalbox.protocol.support.concurrent.BackgroundLoops.PacedRound;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -43,13 +45,23 @@ public final class UnreadableEntityTable implements UnreadableEntityReporter.Lis
   public static void start(ActorSystem<?> system, Database database) {
     UnreadableEntityTable table = new UnreadableEntityTable(database);
     UnreadableEntityReporter.of(system.classicSystem()).setListener(table);
-    system
-        .scheduler()
-        .scheduleWithFixedDelay(
+    PolledQuery any =
+        database
+            .poller()
+            .register(
+                "unreadable entities", REFRESH_INTERVAL, "select 1 from unreadable_entity limit 1");
+    COUNT.withoutTags().update(0);
+    PacedRound refresh =
+        () -> {
+          database.callBlocking(table::refresh);
+          return REFRESH_INTERVAL;
+        };
+    new BackgroundLoops(system)
+        .repeat(
             Duration.ZERO,
             REFRESH_INTERVAL,
-            () -> table.execute(table::refresh),
-            system.executionContext());
+            "The list of unreadable entities is not updated",
+            any.when(() -> any.mayHaveRows() || !table.listed.isEmpty(), refresh));
   }
 
   @Override

@@ -157,4 +157,16 @@ public record ThreadCleaner(ContentKeyStore keys, Optional<Duration> keepWithout
                 EXPIRED_WITHOUT_RUN, row.getLong("keep_ms"), row.getString("tenant")));
     return due.size() == MAX_RUNS;
   }
+
+  /** Returns a query that finds a value whenever {@link #cleanBatch} has work. */
+  public String dueQuery() {
+    return """
+    select coalesce((select min(due) from model_cleanup where due <= now()),
+      (select min(stored_at) from model_request
+        where stored_at > (select checked_until from model_sweep) and stored_at < now() - %s),
+      (select min(started_at) from model_call where run is null and started_at
+        < now() - least(%s, (select min(keep_ms) from call_retention)) * interval '1 millisecond'))
+    """
+        .formatted(GRACE, keepWithoutRun.map(it -> Long.toString(it.toMillis())).orElse("null"));
+  }
 }

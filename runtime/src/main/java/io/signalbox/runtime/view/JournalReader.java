@@ -18,6 +18,7 @@ import io.signalbox.runtime.audit.CheckpointSigner;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.BulkRows;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.PolledQuery;
 import io.signalbox.runtime.storage.RecentRowCache;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.view.SkippedRunTable.SkippedRun;
@@ -34,15 +35,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the views up to date with the journal and creates signed checkpoints. Every node runs a
- * reader. The lock on the offset row lets one node read at a time, and is released automatically
- * when a node dies.
+ * Keeps the views up to date with the journal and creates signed checkpoints. The elected node
+ * reads, and the others tell it when they have written. The lock on the offset row lets only one
+ * node read at a time, and is released automatically when a node dies.
  */
 public final class JournalReader {
   private static final Logger LOG = LoggerFactory.getLogger(JournalReader.class);
-
-  /** A committed row becomes readable only when all earlier transactions have ended. */
-  private static final Duration ACTIVE_AFTER_COMMIT = Duration.ofSeconds(1);
 
   private final Database database;
   private final ViewSettings settings;
@@ -50,11 +48,10 @@ public final class JournalReader {
   private final SkippedRunReplayer replayer;
   private final Consumer<String> onTampering;
   private final OutageDetector detector;
+  private final PolledQuery unread;
   private Optional<ViewBatchProcessor.Prefetch> ahead = Optional.empty();
   private int failures;
   private long seenCommits;
-  private long activeUntil = System.nanoTime();
-  private long pollDueAt = activeUntil;
 
   /** The persistence id after which the search for a repaired run continues. */
   private String lastReplayed = "";
@@ -79,28 +76,45 @@ public final class JournalReader {
     this.replayer = new SkippedRunReplayer(settings, keys);
     this.onTampering = onTampering;
     this.detector = DatabaseOutage.of(system).detector();
+    this.unread =
+        database.poller().register("journal", settings.maxPollInterval(), ViewOffsetTable.ANY_WORK);
   }
 
   /** Starts reading. Call it once. */
   public void start(BackgroundLoops loops) {
     Duration idle = settings.maxBackoff();
+    PolledQuery unowned = database.poller().register("owners", idle, OwnerBackfill.ANY_UNOWNED);
+    PolledQuery skipped =
+        database.poller().register("skipped runs", idle, "select 1 from skipped_run limit 1");
     loops.repeat(
         Duration.ZERO, idle, "Could not record why the views have stopped", this::readBatch);
     loops.repeat(
         Duration.ZERO,
         idle,
         "Could not assign owners, retrying",
-        () -> database.callBlocking(OwnerBackfill::fillNext) ? settings.pollInterval() : idle);
-    loops.repeat(idle, idle, "Could not replay skipped runs, retrying", this::replaySkipped);
+        unowned.whenDue(
+            () -> database.callBlocking(OwnerBackfill::fillNext) ? settings.pollInterval() : idle));
+    // Every node tries, because the elected one may still lack the master key.
+    loops.repeat(
+        idle,
+        idle,
+        "Could not replay skipped runs, retrying",
+        skipped.when(skipped::mayHaveRows, this::replaySkipped));
   }
 
   /** Applies the next rows, and returns the pause before those after them. */
   private Duration readBatch() throws SQLException {
     long startedAt = System.nanoTime();
-    if (maySkipPoll(startedAt)) {
-      return settings.pollInterval();
+    long commits = detector.successes(OutageDetector.Path.JOURNAL);
+    if (commits != seenCommits) {
+      seenCommits = commits;
+      unread.announceRows();
     }
-    pollDueAt = startedAt + settings.maxPollInterval().minus(settings.pollInterval()).toNanos();
+    if (!unread.isDue()) {
+      ahead = Optional.empty();
+      var _ = unread.awaitNext(settings.pollInterval());
+      return Duration.ZERO;
+    }
     Optional<ViewBatchProcessor.Prefetch> prefetch = ahead;
     ahead = Optional.empty();
     ViewBatchProcessor.Result result;
@@ -121,19 +135,6 @@ public final class JournalReader {
     return ahead.isPresent()
         ? Duration.ZERO
         : settings.pauseAfter(Duration.ofNanos(System.nanoTime() - startedAt));
-  }
-
-  /**
-   * Each node polls often while its entities write. Other rows, such as those of the call log or of
-   * a node that has stopped, may wait for the longest interval.
-   */
-  private boolean maySkipPoll(long now) {
-    long commits = detector.successes(OutageDetector.Path.JOURNAL);
-    if (commits != seenCommits) {
-      seenCommits = commits;
-      activeUntil = now + ACTIVE_AFTER_COMMIT.toNanos();
-    }
-    return ahead.isEmpty() && failures == 0 && now - activeUntil > 0 && now - pollDueAt < 0;
   }
 
   private Duration onFailed(Throwable error) throws SQLException {
@@ -168,6 +169,8 @@ public final class JournalReader {
 
     private static final int MAX_RUNS = 2_000;
     private static final int MAX_SESSIONS = 200;
+    private static final String ANY_UNOWNED =
+        "select coalesce((select min(tenant) from run_view where owner is null), (select min(tenant) from session_view where owner is null))";
 
     /** A fork begins with the rows of its source, but belongs to the principal that forked it. */
     private static final String RUNS =
@@ -187,17 +190,7 @@ public final class JournalReader {
 
     /** Fills some rows, and returns whether more are probably left. */
     static boolean fillNext(Connection connection) throws SQLException {
-      // With "exists" and outdated statistics, PostgreSQL would scan the tables instead of their
-      // indexes.
-      boolean hasWork =
-          Sql.single(
-              connection,
-              "select coalesce((select min(tenant) from run_view where owner is null),"
-                  + " (select min(tenant) from session_view where owner is null)) is not null as found",
-              row -> row.getBoolean("found"));
-      if (!hasWork) {
-        return false;
-      }
+
       int runs =
           Sql.update(
               connection, RUNS, Owner.ADMINISTRATORS.principal(), MAX_RUNS, TeamNames.IN_PRINCIPAL);

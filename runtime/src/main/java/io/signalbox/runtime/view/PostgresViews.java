@@ -50,6 +50,7 @@ public record PostgresViews(
     implements Views {
   private static final int MAX_EVENTS = 2_000;
   private static final long MAX_COUNTED_LAG = 100_000;
+  private static final String BACKLOG = "select view_backlog(" + MAX_COUNTED_LAG + ") as backlog";
 
   /** Creates a node's views. All clients that are derived from them share their limits. */
   public static Views create(Database database, ContentKeyStore keys, ViewSettings settings) {
@@ -178,7 +179,18 @@ public record PostgresViews(
 
   @Override
   public CompletionStage<Backlog> backlog() {
-    return policy.receive(queries.execute(PostgresViews::readBacklog));
+    CompletionStage<Optional<String>> json =
+        queries
+            .database()
+            .poller()
+            .register("backlog", Duration.ofSeconds(1), BACKLOG)
+            .recent()
+            .map(it -> CompletableFuture.completedStage(it.value()))
+            .orElseGet(
+                () ->
+                    queries.execute(
+                        it -> Sql.single(it, BACKLOG, row -> Sql.optionalText(row, "backlog"))));
+    return policy.receive(json.thenApply(PostgresViews::parseBacklog));
   }
 
   private <T> CompletionStage<T> query(String tenant, Database.Work<T> work) {
@@ -247,34 +259,15 @@ public record PostgresViews(
     return trace.toJson(truncated);
   }
 
-  private static Backlog readBacklog(Connection connection) throws SQLException {
-    // The planner cannot know that few rows follow the offset, and would scan the whole journal.
-    Sql.forceIndexScans(connection);
-    return Sql.first(
-            connection,
-            """
-            select o.fault, (select count(*) from (select 1 from event_journal_live j
-                where (j.xid, j.ordering) > (o.xid, o.ordering)
-                order by j.xid, j.ordering limit ?) as behind) as lag,
-                   greatest(0, (select extract(epoch from now()) * 1000 - j.write_timestamp
-                    from event_journal_live j where (j.xid, j.ordering) > (o.xid, o.ordering)
-                    order by j.xid, j.ordering limit 1))::bigint as age_millis,
-                   (select count(*) from run_view
-                    where jsonb_path_exists(waiting_for, '$[*] ? (@ starts with "outcome ")')) as unknown
-            from view_offset o where o.name = 'views'
-            """,
-            row -> {
-              String fault = row.getString("fault");
-              if (fault != null) {
-                throw RefusalException.busy("The views have stopped: " + fault);
-              }
-              return new Backlog(
-                  row.getLong("lag"),
-                  row.getLong("unknown"),
-                  Duration.ofMillis(row.getLong("age_millis")));
-            },
-            MAX_COUNTED_LAG)
-        .orElseThrow(() -> RefusalException.busy("The views have lost their offset."));
+  private static Backlog parseBacklog(Optional<String> json) {
+    record Row(Optional<String> fault, long rows, long unsettled, long ageMillis) {}
+    Row row =
+        json.map(it -> Sql.parseJson(it, Row.class))
+            .orElseThrow(() -> RefusalException.busy("The views have lost their offset."));
+    if (row.fault().isPresent()) {
+      throw RefusalException.busy("The views have stopped: " + row.fault().get());
+    }
+    return new Backlog(row.rows(), row.unsettled(), Duration.ofMillis(row.ageMillis()));
   }
 
   /** Looks up the workflows and owners of individual runs, and the owners of large values. */

@@ -25,6 +25,13 @@ record ViewOffsetTable(Connection connection, ViewSettings settings) {
           >= pg_snapshot_xmax(pg_current_snapshot())::text::numeric as ahead
       from view_offset o where o.name = 'views'
       """;
+
+  /** Finds a value unless {@link #hasPendingWork} would return false. */
+  static final String ANY_WORK =
+      "select 1 where not exists (select from ("
+          + PEEK
+          + ") peek where not (faulted or pending or ahead))";
+
   private static final String NEXT =
       """
       select j.xid::text, j.ordering, j.persistence_id, j.sequence_number, j.event_ser_manifest,

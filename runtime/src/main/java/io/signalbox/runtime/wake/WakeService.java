@@ -6,6 +6,7 @@ import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.BackgroundLoops;
 import io.signalbox.protocol.support.concurrent.ExponentialBackoff;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.PolledQuery;
 import io.signalbox.runtime.storage.Sql;
 import io.signalbox.runtime.view.ViewSettings;
 import java.sql.Connection;
@@ -127,8 +128,18 @@ public final class WakeService {
 
   private Behavior<Command> start() {
     startSweep(false);
+    PolledQuery due =
+        database
+            .poller()
+            .register(
+                "wake-ups",
+                settings.interval(),
+                "select min(next_check) from wake where next_check <= now()");
     polling.repeat(
-        Duration.ZERO, settings.interval(), "Could not ping the due entities", this::poll);
+        Duration.ZERO,
+        settings.interval(),
+        "Could not ping the due entities",
+        due.when(due::mayHaveRows, this::poll));
     return Behaviors.receive(Command.class)
         .onAnyMessage(command -> startSweep(command instanceof NodeLost))
         .onSignal(PreRestart.class, _ -> stop())

@@ -106,10 +106,7 @@ public record A2aPushStore(ExtensionContext node) {
    * after their tasks end.
    */
   public void sendDue() {
-    // Most gateways have no receiver, and planning the statements below takes milliseconds.
-    if (!node.database().callOrRefuse(it -> Sql.exists(it, "select from a2a_push limit 1"))) {
-      return;
-    }
+
     update(
         "delete from a2a_push p where due_at < now() - interval '1 h' and (done or not exists"
             + " (select 1 from run_view r where r.tenant = p.tenant and r.id = p.task))");

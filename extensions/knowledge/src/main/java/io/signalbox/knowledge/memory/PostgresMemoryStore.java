@@ -12,6 +12,7 @@ import io.signalbox.protocol.memory.MemoryService.NewMemory;
 import io.signalbox.protocol.memory.MemoryService.Query;
 import io.signalbox.protocol.memory.TextEmbeddingModel;
 import io.signalbox.protocol.outage.NodeClock;
+import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.runtime.encryption.ContentKeyStore;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
@@ -296,22 +297,22 @@ public final class PostgresMemoryStore implements MemoryService {
   }
 
   /**
-   * Deletes expired memories, drops from the indexes those that other nodes deleted, and re-embeds
-   * a batch that a different model embedded.
+   * Drops from the indexes the memories that other nodes deleted, and re-embeds a batch that a
+   * different model embedded.
    */
   public void runMaintenance() {
-    deleteExpired();
     Map<MemoryScope, CachedIndex> snapshot = Map.copyOf(indexes);
     if (!snapshot.isEmpty()) {
       Set<String> currentVersions =
           Set.copyOf(
-              database.callOrRefuse(
-                  connection ->
-                      Sql.query(
-                          connection,
-                          "select id || '/' || changes as version from memory_scope where id = any (?)",
-                          row -> row.getString("version"),
-                          snapshot.values().stream().mapToLong(it -> it.id).toArray())));
+              Blocking.join(
+                  database.read(
+                      connection ->
+                          Sql.query(
+                              connection,
+                              "select id || '/' || changes as version from memory_scope where id = any (?)",
+                              row -> row.getString("version"),
+                              snapshot.values().stream().mapToLong(it -> it.id).toArray()))));
       snapshot.forEach(
           (scope, it) -> {
             if (!currentVersions.contains(it.id + "/" + it.appliedChanges)) {

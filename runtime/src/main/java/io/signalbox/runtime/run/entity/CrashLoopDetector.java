@@ -1,7 +1,9 @@
 package io.signalbox.runtime.run.entity;
 
 import io.signalbox.protocol.RunId;
+import io.signalbox.protocol.support.concurrent.BackgroundLoops;
 import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.PolledQuery;
 import io.signalbox.runtime.storage.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -11,7 +13,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,32 +27,35 @@ public final class CrashLoopDetector {
   private static final int CRASH_THRESHOLD = 2;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-  /** The rows of other nodes are read at least once in this many polls. */
+  /** While a run is suspect, the rows of other nodes are read once in this many polls. */
   private static final int REFRESH_EVERY = 5;
 
   private final Database database;
   private final Map<RunId, Long> inProgress = new ConcurrentHashMap<>();
   private final Set<RunId> forgotten = ConcurrentHashMap.newKeySet();
   private final Set<RunId> recorded = ConcurrentHashMap.newKeySet();
-  private final AtomicBoolean polling = new AtomicBoolean();
+  private final PolledQuery suspects;
   private volatile Map<RunId, Integer> crashCounts = Map.of();
   private int polls;
 
   private CrashLoopDetector(Database database) {
     this.database = database;
+    this.suspects =
+        database
+            .poller()
+            .register(
+                "crash loops",
+                POLL_INTERVAL.multipliedBy(REFRESH_EVERY),
+                "select min(begun) from long_turn where at > now() - interval '1 day' and begun >= "
+                    + CRASH_THRESHOLD);
   }
 
   /** Starts a detector, which first reads the rows that dead nodes left. */
   public static CrashLoopDetector watch(ActorSystem<?> system, Database database) {
     CrashLoopDetector detector = new CrashLoopDetector(database);
     detector.poll();
-    system
-        .scheduler()
-        .scheduleWithFixedDelay(
-            POLL_INTERVAL,
-            POLL_INTERVAL,
-            () -> database.threads().execute(detector::poll),
-            system.executionContext());
+    new BackgroundLoops(system)
+        .every(POLL_INTERVAL, "Could not record slow decisions", detector::poll);
     return detector;
   }
 
@@ -78,26 +82,22 @@ public final class CrashLoopDetector {
   }
 
   private void poll() {
-    if (polling.compareAndSet(false, true)) {
-      try {
-        if (polls++ % REFRESH_EVERY != 0
-            && inProgress.isEmpty()
-            && recorded.isEmpty()
-            && forgotten.isEmpty()) {
-          return;
-        }
-        database.callBlocking(
-            connection -> {
-              deleteFinished(connection);
-              recordSlowDecisions(connection);
-              crashCounts = read(connection);
-              return true;
-            });
-      } catch (SQLException e) {
-        LOG.debug("Slow run decisions could not be recorded and will be retried: {}", e.toString());
-      } finally {
-        polling.set(false);
-      }
+    boolean hasSuspects =
+        suspects.mayHaveRows() || crashCounts.keySet().stream().anyMatch(this::isSuspect);
+    boolean isRefreshDue = hasSuspects && polls++ % REFRESH_EVERY == 0;
+    if (!isRefreshDue && inProgress.isEmpty() && recorded.isEmpty() && forgotten.isEmpty()) {
+      return;
+    }
+    try {
+      database.callBlocking(
+          connection -> {
+            deleteFinished(connection);
+            recordSlowDecisions(connection);
+            crashCounts = read(connection);
+            return true;
+          });
+    } catch (SQLException e) {
+      LOG.debug("Slow run decisions could not be recorded and will be retried: {}", e.toString());
     }
   }
 

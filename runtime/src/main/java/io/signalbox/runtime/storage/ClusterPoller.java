@@ -1,0 +1,179 @@
+package io.signalbox.runtime.storage;
+
+import com.google.common.collect.Comparators;
+import io.signalbox.protocol.NodeRole;
+import io.signalbox.protocol.Sent;
+import io.signalbox.protocol.outage.NodeClock;
+import io.signalbox.protocol.support.concurrent.BackgroundLoops;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.pubsub.Topic;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Polls the database once for the whole cluster. It evaluates the queries of all {@link
+ * PolledQuery} instances in one statement, and reports the results to the other nodes.
+ *
+ * <p>A node leaves a query out while an older node reports it. That elects the oldest node that
+ * reaches the database, and replaces it when it falls silent. Two nodes can be elected for a
+ * moment, so the election only saves work and never replaces a lock (decision 46). Thread-safe.
+ */
+public final class ClusterPoller {
+  /** The longest pause between two polls, and the longest time that a report may travel. */
+  static final Duration INTERVAL = Duration.ofMillis(500);
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterPoller.class);
+  private static final String NAME = "signalbox-poller";
+
+  /** A poll that waits for one locked table must not keep its locks on the others. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  private final Map<String, PolledQuery> queries = new ConcurrentHashMap<>();
+  private boolean isFailing;
+
+  /** A message between the pollers of two nodes. */
+  public sealed interface Message extends Sent {}
+
+  /**
+   * The results of one poll, by the keys of their queries.
+   *
+   * @param rank sorts before the ranks of the nodes that give way to the sender
+   */
+  public record Polled(
+      String rank, ActorRef<Message> sender, Instant askedAt, Map<String, Optional<String>> values)
+      implements Message {
+    public Polled {
+      values = Map.copyOf(values);
+    }
+  }
+
+  /** Tells the elected node that the sender has written rows which a query will find. */
+  public record RowsWritten(String key) implements Message {}
+
+  /**
+   * Adds a query to the polls. Until the poller is started, the query has no results.
+   *
+   * @param interval how often the caller needs a result
+   * @param selects cheap queries without parameters that return at most one small value each. The
+   *     result is the first value that is not null. Select the minimum of an indexed column,
+   *     because {@code exists} makes PostgreSQL scan a table whose statistics are outdated.
+   */
+  public PolledQuery register(String name, Duration interval, String... selects) {
+    String sql =
+        Stream.of(selects)
+            .map(it -> "cast((" + it + ") as text)")
+            .collect(Collectors.joining(", ", "coalesce(", ")"));
+    // A node with another release or other settings may ask something else under the same name.
+    return queries.computeIfAbsent(
+        name + "#" + sql.hashCode(), key -> new PolledQuery(key, sql, interval));
+  }
+
+  /** Polls and listens until the system stops. Call it once. */
+  public void start(ActorSystem<?> system, DataSource pool) {
+    Cluster cluster = Cluster.get(system);
+    ActorRef<Message> self =
+        system.systemActorOf(
+            Behaviors.receiveMessage(it -> receive(it, rankOf(cluster.selfMember()))),
+            NAME,
+            Props.empty());
+    // A topic reaches only its subscribers, so the nodes of release 0.5 get no message.
+    ActorRef<Topic.Command<Message>> topic =
+        system.systemActorOf(Topic.create(Message.class, NAME), NAME + "-topic", Props.empty());
+    topic.tell(Topic.subscribe(self));
+    new BackgroundLoops(system)
+        .repeat(
+            Duration.ZERO,
+            INTERVAL,
+            "Could not poll the database",
+            () -> {
+              Instant askedAt = NodeClock.now();
+              Map<String, Optional<String>> values = poll(pool);
+              if (!values.isEmpty()) {
+                String rank = rankOf(cluster.selfMember());
+                topic.tell(Topic.publish(new Polled(rank, self, askedAt, values)));
+              }
+              return queries.values().stream()
+                  .map(PolledQuery::interval)
+                  .reduce(INTERVAL, Comparators::min);
+            });
+  }
+
+  /** Prefers the node with the cluster's singletons, whose queries no other node has. */
+  private static String rankOf(Member member) {
+    boolean isPreferred =
+        member.status().equals(MemberStatus.up()) && member.hasRole(NodeRole.RUNTIME.text());
+    return String.format(
+        Locale.ROOT, "%d %010d %s", isPreferred ? 0 : 1, member.upNumber(), member.address());
+  }
+
+  /** Evaluates the queries that no older node reports, and returns their results. */
+  Map<String, Optional<String>> poll(DataSource pool) {
+    List<PolledQuery> own = queries.values().stream().filter(PolledQuery::needsPoll).toList();
+    Map<String, Optional<String>> values = new HashMap<>();
+    if (own.isEmpty()) {
+      return values;
+    }
+    String sql =
+        own.stream()
+            .map(PolledQuery::sql)
+            .collect(Collectors.joining(",\n", "select unnest(array[", "]) as polled"));
+    long askedAt = System.nanoTime();
+    try (Connection connection = pool.getConnection()) {
+      List<Optional<String>> found =
+          Sql.queryWithin(connection, TIMEOUT, sql, row -> Sql.optionalText(row, "polled"));
+      for (int i = 0; i < own.size(); i++) {
+        own.get(i).accept(new PolledQuery.Result(found.get(i), askedAt, Optional.empty()));
+        values.put(own.get(i).key(), found.get(i));
+      }
+      isFailing = false;
+    } catch (SQLException e) {
+      LOG.atLevel(isFailing ? Level.DEBUG : Level.INFO)
+          .log("The shared poll failed, so each task polls for itself: {}", e.toString());
+      isFailing = true;
+    }
+    return values;
+  }
+
+  Behavior<Message> receive(Message message, String ownRank) {
+    switch (message) {
+      case RowsWritten(String key) -> find(key).ifPresent(PolledQuery::expectRows);
+      case Polled(var rank, var sender, var askedAt, var values) -> {
+        Duration age = Duration.between(askedAt, NodeClock.now()).abs();
+        if (rank.compareTo(ownRank) < 0 && age.compareTo(INTERVAL) < 0) {
+          long nanos = System.nanoTime() - age.toNanos();
+          values.forEach(
+              (key, value) -> {
+                var result = new PolledQuery.Result(value, nanos, Optional.of(sender));
+                find(key).ifPresent(it -> it.accept(result));
+              });
+        }
+      }
+    }
+    return Behaviors.same();
+  }
+
+  private Optional<PolledQuery> find(String key) {
+    return Optional.ofNullable(queries.get(key));
+  }
+}

@@ -1,0 +1,155 @@
+package io.signalbox.runtime.storage;
+
+import io.signalbox.protocol.support.concurrent.BackgroundLoops;
+import io.signalbox.protocol.support.concurrent.BackgroundLoops.PacedRound;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * A query of the {@link ClusterPoller}, which usually looks for the work of one background task. A
+ * recent result only lets the task skip a round. Without one, the task goes to the database itself,
+ * so a lost message or a failed poll delays work and never loses it. Thread-safe.
+ */
+public final class PolledQuery {
+  /** The query of a task that is always due on the elected node. */
+  public static final String ALWAYS = "select 1";
+
+  private static final Duration TAKE_OVER_AFTER = ClusterPoller.INTERVAL.multipliedBy(2);
+  private static final Duration MAX_AGE = ClusterPoller.INTERVAL.multipliedBy(4);
+
+  /** A task that is this late has stopped or is stuck, and is left to another node. */
+  private static final Duration MAX_TASK_DELAY = Duration.ofSeconds(5);
+
+  /** A committed journal row becomes readable only when all earlier writers have ended. */
+  private static final Duration DUE_AFTER_WRITE = Duration.ofSeconds(1);
+
+  private final String key;
+  private final String sql;
+  private final Duration interval;
+  private volatile Optional<Result> latest = Optional.empty();
+  private volatile CompletableFuture<Boolean> nextUpdate = new CompletableFuture<>();
+  private volatile long usedAt = System.nanoTime();
+  private volatile long writtenAt = usedAt - DUE_AFTER_WRITE.toNanos();
+
+  /**
+   * The result of one poll.
+   *
+   * @param askedAt the {@link System#nanoTime} at which the poll began
+   * @param reporter the poller of the elected node, unless that is this node
+   */
+  public record Result(
+      Optional<String> value, long askedAt, Optional<ActorRef<ClusterPoller.Message>> reporter) {}
+
+  PolledQuery(String key, String sql, Duration interval) {
+    this.key = key;
+    this.sql = sql;
+    this.interval = interval;
+  }
+
+  /** Returns the latest result, unless it is outdated. */
+  public Optional<Result> recent() {
+    usedAt = System.nanoTime();
+    return latest.filter(it -> isWithin(MAX_AGE, it.askedAt()));
+  }
+
+  /** Blocks until the next result arrives, and returns nothing after the timeout. */
+  public Optional<Result> awaitNext(Duration timeout) {
+    usedAt = System.nanoTime();
+    return Blocking.awaitDone(nextUpdate, timeout) ? recent() : Optional.empty();
+  }
+
+  /** Returns false only if a recent poll has found nothing. All nodes get the same answer. */
+  public boolean mayHaveRows() {
+    return recent().map(it -> it.value().isPresent()).orElse(true)
+        || isWithin(DUE_AFTER_WRITE, writtenAt);
+  }
+
+  /** Returns whether there may be work, and no other node is elected for it. */
+  public boolean isDue() {
+    return mayHaveRows() && recent().flatMap(Result::reporter).isEmpty();
+  }
+
+  /** Returns a round that is executed only when it {@linkplain #isDue is due}. */
+  public PacedRound whenDue(PacedRound round) {
+    return when(this::isDue, round);
+  }
+
+  /** Returns a round that waits for a condition, which is tested again after each result. */
+  public PacedRound when(BooleanSupplier condition, PacedRound round) {
+    return () -> {
+      CompletableFuture<Boolean> update = nextUpdate;
+      if (condition.getAsBoolean()) {
+        return round.run();
+      }
+      var _ = Blocking.awaitDone(update, TAKE_OVER_AFTER);
+      return Duration.ZERO;
+    };
+  }
+
+  /** Executes the round whenever it is due, with the query's interval as the shortest pause. */
+  public void repeat(BackgroundLoops loops, String onFailure, BackgroundLoops.Round round) {
+    PacedRound paced =
+        () -> {
+          round.run();
+          return interval;
+        };
+    loops.repeat(interval, interval, onFailure, whenDue(paced));
+  }
+
+  /** Tells the elected node about new rows, so that they need not wait for the next poll. */
+  public void announceRows() {
+    recent()
+        .flatMap(Result::reporter)
+        .ifPresentOrElse(it -> it.tell(new ClusterPoller.RowsWritten(key)), this::expectRows);
+  }
+
+  String key() {
+    return key;
+  }
+
+  String sql() {
+    return sql;
+  }
+
+  Duration interval() {
+    return interval;
+  }
+
+  boolean needsPoll() {
+    return !isReported() && isWithin(interval.plus(MAX_TASK_DELAY), usedAt);
+  }
+
+  synchronized void accept(Result result) {
+    // An older node's report may arrive during this node's own poll.
+    if (result.reporter().isPresent() || !isReported()) {
+      latest = Optional.of(result);
+      wakeTasks();
+    }
+  }
+
+  synchronized void expectRows() {
+    writtenAt = System.nanoTime();
+    wakeTasks();
+  }
+
+  private void wakeTasks() {
+    CompletableFuture<Boolean> awaited = nextUpdate;
+    nextUpdate = new CompletableFuture<>();
+    awaited.complete(true);
+  }
+
+  private boolean isReported() {
+    return latest
+        .filter(it -> isWithin(TAKE_OVER_AFTER, it.askedAt()))
+        .flatMap(Result::reporter)
+        .isPresent();
+  }
+
+  private static boolean isWithin(Duration age, long nanoTime) {
+    return Duration.ofNanos(System.nanoTime() - nanoTime).compareTo(age) < 0;
+  }
+}
