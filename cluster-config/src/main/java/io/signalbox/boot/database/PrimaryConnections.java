@@ -137,7 +137,12 @@ public final class PrimaryConnections {
 
   /** Checks that a connection leads to a writable server, and handles a change of server. */
   Server verify(Connection connection) throws SQLException {
-    Server server = identify(connection);
+    return verify(connection, "");
+  }
+
+  /** Verifies the connection, and executes a {@code with} clause in the same statement. */
+  Server verify(Connection connection, String with, Object... parameters) throws SQLException {
+    Server server = identify(connection, with, parameters);
     lock();
     try {
       if (current.isPresent() && !current.get().equals(server)) {
@@ -174,18 +179,20 @@ public final class PrimaryConnections {
   }
 
   /** Also sets the node's clock, which is therefore right before the node uses any connection. */
-  private static Server identify(Connection connection) throws SQLException {
+  private static Server identify(Connection connection, String with, Object... parameters)
+      throws SQLException {
     long askedAt = System.nanoTime();
     return Sql.single(
         connection,
-        IDENTIFY,
+        with + IDENTIFY,
         row -> {
           if (row.getBoolean("read_only")) {
             throw new SQLException("The database server is a standby or is read-only.", READ_ONLY);
           }
           NodeClock.SOURCE.synchronize(askedAt, Sql.instant(row, "now"));
           return new Server(row.getString("started"), String.valueOf(row.getString("stats_reset")));
-        });
+        },
+        parameters);
   }
 
   private void lock() throws SQLException {

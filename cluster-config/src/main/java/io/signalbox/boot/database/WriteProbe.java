@@ -25,10 +25,19 @@ public final class WriteProbe implements AutoCloseable {
       "create table database_probe_space as select repeat(md5(cast(n as text)), 32)"
           + " from generate_series(1, 256) n";
 
+  /** A commit that waits for a standby keeps its lock, and further probes must not pile up. */
+  private static final String WRITE =
+      """
+      with written as (insert into database_probe (node, server)
+        select ?, '' from set_config('lock_timeout', '1s', true)
+        on conflict (node) do update set at = now())
+      """;
+
   private final PrimaryConnections connections;
   private volatile Optional<String> node = Optional.empty();
   private volatile Optional<Connection> open = Optional.empty();
   private boolean diskFull;
+  private String recordedServer = "";
 
   public WriteProbe(PrimaryConnections connections) {
     this.connections = connections;
@@ -62,20 +71,22 @@ public final class WriteProbe implements AutoCloseable {
   private void write(Connection connection) throws SQLException {
     connection.setNetworkTimeout(Runnable::run, (int) TIMEOUT.toMillis());
     try {
-      PrimaryConnections.Server server = connections.verify(connection);
       if (node.isEmpty()) {
+        var _ = connections.verify(connection);
         return;
       }
-      connection.setAutoCommit(false);
       if (diskFull) {
+        connection.setAutoCommit(false);
         Sql.update(connection, TAKE_SPACE);
         connection.rollback();
+        connection.setAutoCommit(true);
         diskFull = false;
       }
-      // A commit that waits for a standby keeps its lock, and further probes must not pile up.
-      Sql.update(connection, "set local lock_timeout = '1s'");
-      writeRow(connection, node.get(), server);
-      connection.setAutoCommit(true);
+      PrimaryConnections.Server server = connections.verify(connection, WRITE, node.get());
+      if (!server.id().equals(recordedServer)) {
+        writeRow(connection, node.get(), server);
+        recordedServer = server.id();
+      }
     } catch (SQLException e) {
       if (PrimaryConnections.isReadOnly(e)) {
         connections.abortAllExcept(connection);

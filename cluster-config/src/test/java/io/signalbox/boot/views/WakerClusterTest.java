@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class WakerClusterTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
-  private static final Config CLUSTER =
+  static final Config CLUSTER =
       ConfigFactory.parseString(
               """
               pekko.loglevel = WARNING

@@ -185,7 +185,10 @@ public final class RetentionService {
         "threads",
         batches(PURGE_INTERVAL, this::cleanThreads),
         new ThreadCleaner(keys, settings.keepCompleted()).dueQuery());
-purge("purged tombstones", batches(PURGE_INTERVAL, this::compactTombstones), "select 1 from tombstone where purged and (select level from format_level) >= 9 limit 1");
+    purge(
+        "purged tombstones",
+        batches(PURGE_INTERVAL, this::compactTombstones),
+        "select 1 from tombstone where purged and (select level from format_level) >= 9 limit 1");
     // The master key changes only with a restart.
     loops.repeat(
         PURGE_INTERVAL,
@@ -210,13 +213,11 @@ purge("purged tombstones", batches(PURGE_INTERVAL, this::compactTombstones), "se
     return new ThreadCleaner(keys, keep).cleanBatch(connection);
   }
 
-
   private boolean compactTombstones(Connection connection) throws SQLException {
     return FormatLevel.of(system).atLeast(9)
         && TombstoneCompactor.compactBatch(connection, settings.batch()) == settings.batch();
   }
 
-  
   private Duration measureBacklog() {
     publish("runs", it -> ExpiredRunFinder.backlog(it, settings));
     publish("calls", it -> CallRetentionRule.backlog(it, CallRetentionRule.findAll(it, settings)));

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -37,7 +38,7 @@ import org.slf4j.event.Level;
  *
  * <p>A node leaves a query out while an older node reports it. That elects the oldest node that
  * reaches the database, and replaces it when it falls silent. Two nodes can be elected for a
- * moment, so the election only saves work and never replaces a lock (decision 46). Thread-safe.
+ * moment, so the election only saves work and never replaces a lock (decision 31). Thread-safe.
  */
 public final class ClusterPoller {
   /** The longest pause between two polls, and the longest time that a report may travel. */
@@ -50,6 +51,7 @@ public final class ClusterPoller {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final Map<String, PolledQuery> queries = new ConcurrentHashMap<>();
+  private volatile BooleanSupplier isMember = () -> true;
   private boolean isFailing;
 
   /** A message between the pollers of two nodes. */
@@ -86,12 +88,15 @@ public final class ClusterPoller {
             .collect(Collectors.joining(", ", "coalesce(", ")"));
     // A node with another release or other settings may ask something else under the same name.
     return queries.computeIfAbsent(
-        name + "#" + sql.hashCode(), key -> new PolledQuery(key, sql, interval));
+        name + "#" + sql.hashCode(),
+        key -> new PolledQuery(key, sql, interval, () -> isMember.getAsBoolean()));
   }
 
   /** Polls and listens until the system stops. Call it once. */
   public void start(ActorSystem<?> system, DataSource pool) {
     Cluster cluster = Cluster.get(system);
+    // A node outside the cluster hears no reports, and could not reach the runs of its work.
+    isMember = () -> !cluster.selfMember().status().equals(MemberStatus.removed());
     ActorRef<Message> self =
         system.systemActorOf(
             Behaviors.receiveMessage(it -> receive(it, rankOf(cluster.selfMember()))),

@@ -30,6 +30,7 @@ public final class PolledQuery {
   private final String key;
   private final String sql;
   private final Duration interval;
+  private final BooleanSupplier isElectable;
   private volatile Optional<Result> latest = Optional.empty();
   private volatile CompletableFuture<Boolean> nextUpdate = new CompletableFuture<>();
   private volatile long usedAt = System.nanoTime();
@@ -44,10 +45,11 @@ public final class PolledQuery {
   public record Result(
       Optional<String> value, long askedAt, Optional<ActorRef<ClusterPoller.Message>> reporter) {}
 
-  PolledQuery(String key, String sql, Duration interval) {
+  PolledQuery(String key, String sql, Duration interval, BooleanSupplier isElectable) {
     this.key = key;
     this.sql = sql;
     this.interval = interval;
+    this.isElectable = isElectable;
   }
 
   /** Returns the latest result, unless it is outdated. */
@@ -70,7 +72,9 @@ public final class PolledQuery {
 
   /** Returns whether there may be work, and no other node is elected for it. */
   public boolean isDue() {
-    return mayHaveRows() && recent().flatMap(Result::reporter).isEmpty();
+    return mayHaveRows()
+        && recent().flatMap(Result::reporter).isEmpty()
+        && isElectable.getAsBoolean();
   }
 
   /** Returns a round that is executed only when it {@linkplain #isDue is due}. */

@@ -1,0 +1,64 @@
+package io.signalbox.runtime.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.signalbox.protocol.outage.NodeClock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
+import org.junit.jupiter.api.Test;
+
+class PolledQueryTest {
+  private static final Optional<String> ROW = Optional.of("1");
+
+  private final ClusterPoller poller = new ClusterPoller();
+  private final PolledQuery query = poller.register("work", Duration.ofMinutes(1), "select 1");
+  private final TestInbox<ClusterPoller.Message> elected = TestInbox.create();
+
+  @Test
+  void anOutdatedResultLetsNoTaskSkipItsRound() {
+    assertThat(query.isDue()).isTrue();
+    query.accept(reported(Duration.ZERO));
+    assertThat(List.of(query.isDue(), query.mayHaveRows(), query.needsPoll())).containsOnly(false);
+    query.accept(reported(Duration.ofSeconds(2)));
+    assertThat(List.of(query.isDue(), query.mayHaveRows(), query.needsPoll())).containsOnly(true);
+  }
+
+  @Test
+  void lateReportsAndThoseOfYoungerNodesAreIgnored() {
+    Map<String, Optional<String>> values = Map.of(query.key(), ROW);
+    Instant late = NodeClock.now().minusSeconds(1);
+    poller.receive(new ClusterPoller.Polled("a", elected.getRef(), late, values), "b");
+    poller.receive(new ClusterPoller.Polled("c", elected.getRef(), NodeClock.now(), values), "b");
+    assertThat(query.recent()).isEmpty();
+    poller.receive(new ClusterPoller.Polled("a", elected.getRef(), NodeClock.now(), values), "b");
+    assertThat(query.mayHaveRows()).isTrue();
+    assertThat(query.isDue()).isFalse();
+  }
+
+  @Test
+  void announcedRowsMakeTheTaskDueOnlyOnTheElectedNode() {
+    query.accept(new PolledQuery.Result(Optional.empty(), System.nanoTime(), Optional.empty()));
+    assertThat(query.isDue()).isFalse();
+    poller.receive(new ClusterPoller.RowsWritten(query.key()), "b");
+    assertThat(query.isDue()).isTrue();
+
+    query.accept(reported(Duration.ZERO));
+    query.announceRows();
+    assertThat(query.isDue()).isFalse();
+    elected.expectMessage(new ClusterPoller.RowsWritten(query.key()));
+  }
+
+  @Test
+  void aNodeOutsideTheClusterTakesNoWork() {
+    assertThat(new PolledQuery("work", "1", Duration.ZERO, () -> false).isDue()).isFalse();
+  }
+
+  private PolledQuery.Result reported(Duration age) {
+    return new PolledQuery.Result(
+        Optional.empty(), System.nanoTime() - age.toNanos(), Optional.of(elected.getRef()));
+  }
+}
