@@ -3,7 +3,9 @@ package io.signalbox.boot;
 import com.typesafe.config.Config;
 import io.signalbox.agents.AgentsSettings;
 import io.signalbox.boot.cluster.ClusterFormation;
-import io.signalbox.boot.cluster.DeadNodeDetector;
+import io.signalbox.boot.cluster.ClusterJoiner;
+import io.signalbox.boot.cluster.ClusterMembership;
+import io.signalbox.boot.cluster.ContactPoint;
 import io.signalbox.boot.cluster.FormatLevelStore;
 import io.signalbox.boot.cluster.NodeRegistry;
 import io.signalbox.boot.cluster.ShutdownSignals;
@@ -11,7 +13,6 @@ import io.signalbox.boot.config.BootSettings;
 import io.signalbox.boot.config.InvalidConfigurationException;
 import io.signalbox.boot.config.OutboundSettings;
 import io.signalbox.boot.config.ServerArguments;
-import io.signalbox.boot.database.StoredFormatCheck;
 import io.signalbox.boot.postgres.DataFolders;
 import io.signalbox.boot.postgres.RetryPause;
 import io.signalbox.boot.telemetry.LoggingSetup;
@@ -38,14 +39,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.UniqueAddress;
-import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.cluster.typed.Down;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,14 +57,14 @@ public final class GatewayNode implements AutoCloseable {
   private final NodeDatabase store;
   private final ActorSystem<Void> system;
   private final NodeAssembly assembly;
+  private final ClusterJoiner joiner;
+  private final NodeRegistry registry;
   private final URI address;
   private final Duration stopTimeout;
   private final Duration leaveNotice;
   private final CompletableFuture<Done> drained;
   private final CompletableFuture<Done> downed;
   private final AtomicBoolean stopping = new AtomicBoolean();
-  private final AtomicReference<Optional<NodeRegistry>> nodeRegistry =
-      new AtomicReference<>(Optional.empty());
 
   private GatewayNode(
       DataFolderLock folderLock,
@@ -82,6 +79,8 @@ public final class GatewayNode implements AutoCloseable {
     this.store = store;
     this.system = system;
     this.assembly = assembly;
+    this.joiner = new ClusterJoiner(system, settings.cluster());
+    this.registry = ClusterMembership.of(system).registry();
     this.address = address;
     this.stopTimeout = settings.stopTimeout();
     this.leaveNotice = settings.shutdownDelay();
@@ -170,11 +169,14 @@ public final class GatewayNode implements AutoCloseable {
           ActorSystem.create(
               Behaviors.empty(),
               NAME,
-              ClusterFormation.setup(fullConfig, settings.cluster()).and(store.journalPool()));
+              ClusterFormation.setup(fullConfig, settings.cluster(), store::open)
+                  .and(store.journalPool()));
       startedSystem = Optional.of(system);
       // The configured port may be 0.
       LoggingSetup.nameNode(settings.cluster().host(), system.address().getPort().orElse(0));
-      ClusterFormation.join(system, settings.cluster(), store::open);
+      if (settings.cluster().hasContactPoint()) {
+        ContactPoint.start(system, settings.cluster().discovery());
+      }
       NodeAssembly assembly =
           new NodeAssembly(
               system,
@@ -258,7 +260,7 @@ public final class GatewayNode implements AutoCloseable {
   @Override
   public void close() {
     shutDown();
-    nodeRegistry.get().ifPresent(NodeRegistry::close);
+    registry.close();
     store.close();
     folderLock.close();
   }
@@ -302,18 +304,10 @@ public final class GatewayNode implements AutoCloseable {
       }
       store.checkMasterKeys(system.settings().config());
       FormatLevelStore levels = FormatLevelStore.start(system, store.database());
-      UniqueAddress self = Cluster.get(system).selfMember().uniqueAddress();
-      NodeRegistry registry =
-          NodeRegistry.register(
-              store::open,
-              new NodeRegistry.Node(self.address().toString(), self.toString()),
-              () -> ClusterFormation.members(system),
-              () -> Cluster.get(system).manager().tell(new Down(self.address())));
-      nodeRegistry.set(Optional.of(registry));
-      StoredFormatCheck.requireNoOldNodes(ClusterFormation.membersBeforePreviousRelease(system));
-      DeadNodeDetector.start(system, registry);
+      joiner.findCluster();
       store.followFailovers(system);
       assembly.startModules(levels);
+      joiner.join();
     } catch (Throwable e) {
       if (!stopping.get()) {
         log.error("The node cannot start.", e);

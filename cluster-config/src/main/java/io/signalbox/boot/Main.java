@@ -1,7 +1,6 @@
 package io.signalbox.boot;
 
 import com.typesafe.config.Config;
-import io.signalbox.boot.cluster.ClusterFormation;
 import io.signalbox.boot.config.BootSettings;
 import io.signalbox.boot.config.ConfigLoader;
 import io.signalbox.boot.config.InvalidConfigurationException;
@@ -69,7 +68,7 @@ public final class Main {
     Config config =
         ConfigLoader.load(arguments, System.getenv(), GatewayNode::validateSettings, warnings::add);
     BootSettings settings = BootSettings.from(config);
-    LoggingSetup.hide(ClusterFormation.pekkoConfig(settings.cluster()).withFallback(config));
+    LoggingSetup.hide(config);
     LoggingSetup.nameNode(settings.cluster().host(), settings.cluster().port());
     DataFolders.createTraversable(settings.data());
     boolean firstStart =

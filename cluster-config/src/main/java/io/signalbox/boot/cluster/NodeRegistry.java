@@ -1,63 +1,61 @@
 package io.signalbox.boot.cluster;
 
-import io.signalbox.boot.postgres.RetryPause;
+import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.runtime.storage.Sql;
-import java.io.IOException;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Supplier;
+import java.util.Optional;
+import org.postgresql.PGConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers each live node in the database so that two clusters never share one database. A node
- * starts working only if no other node is working, or if a working node is in its cluster. If
- * overlapping partitions nevertheless split a cluster in two, the part with the oldest node
- * continues.
+ * One node's access to the table {@code cluster_node}. It has a connection of its own, so that a
+ * busy pool never delays a heartbeat, and keeps no state in that session. Thread-safe.
  */
 public final class NodeRegistry implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NodeRegistry.class);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-  private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(3);
-  // Nodes that start together on busy machines can take a long time to discover each other.
-  private static final Duration ADMISSION_TIMEOUT = Duration.ofSeconds(20);
-  // This is longer than a downed node that is paused keeps its entry.
-  private static final Duration SPLIT_TIMEOUT = Duration.ofSeconds(20);
-
-  private static final int MAX_ID_ATTEMPTS = 1_000;
+  private static final int TIMEOUT_MILLIS = 5_000;
+  private static final Duration LONGEST_GAP = Duration.ofSeconds(10);
 
   private static final String INSERT =
-      "insert into cluster_node (address, incarnation, newest_level) values (?, ?, ?)"
-          + " returning id, pg_try_advisory_lock(7420, id) as locked";
-  // The lock ends with its connection. The entry of a paused node expires after a while.
-  private static final String SELECT_PEERS =
       """
-      select n.address, n.admitted, n.id < ? as older from cluster_node n
-      where n.id <> ? and n.seen_at > now() - interval '15 s' and node_holds(n.id)
+      with expired as (
+        delete from cluster_node where seen_at < now() - interval '1 day' and not joined
+          or seen_at < now() - interval '30 days')
+      insert into cluster_node (address, incarnation, newest_level, secret_digest, starting, backend)
+      values (?, ?, ?, ?, true, 0)
+      """;
+  // A pooler tells its client another process id than the server's.
+  private static final String HEARTBEAT =
+      """
+      with self as (
+        update cluster_node
+        set seen_at = now(), joined = joined or ?, admitted = admitted or ?, starting = ?,
+            backend = case when pg_backend_pid() = ? then pg_backend_pid() else 0 end
+        where incarnation = ? returning id, registered_at)
+      select n.address, n.incarnation, n.admitted, n.joined, n.starting, n.evicted, n.backend,
+        n.secret_digest, n.id < self.id as older, n.seen_at > self.registered_at as heard,
+        n.seen_at > now() - interval '15 s' and node_holds(n.id) as connected
+      from cluster_node n, self
+      where n.id = self.id or n.seen_at > now() - interval '15 s' or n.joined and not n.evicted
       order by n.id
       """;
-  // A node that has only just reconnected draws no conclusions, because the database may have been
-  // down for all nodes.
-  private static final String SELECT_TERMINATED =
-      """
-      select incarnation from cluster_node
-      where incarnation = any (?) and (select backend_start from pg_stat_activity where pid = pg_backend_pid()) < now() - interval '10 s'
-      group by incarnation having not bool_or(node_holds(id))
-      """;
-  private static final String HEARTBEAT =
-      "update cluster_node set seen_at = now(), admitted = true, joined = ? where id = ?";
-  private static final String DELETE_STALE =
-      "delete from cluster_node where seen_at < now() - interval '1 day'";
+  private static final String LEAVE =
+      "update cluster_node set joined = false, backend = -1 where incarnation = ?";
 
   private final ConnectionSource connections;
-  private final Node node;
-  private volatile Entry entry;
-  private volatile boolean closed;
+  private final String address;
+  private final String incarnation;
+  private final String secret;
+  private Optional<Connection> connection = Optional.empty();
+  private long connectedAtNanos;
+  private long answeredAtNanos;
+  private boolean closed;
 
   /** Opens a dedicated connection for the registry. */
   @FunctionalInterface
@@ -65,202 +63,167 @@ public final class NodeRegistry implements AutoCloseable {
     Connection open() throws SQLException;
   }
 
-  /**
-   * The node to register.
-   *
-   * @param address the address at which other nodes reach it
-   * @param incarnation distinguishes it from an earlier node at the same address
-   */
-  public record Node(String address, String incarnation) {}
-
-  /** Another live node. */
-  record Peer(String address, boolean admitted, boolean older) {}
-
-  private record Entry(Connection connection, int id) {}
-
-  private NodeRegistry(ConnectionSource connections, Node node, Entry entry) {
-    this.connections = connections;
-    this.node = node;
-    this.entry = entry;
+  /** How far a node has come. */
+  enum Stage {
+    OUTSIDE,
+    /** A node of release 0.5 that is not a member yet, and may found a cluster without asking. */
+    ADMITTED,
+    /** A member whose modules are still starting. */
+    STARTING,
+    READY
   }
 
   /**
-   * Registers a node and returns once it may work.
+   * Another node.
    *
-   * @param members the addresses of all members of its cluster, including itself; empty until it
-   *     has joined
-   * @param onSplit runs when another cluster takes precedence on the database
-   * @throws IOException if another cluster is using the database
+   * @param isHeard whether it has written since this node registered, which proves that its row is
+   *     not part of a copy of another cluster's database
+   * @param isPreviousRelease whether it runs release 0.5, which ignores evictions
+   * @param acceptsSecret whether it has this node's secret or none
    */
-  public static NodeRegistry register(
-      ConnectionSource connections, Node node, Supplier<Set<String>> members, Runnable onSplit)
-      throws IOException {
-    return register(connections, node, members, onSplit, SPLIT_TIMEOUT);
-  }
+  record Peer(
+      String address,
+      String incarnation,
+      Stage stage,
+      boolean isConnected,
+      boolean isHeard,
+      boolean isOlder,
+      boolean isPreviousRelease,
+      boolean acceptsSecret) {
+    boolean hasJoined() {
+      return stage == Stage.STARTING || stage == Stage.READY;
+    }
 
-  static NodeRegistry register(
-      ConnectionSource connections,
-      Node node,
-      Supplier<Set<String>> members,
-      Runnable onSplit,
-      Duration splitTimeout)
-      throws IOException {
-    try {
-      NodeRegistry registry = new NodeRegistry(connections, node, insertEntry(connections, node));
-      try {
-        registry.awaitAdmission(members);
-      } catch (IOException | SQLException | RuntimeException e) {
-        registry.close();
-        throw e;
-      }
-      Thread.ofVirtual()
-          .name("register")
-          .start(() -> registry.keepRegistered(members, onSplit, splitTimeout));
-      return registry;
-    } catch (SQLException e) {
-      throw new IOException("Could not register this node in the database: " + e.getMessage(), e);
+    boolean isWorking() {
+      return isConnected && hasJoined();
     }
   }
 
-  private static Entry insertEntry(ConnectionSource connections, Node node) throws SQLException {
-    Connection connection = connections.open();
-    record Claim(int id, boolean isLocked) {}
+  /**
+   * The answer to a heartbeat.
+   *
+   * @param peers the nodes that may be running, oldest first
+   * @param connectedFor how long this node has reached the database without a break. Soon after a
+   *     break, the silence of another node means nothing.
+   */
+  record Roster(boolean isEvicted, List<Peer> peers, Duration connectedFor) {}
+
+  private record Row(Peer node, boolean isEvicted) {}
+
+  /**
+   * Creates the registry of a node, which its first heartbeat registers.
+   *
+   * @param incarnation distinguishes it from an earlier node at the same address
+   * @param secret the cluster's secret, or empty
+   */
+  public NodeRegistry(
+      ConnectionSource connections, String address, String incarnation, String secret) {
+    this.connections = connections;
+    this.address = address;
+    this.incarnation = incarnation;
+    this.secret = secret;
+  }
+
+  /** Adds this node's row. The database refuses a node that cannot read its format. */
+  public synchronized void register() throws SQLException {
+    String digest = secret.isEmpty() ? "" : digest(incarnation);
+    Sql.update(connect(), INSERT, address, incarnation, FormatLevel.NEWEST, digest);
+  }
+
+  /** Reports that this node lives. If it has no row, as after a failover, it registers. */
+  synchronized Roster heartbeat(boolean isMember, boolean isStarting) throws SQLException {
     try {
-      Sql.update(connection, DELETE_STALE);
-      // Locks belong to the database, so a node of a gateway in another schema may hold an id.
-      for (int attempt = 0; attempt < MAX_ID_ATTEMPTS; attempt++) {
-        Claim claim =
-            Sql.single(
-                connection,
-                INSERT,
-                row -> new Claim(row.getInt("id"), row.getBoolean("locked")),
-                node.address(),
-                node.incarnation(),
-                FormatLevel.NEWEST);
-        if (claim.isLocked()) {
-          return new Entry(connection, claim.id());
-        }
-        Sql.update(connection, "delete from cluster_node where id = ?", claim.id());
+      int backend = connect().unwrap(PGConnection.class).getBackendPID();
+      Object[] values = {isMember, isMember, isStarting, backend, incarnation};
+      List<Row> rows = Sql.query(connect(), HEARTBEAT, this::read, values);
+      if (rows.isEmpty()) {
+        register();
+        rows = Sql.query(connect(), HEARTBEAT, this::read, values);
       }
-      throw new SQLException("Other sessions hold the locks of " + MAX_ID_ATTEMPTS + " node ids.");
+      long now = System.nanoTime();
+      if (now - answeredAtNanos > LONGEST_GAP.toNanos()) {
+        connectedAtNanos = now; // This process was paused, and the others may have been too.
+      }
+      answeredAtNanos = now;
+      return new Roster(
+          rows.stream().anyMatch(it -> isSelf(it) && it.isEvicted()),
+          rows.stream()
+              .filter(it -> !isSelf(it) && (!it.isEvicted() || it.node().isConnected()))
+              .map(Row::node)
+              .toList(),
+          Duration.ofNanos(now - connectedAtNanos));
     } catch (SQLException e) {
-      connection.close();
+      disconnect();
       throw e;
     }
   }
 
-  private void awaitAdmission(Supplier<Set<String>> members) throws IOException, SQLException {
-    long joinedAt = 0;
-    for (List<String> blocking = blockingPeers(peers(), members.get());
-        !blocking.isEmpty();
-        blocking = blockingPeers(peers(), members.get())) {
-      if (joinedAt == 0 && !members.get().isEmpty()) {
-        joinedAt = System.nanoTime();
-      }
-      if (joinedAt != 0 && System.nanoTime() - joinedAt > ADMISSION_TIMEOUT.toNanos()) {
-        throw new IOException(
-            "Another cluster works on this database: "
-                + String.join(", ", blocking)
-                + ". Let this node join it (signalbox.cluster), or give the node its own"
-                + " database.");
-      }
-      RetryPause.of(POLL_INTERVAL);
-    }
-    heartbeat(members.get());
+  /** Returns whether this node has become the founder, which needs no member to be connected. */
+  synchronized boolean found() throws SQLException {
+    return Sql.exists(connect(), "select where found_cluster(?)", incarnation);
   }
 
-  /**
-   * Returns the nodes that prevent this node from working. There are none if a working node is
-   * already in its cluster.
-   */
-  static List<String> blockingPeers(List<Peer> peers, Set<String> members) {
-    if (peers.stream().anyMatch(it -> it.admitted() && members.contains(it.address()))) {
-      return List.of();
-    }
-    return peers.stream()
-        .filter(it -> !members.contains(it.address()))
-        .filter(
-            it ->
-                it.admitted()
-                    || it.older()) // If two nodes start at once, the older one goes first.
-        .map(Peer::address)
-        .toList();
+  /** Evicts other nodes for good. Returns false if this node was evicted first. */
+  synchronized boolean evict(List<String> incarnations) throws SQLException {
+    return Sql.exists(connect(), "select where evict_nodes(?, ?)", incarnation, incarnations);
   }
 
-  /**
-   * Returns whether the oldest working node is in another cluster.
-   *
-   * @param peers the other nodes, oldest first
-   */
-  static boolean isInWrongCluster(List<Peer> peers, Set<String> members) {
-    return !members.isEmpty()
-        && peers.stream()
-            .filter(Peer::admitted)
-            .findFirst()
-            .filter(it -> it.older() && !members.contains(it.address()))
-            .isPresent();
-  }
-
-  private List<Peer> peers() throws SQLException {
-    return Sql.query(
-        entry.connection(),
-        SELECT_PEERS,
-        row ->
-            new Peer(row.getString("address"), row.getBoolean("admitted"), row.getBoolean("older")),
-        entry.id(),
-        entry.id());
-  }
-
-  /**
-   * Returns the nodes whose database connection has ended. That happens immediately when a process
-   * ends, but not when it is only paused.
-   *
-   * @param nodes the incarnations to check
-   */
-  Set<String> findTerminated(Set<String> nodes) throws SQLException {
-    Connection connection = entry.connection();
-    return new HashSet<>(
-        Sql.query(connection, SELECT_TERMINATED, row -> row.getString("incarnation"), nodes));
-  }
-
-  private void heartbeat(Set<String> members) throws SQLException {
-    Sql.update(entry.connection(), HEARTBEAT, !members.isEmpty(), entry.id());
-  }
-
-  /** Keeps the entry alive, and registers again after a database outage. */
-  private void keepRegistered(
-      Supplier<Set<String>> members, Runnable onSplit, Duration splitTimeout) {
-    long lastUnifiedAt = System.nanoTime();
-    while (!closed) {
-      try {
-        RetryPause.of(HEARTBEAT_INTERVAL);
-        if (!entry.connection().isValid(2) && !closed) {
-          entry.connection().close();
-          entry = insertEntry(connections, node);
-        }
-        heartbeat(members.get());
-        if (!isInWrongCluster(peers(), members.get())) {
-          lastUnifiedAt = System.nanoTime();
-        } else if (System.nanoTime() - lastUnifiedAt > splitTimeout.toNanos()) {
-          log.error(
-              "Another cluster with an older node works on this database, so this node stops.");
-          onSplit.run();
-          return;
-        }
-      } catch (IOException | SQLException e) {
-        log.debug("Could not refresh this node's registration.", e);
-        lastUnifiedAt = System.nanoTime();
-      }
-    }
-  }
-
+  /** Records that this node has stopped, so that the next founder need not wait for it. */
   @Override
-  public void close() {
-    closed = true;
+  public synchronized void close() {
     try {
-      entry.connection().close();
+      if (connection.isPresent()) {
+        Sql.update(connection.get(), LEAVE, incarnation);
+      }
     } catch (SQLException e) {
-      log.debug("Could not close the connection that holds this node's registration.", e);
+      log.debug("Could not record that this node has stopped.", e);
+    }
+    closed = true;
+    disconnect();
+  }
+
+  private boolean isSelf(Row row) {
+    return row.node().incarnation().equals(incarnation);
+  }
+
+  private Row read(ResultSet row) throws SQLException {
+    Stage asMember = row.getBoolean("starting") ? Stage.STARTING : Stage.READY;
+    Stage asOutsider = row.getBoolean("admitted") ? Stage.ADMITTED : Stage.OUTSIDE;
+    String digest = row.getString("secret_digest");
+    Peer node =
+        new Peer(
+            row.getString("address"),
+            row.getString("incarnation"),
+            row.getBoolean("joined") ? asMember : asOutsider,
+            row.getBoolean("connected"),
+            row.getBoolean("heard"),
+            row.getBoolean("older"),
+            row.getObject("backend") == null,
+            digest.isEmpty() || digest.equals(digest(row.getString("incarnation"))));
+    return new Row(node, row.getBoolean("evicted"));
+  }
+
+  private String digest(String node) {
+    return Sha256.hex(node + " " + secret);
+  }
+
+  private Connection connect() throws SQLException {
+    if (closed) {
+      throw new SQLException("This node has stopped.", "08003");
+    }
+    if (connection.isEmpty()) {
+      connection = Optional.of(connections.open());
+      connection.get().setNetworkTimeout(Runnable::run, TIMEOUT_MILLIS);
+      connectedAtNanos = System.nanoTime();
+    }
+    return connection.get();
+  }
+
+  private void disconnect() {
+    try (Connection _ = connection.orElse(null)) {
+      connection = Optional.empty();
+    } catch (SQLException e) {
+      log.debug("Could not close the registry's connection.", e);
     }
   }
 }

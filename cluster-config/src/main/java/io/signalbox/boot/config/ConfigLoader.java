@@ -35,6 +35,8 @@ import java.util.stream.Stream;
  * use the old names in {@link SettingAliases}; the result contains only current names.
  */
 public final class ConfigLoader {
+  private static final Pattern LOCAL_DATABASE =
+      Pattern.compile("^[^/]*$|(//|@)(localhost|127\\.[0-9.]+|\\[::1])?[:/]");
   private static final int DEFAULT_CONNECTOR_PORT = 7443;
 
   private ConfigLoader() {}
@@ -215,6 +217,12 @@ public final class ConfigLoader {
     Config resolved = full.resolve();
     String host = resolved.getString("signalbox.cluster.host");
     Config named = full;
+    if (needsNetworkDefaults(resolved)) {
+      host = "auto";
+      if (isDefault(resolved, "signalbox.cluster.port")) {
+        named = named.withValue("signalbox.cluster.port", ConfigValueFactory.fromAnyRef(25_520));
+      }
+    }
     if (host.equals("auto")) {
       host = LocalAddressResolver.find();
       named = named.withValue("signalbox.cluster.host", ConfigValueFactory.fromAnyRef(host));
@@ -222,6 +230,18 @@ public final class ConfigLoader {
     return resolved.getString("signalbox.cluster.bind-host").isEmpty()
         ? named.withValue("signalbox.cluster.bind-host", ConfigValueFactory.fromAnyRef(host))
         : named;
+  }
+
+  /** A node with only a cluster secret and a remote database has its peers on other machines. */
+  static boolean needsNetworkDefaults(Config config) {
+    return !config.getString("signalbox.cluster.discovery.secret").isEmpty()
+        && !LOCAL_DATABASE.matcher(config.getString("signalbox.database.url")).find()
+        && Stream.of("host", "seeds", "discovery.method")
+            .allMatch(it -> isDefault(config, "signalbox.cluster." + it));
+  }
+
+  private static boolean isDefault(Config config, String path) {
+    return "reference.conf".equals(config.getValue(path).origin().resource());
   }
 
   /** Determines the address at which other nodes reach this machine. */

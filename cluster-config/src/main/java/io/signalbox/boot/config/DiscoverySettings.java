@@ -8,10 +8,9 @@ import java.util.Locale;
  * The node discovery settings, from {@code signalbox.cluster.discovery}.
  *
  * @param secret a secret shared only by the nodes, or empty
- * @param contacts the {@code HOST:PORT} of each node's contact point, for {@code static}
  */
-public record DiscoverySettings(Method method, String secret, List<String> contacts) {
-  /** The source of the other nodes' addresses. */
+public record DiscoverySettings(Method method, String secret, int port) {
+  /** How nodes of release 0.5 find the others. */
   public enum Method {
     NONE,
     KUBERNETES,
@@ -19,22 +18,16 @@ public record DiscoverySettings(Method method, String secret, List<String> conta
     STATIC
   }
 
-  static final DiscoverySettings NONE = new DiscoverySettings(Method.NONE, "", List.of());
+  static final DiscoverySettings NONE = new DiscoverySettings(Method.NONE, "", 7626);
 
   private static final String PATH = "signalbox.cluster.discovery.";
   private static final int MIN_SECRET_LENGTH = 16;
 
   public DiscoverySettings {
-    contacts = List.copyOf(contacts);
-    contacts.forEach(contact -> ClusterSettings.requireHostPort(PATH + "contacts", contact));
     SettingCheck.require(
         secret.isEmpty() || secret.length() >= MIN_SECRET_LENGTH,
         PATH + "secret",
         "must have at least " + MIN_SECRET_LENGTH + " characters");
-    SettingCheck.require(
-        method != Method.STATIC || !contacts.isEmpty(),
-        PATH + "contacts",
-        "must be given for the method static");
   }
 
   static DiscoverySettings from(Config config) {
@@ -44,7 +37,7 @@ public record DiscoverySettings(Method method, String secret, List<String> conta
         PATH + "method",
         "must be none, kubernetes, dns or static");
     return new DiscoverySettings(
-        Method.valueOf(method), config.getString("secret"), config.getStringList("contacts"));
+        Method.valueOf(method), config.getString("secret"), config.getInt("port"));
   }
 
   @Override

@@ -26,12 +26,10 @@ public final class SettingsMasker {
 
   private static final Splitter WORDS = Splitter.onPattern("[\\s,=\"]+|%20|\\\\n");
 
-  /** Pekko Management's base path is derived from the discovery secret and grants its access. */
   private static final Pattern SECRET_PATH =
       Pattern.compile(
           "signalbox(\\..+)?\\.([^.]+-key|([^.]+-)?(token|secret|password)|value|headers)"
-              + "|signalbox\\..+\\.(headers|guardrails\\.credentials|values|environment)\\..+"
-              + "|pekko\\.management\\.http\\.base-path");
+              + "|signalbox\\..+\\.(headers|guardrails\\.credentials|values|environment)\\..+");
 
   /** Error messages show the form of a URL with the word PASSWORD, which stays readable. */
   private static final Pattern URL_CREDENTIAL =

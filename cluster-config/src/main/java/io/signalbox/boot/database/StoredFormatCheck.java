@@ -41,7 +41,7 @@ public final class StoredFormatCheck {
   }
 
   /** Fails unless the list of running nodes from before release 0.4 is empty. */
-  public static void requireNoOldNodes(List<String> addresses) throws IOException {
+  private static void requireNoOldNodes(List<String> addresses) throws IOException {
     if (!addresses.isEmpty()) {
       throw new IOException(
           "These nodes run a release before 0.4, which cannot read what this release writes: "

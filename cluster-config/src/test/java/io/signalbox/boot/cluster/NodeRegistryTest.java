@@ -1,151 +1,167 @@
 package io.signalbox.boot.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.signalbox.boot.TestDatabase;
-import io.signalbox.boot.postgres.RetryPause;
-import java.io.IOException;
+import io.signalbox.boot.cluster.NodeRegistry.Peer;
+import io.signalbox.boot.cluster.NodeRegistry.Roster;
+import io.signalbox.boot.cluster.NodeRegistry.Stage;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.AddressFromURIString;
-import org.junit.jupiter.api.Tag;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("slow")
 class NodeRegistryTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
-  private static NodeRegistry enter(String address, String... members) throws IOException {
-    return NodeRegistry.register(
-        () -> DriverManager.getConnection(DATABASE.url(), DATABASE.user(), DATABASE.password()),
-        new NodeRegistry.Node(address, address + "#1"),
-        () -> Set.of(members),
-        () -> {});
-  }
-
-  private static NodeRegistry joined(
-      String address, AtomicReference<Set<String>> members, CompletableFuture<String> apart)
-      throws IOException {
-    return NodeRegistry.register(
-        () -> DriverManager.getConnection(DATABASE.url(), DATABASE.user(), DATABASE.password()),
-        new NodeRegistry.Node(address, address + "#1"),
-        members::get,
-        () -> apart.complete(address),
-        Duration.ZERO);
+  @BeforeEach
+  void clear() throws SQLException {
+    update("delete from cluster_node");
   }
 
   @Test
-  void afterASplitTheSideWithTheOldestNodeSurvives() throws Exception {
-    CompletableFuture<String> apart = new CompletableFuture<>();
-    Set<String> all = Set.of("d:1", "d:2", "d:3");
-    var first = new AtomicReference<>(all);
-    var others = new AtomicReference<>(all);
-    try (NodeRegistry one = joined("d:1", first, apart);
-        NodeRegistry two = joined("d:2", others, apart)) {
-      assertThat(List.of(one, two)).doesNotContainNull();
-      first.set(Set.of("d:1"));
-      others.set(Set.of("d:2", "d:3"));
-      assertThat(apart.get(15, TimeUnit.SECONDS)).isEqualTo("d:2");
-    }
-  }
-
-  @Test
-  void aNodeThatIsWithTheOldestOrHasNotJoinedIsNotSplitOff() {
-    var oldest = new NodeRegistry.Peer("a:1", true, true);
-    var younger = new NodeRegistry.Peer("a:2", true, false);
-    assertThat(NodeRegistry.isInWrongCluster(List.of(oldest, younger), Set.of("a:1", "a:3")))
-        .isFalse();
-    assertThat(NodeRegistry.isInWrongCluster(List.of(younger), Set.of("a:1"))).isFalse();
-    assertThat(NodeRegistry.isInWrongCluster(List.of(oldest), Set.of())).isFalse();
-    assertThat(NodeRegistry.isInWrongCluster(List.of(oldest), Set.of("a:3"))).isTrue();
-  }
-
-  @Test
-  @Tag("long")
-  void aNodeOfAnotherClusterIsRefusedUntilThatClusterIsGone() throws Exception {
-    NodeRegistry first = enter("a:1", "a:1");
-    try (NodeRegistry fellow = enter("a:2", "a:1", "a:2")) {
-      assertThat(fellow).isNotNull();
-    }
-    assertThatThrownBy(() -> enter("b:1", "b:1"))
-        .isInstanceOf(IOException.class)
-        .hasMessageContaining("Another cluster works on this database: a:1");
-    CompletableFuture<NodeRegistry> waits = new CompletableFuture<>();
-    Thread.ofVirtual()
-        .start(
-            () -> {
-              try {
-                waits.complete(enter("b:1", "b:1"));
-              } catch (IOException e) {
-                waits.completeExceptionally(e);
-              }
-            });
-    first.close();
-    waits.get(5, TimeUnit.SECONDS).close();
-  }
-
-  @Test
-  @Timeout(30)
-  @Tag("long")
-  void aNodeWhoseConnectionClosesCountsAsStopped() throws Exception {
-    try (NodeRegistry one = enter("c:1", "c:1", "c:2")) {
-      NodeRegistry other = enter("c:2", "c:1", "c:2");
-      Set<String> both = Set.of("c:1#1", "c:2#1");
-      assertThat(one.findTerminated(both)).isEmpty();
-      other.close();
-      while (one.findTerminated(both).isEmpty()) {
-        RetryPause.of(Duration.ofMillis(50));
+  void ofTwoNodesThatFoundOrEvictAtOnceExactlyOneWins() throws Exception {
+    try (NodeRegistry a = register("a", "");
+        NodeRegistry b = register("b", "")) {
+      for (int round = 0; round < 30; round++) {
+        update("update cluster_node set joined = false, evicted = false");
+        assertThat(race(a::found, b::found)).containsExactlyInAnyOrder(true, false);
+        List<Boolean> won = race(() -> a.evict(List.of("b")), () -> b.evict(List.of("a")));
+        assertThat(won)
+            .containsExactlyInAnyOrder(true, false)
+            .containsExactly(!beat(a).isEvicted(), !beat(b).isEvicted());
       }
-      assertThat(one.findTerminated(both)).containsExactly("c:2#1");
     }
   }
 
   @Test
-  void theFirstSeedFoundsNoClusterWhileAnotherNodeWorksOrMayWork() throws Exception {
-    Address other = AddressFromURIString.parse("pekko://signalbox@127.0.0.1:2");
-    List<Address> seeds =
-        List.of(AddressFromURIString.parse("pekko://signalbox@127.0.0.1:1"), other);
-    FirstSeedJoiner joiner =
-        new FirstSeedJoiner(
-            seeds,
-            () ->
-                DriverManager.getConnection(DATABASE.url(), DATABASE.user(), DATABASE.password()));
-    assertThat(joiner.findContacts()).isEqualTo(seeds);
-    try (var _ = enter(other.toString())) {
-      assertThat(joiner.findContacts()).as("the other node waits for this one").isEqualTo(seeds);
+  void aFounderEvictsASilentMember() throws Exception {
+    try (NodeRegistry paused = register("a", "");
+        NodeRegistry next = register("b", "")) {
+      assertThat(paused.found()).isTrue();
+      assertThat(next.found()).isFalse();
+      update("update cluster_node set seen_at = now() - interval '16 s'");
+      assertThat(next.found()).isTrue();
+      assertThat(beat(paused).isEvicted()).isTrue();
+      assertThat(beat(next).peers()).isEmpty();
     }
-    try (var _ = enter(other.toString(), other.toString())) {
-      assertThat(joiner.findContacts()).containsExactly(other);
-    }
-    NodeRegistry.ConnectionSource away =
-        () -> {
-          throw new SQLException("The connection was refused.", "08001");
-        };
-    assertThat(new FirstSeedJoiner(seeds, away).findContacts()).containsExactly(other);
   }
 
   @Test
-  void theOlderOfTwoStartingNodesFormsTheCluster() {
-    var older = new NodeRegistry.Peer("a:1", false, true);
-    var younger = new NodeRegistry.Peer("b:1", false, false);
-    assertThat(NodeRegistry.blockingPeers(List.of(younger), Set.of("a:1"))).isEmpty();
-    assertThat(NodeRegistry.blockingPeers(List.of(older), Set.of("b:1"))).containsExactly("a:1");
+  void aMemberThatSignsOffIsNotWaitedFor() throws Exception {
+    try (NodeRegistry next = register("b", "")) {
+      try (NodeRegistry first = register("a", "")) {
+        assertThat(first.found()).isTrue();
+        assertThat(beat(next).peers()).singleElement().matches(Peer::isWorking);
+      }
+      assertThat(ClusterJoiner.mayFound(beat(next), "b", true, Duration.ZERO)).isTrue();
+      assertThat(next.found()).isTrue();
+    }
   }
 
   @Test
-  void aStalledNodeDoesNotBlockJoiningItsCluster() {
-    var hung = new NodeRegistry.Peer("a:1", true, true);
-    var fellow = new NodeRegistry.Peer("a:2", true, true);
-    assertThat(NodeRegistry.blockingPeers(List.of(hung, fellow), Set.of("a:2", "a:3"))).isEmpty();
+  void aPeerIsHeardOnceItWritesAgainAndAcceptsOnlyItsOwnSecret() throws Exception {
+    try (NodeRegistry same = register("a", "one");
+        NodeRegistry _ = register("b", "two");
+        NodeRegistry _ = register("c", "");
+        NodeRegistry self = register("d", "one")) {
+      var _ = beat(same);
+      assertThat(beat(self).peers()).map(Peer::isHeard).containsExactly(true, false, false);
+      assertThat(beat(self).peers()).map(Peer::acceptsSecret).containsExactly(true, false, true);
+    }
+  }
+
+  @Test
+  void aNodeOfThePreviousReleaseIsConnectedWhileItHoldsItsLock() throws Exception {
+    try (NodeRegistry self = register("a", "");
+        Connection old = open()) {
+      Sql.execute(
+          old,
+          "insert into cluster_node (address, joined) values ('old', true) returning pg_advisory_lock(7420, id)");
+      assertThat(beat(self).peers())
+          .singleElement()
+          .matches(it -> it.isWorking() && it.isPreviousRelease());
+      assertThat(self.found()).isFalse();
+      Sql.execute(old, "select pg_advisory_unlock_all()");
+      assertThat(self.found()).isTrue();
+    }
+  }
+
+  @Test
+  void aFounderWaitsForMembersThatMayOnlyHaveLostTheDatabase() {
+    Peer lost = peer("a", Stage.READY, false, true);
+    assertThat(mayFound(true, 0, lost)).isFalse();
+    assertThat(mayFound(true, 16, lost)).isTrue();
+    assertThat(mayFound(true, 0, lost, peer("a", Stage.OUTSIDE, true, false))).isTrue();
+    assertThat(mayFound(true, 0, peer("self", Stage.READY, false, true))).isTrue();
+    assertThat(mayFound(true, 0, peer("old", Stage.ADMITTED, true, true))).isFalse();
+    assertThat(mayFound(false, 0, lost)).isTrue();
+    assertThat(mayFound(false, 0, lost, peer("b", Stage.READY, false, true))).isFalse();
+  }
+
+  @Test
+  void ofTwoClustersTheOneWithTheOldestNodeGoesOn() {
+    List<Peer> older = List.of(peer("a", Stage.READY, true, true));
+    List<Peer> younger = List.of(peer("a", Stage.READY, true, false));
+    assertThat(ClusterMembership.isInWrongCluster(older, Set.of("self"))).isTrue();
+    assertThat(ClusterMembership.isInWrongCluster(older, Set.of("self", "a"))).isFalse();
+    assertThat(ClusterMembership.isInWrongCluster(older, Set.of())).isFalse();
+    assertThat(ClusterMembership.isInWrongCluster(younger, Set.of("self"))).isFalse();
+  }
+
+  @Test
+  void aLargeClusterIsStableForAsLongAsPekkoRecommends() {
+    Duration configured = Duration.ofSeconds(3);
+    assertThat(
+            IntStream.of(3, 5, 10, 20, 50, 100)
+                .mapToLong(
+                    it -> DatabaseLease.extraWait(it, configured).plus(configured).toSeconds()))
+        .containsExactly(3L, 7L, 10L, 13L, 17L, 20L);
+    assertThat(DatabaseLease.extraWait(20, Duration.ofSeconds(30))).isZero();
+  }
+
+  private static boolean mayFound(boolean expectsPeers, int seconds, Peer... peers) {
+    Duration waited = Duration.ofSeconds(seconds);
+    return ClusterJoiner.mayFound(
+        new Roster(false, List.of(peers), waited), "self", expectsPeers, waited);
+  }
+
+  private static Peer peer(String address, Stage stage, boolean isConnected, boolean isOlder) {
+    return new Peer(address, address, stage, isConnected, true, isOlder, false, true);
+  }
+
+  private static List<Boolean> race(Callable<Boolean> one, Callable<Boolean> other)
+      throws InterruptedException {
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      return threads.invokeAll(List.of(one, other)).stream().map(Future::resultNow).toList();
+    }
+  }
+
+  private static NodeRegistry register(String name, String secret) throws SQLException {
+    NodeRegistry registry = new NodeRegistry(NodeRegistryTest::open, name, name, secret);
+    var _ = beat(registry);
+    return registry;
+  }
+
+  private static Roster beat(NodeRegistry registry) throws SQLException {
+    return registry.heartbeat(false, false);
+  }
+
+  private static void update(String sql) throws SQLException {
+    var _ = DATABASE.database().callBlocking(it -> Sql.update(it, sql));
+  }
+
+  private static Connection open() throws SQLException {
+    return DriverManager.getConnection(DATABASE.url(), DATABASE.user(), DATABASE.password());
   }
 }

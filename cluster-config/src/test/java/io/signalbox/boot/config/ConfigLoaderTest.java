@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.GatewayNode;
-import io.signalbox.boot.cluster.ClusterFormation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -153,14 +154,28 @@ class ConfigLoaderTest {
         .hasMessageContaining("signalbox.cluster.discovery.secret: must be given");
     Map<String, String> whole = new HashMap<>(pod);
     whole.put("SIGNALBOX_CLUSTER_DISCOVERY_SECRET", "sixteen or more of them");
-    Config config = load(List.of(), whole);
-    Config below =
-        ClusterFormation.pekkoConfig(BootSettings.from(config).cluster()).withFallback(config);
-    assertThat(below.getString("pekko.discovery.method")).isEqualTo("kubernetes-api");
-    assertThat(below.getString("pekko.management.http.hostname")).isEqualTo("10.1.2.3");
-    assertThat(below.getString("pekko.management.http.base-path"))
-        .hasSize(64)
-        .doesNotContain("sixteen");
+    assertThat(BootSettings.from(load(List.of(), whole)).cluster().hasContactPoint()).isTrue();
+  }
+
+  @Test
+  void onlyASecretWithARemoteDatabaseTakesANodeOffLoopback() {
+    String secret = "cluster.discovery.secret = sixteen-or-more-of-them\n";
+    String remote = "database.url = \"postgresql://me:pw@db.example/signalbox\"\n";
+    Predicate<String> leavesLoopback =
+        settings ->
+            ConfigLoader.needsNetworkDefaults(
+                ConfigFactory.parseString(settings)
+                    .atPath("signalbox")
+                    .withFallback(ConfigFactory.defaultReference()));
+    assertThat(leavesLoopback)
+        .accepts(secret + remote)
+        .rejects(
+            secret,
+            remote,
+            secret + remote.replace("db.example", "localhost"),
+            secret + "database.url = \"jdbc:postgresql://127.0.0.1:5432/signalbox\"",
+            secret + remote + "cluster.host = \"127.0.0.1\"",
+            secret + remote + "cluster.seeds = [\"127.0.0.1:1\"]");
   }
 
   @Test

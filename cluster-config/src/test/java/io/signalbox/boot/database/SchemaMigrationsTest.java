@@ -10,7 +10,6 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -46,14 +45,17 @@ class SchemaMigrationsTest {
     }
   }
 
-  private static NodeRegistry registerIn(String schema) throws IOException {
+  private static NodeRegistry registerIn(String schema) throws Exception {
     String url = new DatabaseAddress(DATABASE.url(), "", "").with("currentSchema", schema).url();
     start(url, DATABASE.password());
-    return NodeRegistry.register(
-        () -> DriverManager.getConnection(url, DATABASE.user(), DATABASE.password()),
-        new NodeRegistry.Node(schema, schema),
-        () -> Set.of(schema),
-        () -> {});
+    NodeRegistry registry =
+        new NodeRegistry(
+            () -> DriverManager.getConnection(url, DATABASE.user(), DATABASE.password()),
+            schema,
+            schema,
+            "");
+    registry.register();
+    return registry;
   }
 
   @Test

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.util.Set;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,12 +61,13 @@ class StoredFormatCheckTest {
   void aNodeThatStartsDuringAFinalizationWaitsAndIsRefused() throws SQLException {
     FutureTask<NodeRegistry> start =
         new FutureTask<>(
-            () ->
-                NodeRegistry.register(
-                    () -> open(DATABASE.url()),
-                    new NodeRegistry.Node("a:1", "a:1#1"),
-                    () -> Set.of("a:1"),
-                    () -> {}));
+            () -> {
+              try (var registry =
+                  new NodeRegistry(() -> open(DATABASE.url()), "a:1", "a:1#1", "")) {
+                registry.register();
+                return registry;
+              }
+            });
     try (Connection finalizing = open(DATABASE.url())) {
       finalizing.setAutoCommit(false);
       setLevel(finalizing, FormatLevel.NEWEST + 1);

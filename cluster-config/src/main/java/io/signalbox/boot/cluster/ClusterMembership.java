@@ -1,0 +1,205 @@
+package io.signalbox.boot.cluster;
+
+import io.signalbox.boot.cluster.NodeRegistry.Peer;
+import io.signalbox.boot.cluster.NodeRegistry.Roster;
+import io.signalbox.protocol.support.concurrent.Blocking;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.setup.Setup;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.actor.typed.ExtensionSetup;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps this node's cluster in agreement with the database. A node downs others only after it has
+ * evicted them there, and stops when it finds itself evicted. So one side of every partition goes
+ * on, however small it is, and no node is downed while the database is away.
+ */
+public final class ClusterMembership implements Extension {
+  static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+  private static final Logger log = LoggerFactory.getLogger(ClusterMembership.class);
+  private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(3);
+
+  /** After an outage, the network gets time to heal, and then the larger side claims first. */
+  private static final Duration MAJORITY_WAIT = Duration.ofSeconds(5);
+
+  private static final Duration MINORITY_WAIT = Duration.ofSeconds(10);
+
+  /** This is longer than a paused node counts as connected. */
+  private static final Duration SPLIT_TIMEOUT = Duration.ofSeconds(20);
+
+  private static final Set<MemberStatus> GONE = Set.of(MemberStatus.down(), MemberStatus.exiting());
+  private static final ExtensionId<ClusterMembership> ID =
+      new ExtensionId<>() {
+        @Override
+        public ClusterMembership createExtension(ActorSystem<?> system) {
+          throw new IllegalStateException("This actor system was started without a database.");
+        }
+      };
+
+  private final ActorSystem<?> system;
+  private final Cluster cluster;
+  private final NodeRegistry registry;
+  private final Future<?> stopped;
+  private volatile boolean isStarting = true;
+
+  private ClusterMembership(
+      ActorSystem<?> system, NodeRegistry.ConnectionSource database, String secret) {
+    this.system = system;
+    this.cluster = Cluster.get(system);
+    this.registry =
+        new NodeRegistry(
+            database, cluster.selfAddress().toString(), incarnation(cluster.selfMember()), secret);
+    this.stopped = system.getWhenTerminated().toCompletableFuture();
+  }
+
+  static Setup setup(NodeRegistry.ConnectionSource database, String secret) {
+    return new ExtensionSetup<>(ID, system -> new ClusterMembership(system, database, secret)) {};
+  }
+
+  public static ClusterMembership of(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  public NodeRegistry registry() {
+    return registry;
+  }
+
+  void markReady() {
+    isStarting = false;
+  }
+
+  Roster heartbeat() throws SQLException {
+    return registry.heartbeat(!ClusterFormation.members(system).isEmpty(), isStarting);
+  }
+
+  /** Waits, and returns whether this node still runs. */
+  boolean pause(Duration duration) {
+    return !Blocking.awaitDone(stopped, duration);
+  }
+
+  /** Returns the members that have not left or been downed, in the order of their addresses. */
+  List<Member> members() {
+    return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
+        .filter(it -> !GONE.contains(it.status()))
+        .toList();
+  }
+
+  List<Member> unreachable() {
+    return members().stream().filter(cluster.state().getUnreachable()::contains).toList();
+  }
+
+  /** Returns whether the other side is larger, or is as large and has the lowest address. */
+  boolean isOutnumberedBy(List<Member> others) {
+    List<Member> members = members();
+    return 2 * others.size() > members.size()
+        || (2 * others.size() == members.size() && others.contains(members.getFirst()));
+  }
+
+  /** Tries to evict unreachable members. Returns whether this node may now down them. */
+  boolean claim(List<Member> others, Roster roster) throws SQLException {
+    boolean isMinority = isOutnumberedBy(others);
+    if (!members().contains(cluster.selfMember())
+        || roster.connectedFor().compareTo(isMinority ? MINORITY_WAIT : MAJORITY_WAIT) < 0) {
+      return false;
+    }
+    // A majority with a node of release 0.5 goes on without asking the database.
+    if (isMinority && connected(others, roster).stream().anyMatch(Peer::isPreviousRelease)) {
+      stop("The larger side of a partition has a node of release 0.5");
+      return false;
+    }
+    return registry.evict(others.stream().map(ClusterMembership::incarnation).toList());
+  }
+
+  /** Starts the heartbeats, on a thread that never waits behind busy virtual threads. */
+  void watch() {
+    Thread.ofPlatform().daemon().name("membership").start(this::sendHeartbeats);
+  }
+
+  private void sendHeartbeats() {
+    long answeredAt = System.nanoTime();
+    long unifiedAt = System.nanoTime();
+    while (pause(POLL_INTERVAL)) {
+      try {
+        // During a partition, a node must learn of its eviction before its shards are taken over.
+        if (unreachable().isEmpty()
+            && System.nanoTime() - answeredAt < HEARTBEAT_INTERVAL.toNanos()) {
+          continue;
+        }
+        Roster roster = heartbeat();
+        answeredAt = System.nanoTime();
+        if (!isInWrongCluster(roster.peers(), ClusterFormation.members(system))) {
+          unifiedAt = answeredAt;
+        }
+        if (roster.isEvicted()) {
+          stop("The cluster has gone on without this node");
+        } else if (answeredAt - unifiedAt > SPLIT_TIMEOUT.toNanos()) {
+          stop("Another cluster with an older node works on this database");
+        } else {
+          downEndedNodes(roster);
+        }
+      } catch (SQLException | RuntimeException e) {
+        log.debug("Could not refresh this node's registration.", e);
+        unifiedAt = System.nanoTime();
+      }
+    }
+  }
+
+  /** Nodes that have lost both their peers and the database need not wait for the resolver. */
+  private void downEndedNodes(Roster roster) throws SQLException {
+    List<Member> others = unreachable();
+    if (!others.isEmpty() && connected(others, roster).isEmpty() && claim(others, roster)) {
+      // A new incarnation may have taken an address in the meantime.
+      for (Member ended : members().stream().filter(others::contains).toList()) {
+        log.info("Node {} has ended. Other nodes take over its work.", ended.address());
+        cluster.down(ended.address());
+      }
+    }
+  }
+
+  /**
+   * Returns whether the oldest working node is in another cluster. This can follow a failover that
+   * lost an eviction, or a decision of release 0.5, which resolves it by the same rule.
+   */
+  static boolean isInWrongCluster(List<Peer> peers, Set<String> members) {
+    return !members.isEmpty()
+        && peers.stream()
+            .filter(Peer::isWorking)
+            .findFirst()
+            .filter(it -> it.isOlder() && !members.contains(it.address()))
+            .isPresent();
+  }
+
+  private void stop(String reason) {
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+    if (shutdown.getShutdownReason().isEmpty()) {
+      log.error("{}, so this node stops.", reason);
+    }
+    // Downing alone waits for gossip, and a shutdown alone does nothing to a node that is leaving.
+    cluster.down(cluster.selfAddress());
+    var _ = shutdown.runAll(CoordinatedShutdown.clusterDowningReason());
+  }
+
+  private static List<Peer> connected(List<Member> members, Roster roster) {
+    List<String> incarnations = members.stream().map(ClusterMembership::incarnation).toList();
+    return roster.peers().stream()
+        .filter(it -> it.isConnected() && incarnations.contains(it.incarnation()))
+        .toList();
+  }
+
+  private static String incarnation(Member member) {
+    return member.uniqueAddress().toString();
+  }
+}
