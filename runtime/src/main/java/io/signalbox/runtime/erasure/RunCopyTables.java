@@ -59,6 +59,11 @@ record RunCopyTables(Connection connection, RunId run) {
 
     Sql.update(
         connection, "delete from a2a_push where tenant = ? and task = ?", run.tenant(), run.id());
+    Sql.update(
+        connection,
+        "update review_record set record = null, runs = '{}' where tenant = ? and runs @> array[?::text]",
+        run.tenant(),
+        run.id());
     // The id of a lifecycle event begins with the run's, and its source ends with the tenant.
     Sql.update(
         connection,

@@ -25,6 +25,7 @@ public final class SimulatedGitHub implements SimulatedService {
   private final SimulatedGitHubApp app;
   private final SimulatedGitHubAccess access;
   private final SimulatedPullRequests pulls;
+  private final SimulatedGitHubStatuses statuses;
   private final SandboxRouter routes;
 
   public SimulatedGitHub(String token, SimulatedPullRequests pulls, SandboxJournal journal) {
@@ -33,9 +34,14 @@ public final class SimulatedGitHub implements SimulatedService {
     this.access = new SimulatedGitHubAccess(credential, app);
     this.pulls = pulls;
     SimulatedGitHubComments comments = new SimulatedGitHubComments(journal);
-    SimulatedGitHubStatuses statuses = new SimulatedGitHubStatuses(journal, pulls);
+    this.statuses = new SimulatedGitHubStatuses(journal, pulls);
     this.routes =
         new SandboxRouter()
+            .on(
+                "GET",
+                "/user",
+                "get-user",
+                _ -> SandboxResponse.json(200, SimulatedGitHubComments.user()))
             .on(
                 "GET",
                 PULL,
@@ -132,6 +138,8 @@ public final class SimulatedGitHub implements SimulatedService {
         app::register,
         "pull-request",
         pulls::change,
+        "status-creator",
+        statuses::configureCreator,
         "rate-limits",
         access::configureRateLimits);
   }
@@ -167,7 +175,10 @@ public final class SimulatedGitHub implements SimulatedService {
   }
 
   private static boolean wantsDiff(SandboxRequest request) {
-    return request.header("accept").orElse("").matches("application/vnd\\.github\\.(v3\\.)?diff.*");
+    return request
+        .header("accept")
+        .orElse("")
+        .matches("application/vnd\\.github\\.(v3\\.)?(diff|patch).*");
   }
 
   private static SandboxResponse getRepository(Match match) {
@@ -192,6 +203,16 @@ public final class SimulatedGitHub implements SimulatedService {
     }
     if (pull.diff().text().lines().count() > SimulatedUnifiedDiff.MAX_LINES) {
       return SimulatedGitHubErrors.diffTooLarge("lines (" + SimulatedUnifiedDiff.MAX_LINES + ")");
+    }
+    if (match.request().header("accept").orElse("").contains("patch")) {
+      String header =
+          "From "
+              + "0".repeat(40)
+              + " Mon Sep 17 00:00:00 2001\nSubject: [PATCH] A commit\n\n---\n\n";
+      return SandboxResponse.text(
+          200,
+          "application/vnd.github.v3.patch; charset=utf-8",
+          header + String.join("\n" + header, pull.patches()));
     }
     return SandboxResponse.text(
         200, "application/vnd.github.v3.diff; charset=utf-8", pull.diff().text());

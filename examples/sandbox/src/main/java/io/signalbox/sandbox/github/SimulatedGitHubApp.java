@@ -79,7 +79,8 @@ final class SimulatedGitHubApp {
   }
 
   SandboxResponse installation() {
-    ObjectNode body = SandboxJson.object().put("id", INSTALLATION);
+    ObjectNode body =
+        SandboxJson.object().put("id", INSTALLATION).put("app_slug", "signalbox-sandbox");
     ObjectNode permissions = body.putObject("permissions").put("metadata", "read");
     Map.of("contents", "read", "pull_requests", "write", "statuses", "write")
         .forEach(

@@ -19,10 +19,17 @@ final class SimulatedGitHubStatuses {
 
   private final SandboxJournal journal;
   private final SimulatedPullRequests pulls;
+  private JsonNode creator = SimulatedGitHubComments.user();
 
   SimulatedGitHubStatuses(SandboxJournal journal, SimulatedPullRequests pulls) {
     this.journal = journal;
     this.pulls = pulls;
+  }
+
+  /** Attributes the next statuses to {@code {"login"}}, or again to the sandbox's account. */
+  SandboxResponse configureCreator(JsonNode command) {
+    creator = command.has("login") ? command : SimulatedGitHubComments.user();
+    return SandboxResponse.empty(204);
   }
 
   SandboxResponse list(Match match) {
@@ -80,7 +87,7 @@ final class SimulatedGitHubStatuses {
     status.set("target_url", body.path("target_url"));
     status.put("context", body.path("context").asText("default"));
     status.put("created_at", now).put("updated_at", now);
-    status.set("creator", SimulatedGitHubComments.user());
+    status.set("creator", creator);
     return status;
   }
 

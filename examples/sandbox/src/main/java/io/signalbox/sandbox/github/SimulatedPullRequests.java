@@ -19,8 +19,12 @@ import java.util.stream.Stream;
  * The pull requests of the simulated GitHub. Each is loaded from a webhook payload and a diff file.
  */
 public final class SimulatedPullRequests {
-  /** A pull request, with its latest webhook payload and every commit that it has had. */
-  record PullRequest(ObjectNode payload, SimulatedUnifiedDiff diff, List<String> commits) {
+  /**
+   * A pull request, with its latest webhook payload and every commit that it has had. The patches
+   * are those of the commits on its branch.
+   */
+  record PullRequest(
+      ObjectNode payload, SimulatedUnifiedDiff diff, List<String> commits, List<String> patches) {
     String repository() {
       return payload.at("/repository/full_name").asText();
     }
@@ -55,7 +59,8 @@ public final class SimulatedPullRequests {
                 SimulatedUnifiedDiff.parse(Files.readString(diff)),
                 List.of(
                     payload.at("/pull_request/base/sha").asText(),
-                    payload.at("/pull_request/head/sha").asText())));
+                    payload.at("/pull_request/head/sha").asText()),
+                List.of(Files.readString(diff))));
       }
     }
     return new SimulatedPullRequests(pulls);
@@ -130,6 +135,14 @@ public final class SimulatedPullRequests {
             .asText(
                 "%07x".formatted(commits.size())
                     + UUID.randomUUID().toString().replace('-', '0').substring(3));
+    List<String> patches = new ArrayList<>(before.patches());
+    if (action.equals("opened") || command.path("force").asBoolean()) {
+      patches.clear();
+    }
+    if (patches.isEmpty() || action.equals("synchronize")) {
+      patches.add(diff.text());
+    }
+    body.put("commits", patches.size());
     switch (action) {
       case "opened" -> {
         int number = command.path("number").asInt();
@@ -137,11 +150,12 @@ public final class SimulatedPullRequests {
         payload.put("number", number);
         body.put("number", number)
             .put("state", "open")
+            .put("merged", false)
             .put("draft", command.path("draft").asBoolean());
         body.put("html_url", "https://github.com/%s/pull/%d".formatted(repository, number));
         body.withObjectProperty("head").put("sha", sha);
         body.withObjectProperty("base").put("ref", command.path("base").asText("main"));
-        pulls.add(new PullRequest(payload, diff, List.copyOf(commits)));
+        pulls.add(new PullRequest(payload, diff, List.copyOf(commits), List.copyOf(patches)));
         return SandboxResponse.json(200, payload);
       }
       case "synchronize" -> {
@@ -155,20 +169,40 @@ public final class SimulatedPullRequests {
         payload.withObject("/changes/base/ref").put("from", body.at("/base/ref").asText());
         body.withObjectProperty("base").put("ref", command.path("base").asText("main"));
       }
-      case "closed" -> body.put("state", "closed");
+      case "closed" ->
+          body.put("state", "closed").put("merged", command.path("merged").asBoolean());
+      case "enqueued" -> commits.add(sha);
       case "reopened" -> body.put("state", "open");
       default -> {
         return SandboxResponse.problem(
             400,
-            "The \"action\" must be opened, synchronize, edited, closed, reopened, converted_to_draft or ready_for_review.");
+            "The \"action\" must be opened, synchronize, edited, closed, reopened, enqueued, converted_to_draft or ready_for_review.");
       }
     }
     pulls.replaceAll(
         it ->
             it.payload().path("number").equals(payload.path("number"))
                     && it.repository().equalsIgnoreCase(repository)
-                ? new PullRequest(payload, diff, List.copyOf(commits))
+                ? new PullRequest(payload, diff, List.copyOf(commits), List.copyOf(patches))
                 : it);
-    return SandboxResponse.json(200, payload);
+    return SandboxResponse.json(
+        200, action.equals("enqueued") ? mergeGroup(payload, sha) : payload);
+  }
+
+  /** Returns the payload with which a merge queue asks for the statuses of its own commit. */
+  private static ObjectNode mergeGroup(JsonNode pull, String sha) {
+    String base = pull.at("/pull_request/base/ref").asText();
+    String baseSha = pull.at("/pull_request/base/sha").asText();
+    ObjectNode payload = SandboxJson.object().put("action", "checks_requested");
+    payload
+        .putObject("merge_group")
+        .put("head_sha", sha)
+        .put(
+            "head_ref",
+            "refs/heads/gh-readonly-queue/%s/pr-%s-%s"
+                .formatted(base, pull.path("number"), baseSha))
+        .put("base_sha", baseSha)
+        .put("base_ref", "refs/heads/" + base);
+    return payload.set("repository", pull.path("repository"));
   }
 }

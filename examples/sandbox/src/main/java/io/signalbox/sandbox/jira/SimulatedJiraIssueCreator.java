@@ -44,6 +44,13 @@ final class SimulatedJiraIssueCreator {
     if (!SimulatedJiraProjects.TYPES.contains(fields.at("/issuetype/name").asText())) {
       return Optional.of(SimulatedJiraErrors.field("issuetype", "Specify a valid issue type"));
     }
+    if (fields.has("labels")
+        && fields.at("/project/key").asText().equals(SimulatedJiraProjects.WITHOUT_LABELS)) {
+      return Optional.of(
+          SimulatedJiraErrors.field(
+              "labels",
+              "Field 'labels' cannot be set. It is not on the appropriate screen, or unknown."));
+    }
     return validateSummary(fields.path("summary").asText())
         .or(() -> validateLabels(fields.path("labels")))
         .or(() -> validateDescription(fields.path("description")))

@@ -13,9 +13,12 @@ import java.util.Map;
 final class SimulatedJiraProjects {
   static final List<String> TYPES = List.of("Task", "Bug");
 
+  /** The project whose create screen has no labels. */
+  static final String WITHOUT_LABELS = "OPS";
+
   /** The fields that each project requires besides the project, the type and the summary. */
   static final Map<String, List<String>> REQUIRED_FIELDS =
-      Map.of("COMP", List.of(), "SEC", List.of("duedate"));
+      Map.of("COMP", List.of(), "SEC", List.of("duedate"), WITHOUT_LABELS, List.of());
 
   private SimulatedJiraProjects() {}
 
