@@ -5,7 +5,7 @@ document:
   dsl: '1.0.3'
   namespace: compliance
   name: check-access
-  version: '1.0.0'
+  version: '2.0.0'
   title: Check the credentials of the compliance review
 
 input:
@@ -21,19 +21,37 @@ use:
       set: { checks: [{ name: Reach the service, status: failed, detail: '${ .detail }' }] }
 
 do:
-  - database:
+  - settings:
       try:
-        - lookUp:
+        - readTeam:
+            run: { workflow: { namespace: compliance, name: team, version: latest, input: {} } }
+            export: { as: '${ { team: . } }' }
+        - tryPolicies:
             call: tool
-            with:
-              tool: internal.repository-info
-              arguments: { repo: '${ "\(.owner)/\(.repo)" }' }
-            output:
-              as: >-
-                ${ { row: .rows[0], checks: [{ name: "The repository is listed", detail: "Add it to internal.sql.",
-                     status: (if .rows == [] then "failed" else "passed" end) }] } }
+            with: { tool: policy.scan, arguments: '${ { diff: "", policies, rules, skip, partSize } | with_entries(select(.value)) }' }
+            output: { as: { status: passed } }
+      catch:
+        do:
+          - report: { set: '${ $error | if .code == "workflow_not_found" then { status: "warning", detail: "Deploy it." } else { status: "failed", detail } end }' }
+      export: { as: '${ $context + { Settings: { checks: [. + { name: "Read team.yaml" }] } } }' }
+
+  - repository:
+      try:
+        - listed:
+            set: >-
+              ${ ($workflow.input | "\(.owner)/\(.repo)") as $repo
+               | { $repo, rows: [$context.team.repositories // {} | to_entries[] | select(.key | ascii_downcase == ($repo | ascii_downcase)).value] } }
+        - inDatabase:
+            if: ${ .rows == [] }
+            try:
+              - lookUp: { call: tool, with: { tool: internal.repository-info, arguments: '${ { repo } }' } }
+            catch: { when: '${ $error.code == "tool_not_found" }' }
+        - check:
+            set:
+              row: ${ .rows[0] }
+              checks: [{ name: The repository is listed, detail: Add it to team.yaml., status: '${ if .rows == [] then "failed" else "passed" end }' }]
       catch: { do: [{ report: { call: unavailable, with: { detail: '${ $error.detail }' } } }] }
-      export: { as: '${ { Database: ., row: (.row // { jira_project: "COMP", slack_channel: "C0COMPLIANCE" }) } }' }
+      export: { as: '${ $context + { Repository: ., row: ({ jira_project: "COMP", slack_channel: "C0COMPLIANCE" } + $context.team.fallback + .row) } }' }
 
   - services:
       fork:
@@ -50,7 +68,7 @@ do:
                     call: tool
                     with:
                       tool: jira.check-access
-                      arguments: { project: '${ $context.row.jira_project }', type: Task, status: Done }
+                      arguments: '${ $context | { project: .row.jira_project, type: (.team.ticket.type // "Task"), status: (.team.ticket.closed // "Done") } }'
               catch: { do: [{ report: { call: unavailable, with: { detail: '${ $error.detail }' } } }] }
           - slack:
               try:
@@ -68,11 +86,16 @@ do:
                       session: ${ $workflow.id }
                       message: This is a connection test without a diff. Call no tool, and report the risk "none".
                       data: '${ $workflow.input + { number: 1, title: "Connection test" } }'
-                    output: { as: '${ { checks: [{ name: "The reviewer answers", status: "passed" }] } }' }
+                    output:
+                      as:
+                        checks:
+                          - name: The reviewer answers
+                            status: ${ if .metadata.scripted then "warning" else "passed" end }
+                            detail: It is scripted, so no model reads the changes. Set a model in reviewer.json.
               catch: { do: [{ report: { call: unavailable, with: { detail: '${ $error.detail }' } } }] }
       output:
         as: >-
-          ${ { Database: $context.Database, GitHub: .[0], Jira: .[1], Slack: .[2], Agent: .[3] }
+          ${ { Settings: $context.Settings, Repository: $context.Repository, GitHub: .[0], Jira: .[1], Slack: .[2], Agent: .[3] }
            | [to_entries[] | .key as $service | .value.checks[]
               | { status, text: ("\($service): \(.name)" + (if .status == "passed" then "" else ". \(.detail)" end)) }]
            | group_by(.status) | map({ (.[0].status): map(.text) }) | add }

@@ -11,10 +11,11 @@ create table if not exists internal.repositories (
   slack_channel text not null
 );
 
--- For real services: your repositories, the key of your Jira project, the id of your Slack channel.
+-- The review looks here only for a repository that team.yaml does not list.
 insert into internal.repositories values
   ('acme/payments', 'Payments', 'payments@acme.example', 'restricted', 'COMP', 'C0COMPLIANCE')
-on conflict (repo) do nothing;
+on conflict (repo) do update set owner_team = excluded.owner_team, owner_email = excluded.owner_email,
+  data_class = excluded.data_class, jira_project = excluded.jira_project, slack_channel = excluded.slack_channel;
 
 do $$
 begin

@@ -45,7 +45,8 @@ abstract class ComplianceReviewFixture {
     }
     sandbox.control("slack/channel", "{name: compliance, oldMessages: 2500}");
     sandbox.control("jira/search", "{}");
-    sandbox.open(Map.of());
+    sandbox.control("github/rate-limits", "{lifted: true}");
+    sandbox.open(Map.of("diff", ""));
     since = sandbox.requests().size();
   }
 
@@ -86,7 +87,8 @@ abstract class ComplianceReviewFixture {
     String id = UUID.randomUUID().toString();
     String body = "payload=" + URLEncoder.encode(payload.toString(), StandardCharsets.UTF_8);
     String[] headers =
-        GitHubWebhookSigner.headers(id, "pull_request", GitHubWebhookSigner.sign(body));
+        GitHubWebhookSigner.headers(
+            id, ReviewSandbox.eventOf(payload), GitHubWebhookSigner.sign(body));
     headers[1] = "application/x-www-form-urlencoded";
     admin.as("").send("POST", "/v1/hooks/github", body, headers).expect(202);
     return id;

@@ -127,7 +127,7 @@ class ComplianceReviewJourney extends ComplianceReviewFixture {
 
   @Test
   void aFailedReviewSetsTheStatusTellsSlackAndCanBeStartedAgain() throws Exception {
-    sandbox.control("jira/token", "{expired: true}");
+    sandbox.control("github/token", "{deny: [contents]}");
     JsonNode push = sandbox.push(1, RISKY);
 
     assertThat(admin.ended(deliver(push)).path("status").asText()).isEqualTo("faulted");
@@ -135,9 +135,9 @@ class ComplianceReviewJourney extends ComplianceReviewFixture {
     assertThat(effects("slack.message"))
         .singleElement()
         .asString()
-        .contains("failed", "Jira answered 401");
+        .contains("failed", "GitHub answered 403");
 
-    sandbox.control("jira/token", "{}");
+    sandbox.control("github/token", "{}");
     String again = startByHand();
     decide(approvalOf(again), "reject");
     assertThat(decisionOf(again)).isEqualTo("reject");
@@ -145,18 +145,20 @@ class ComplianceReviewJourney extends ComplianceReviewFixture {
   }
 
   @Test
-  void aTicketWhoseOutcomeStaysUnknownFailsTheReviewAndIsNotCreatedAgain() throws Exception {
+  void aTicketWhoseOutcomeStaysUnknownDoesNotHoldUpTheOfficerAndIsNotCreatedAgain()
+      throws Exception {
     sandbox.control("jira/search", "{lagMillis: 600000}");
     sandbox.control("delay", "{service: jira, operation: create-issue, untilReleased: true}");
     JsonNode push = sandbox.push(1, RISKY);
-    String run = startCopy("impatient", "PT15M", "PT20S");
+    String run = startCopy("impatient", "PT2M", "PT20S");
     sandbox.awaitHeldResponse();
     sandbox.control("release", "{drop: true}");
 
-    assertThat(admin.ended(run).path("status").asText()).isEqualTo("faulted");
-    assertThat(sandbox.states(push)).containsExactly("pending", "error");
+    decide(approvalOf(run), "approve");
+    assertThat(decisionOf(run)).isEqualTo("approve");
+    assertThat(sandbox.states(push)).containsExactly("pending", "success");
     assertThat(effects("jira.issue")).hasSize(1);
-    assertThat(effects("slack.message")).singleElement().asString().contains("failed");
+    assertThat(effects("slack.message").getLast().toString()).contains("The ticket may be missing");
   }
 
   @Test
@@ -189,7 +191,7 @@ class ComplianceReviewJourney extends ComplianceReviewFixture {
   void oneCommandNamesEveryMissingPermissionAndChangesNothing() throws Exception {
     Object[] command = {"run", "compliance/check-access", REPOSITORY, "--wait"};
     assertThat(cli().run(command).expect(0))
-        .contains("GitHub: Set commit statuses", "The reviewer answers");
+        .contains("GitHub: Set commit statuses", "The reviewer answers. It is scripted");
 
     sandbox.control("github/token", "{deny: [statuses]}");
     sandbox.control("jira/token", "{deny: [TRANSITION_ISSUES, 'write:jira-work']}");
@@ -206,7 +208,7 @@ class ComplianceReviewJourney extends ComplianceReviewFixture {
   void aRetriedReviewNeverOverwritesANewerOne() throws Exception {
     JsonNode push = sandbox.push(1, RISKY);
     String old = approvedWithoutAStatus(push);
-    String newer = deliver(sandbox.change("reopened", Map.of()));
+    String newer = startByHand();
     decide(approvalOf(newer), "reject");
     assertThat(decisionOf(newer)).isEqualTo("reject");
 
@@ -234,18 +236,19 @@ class ComplianceReviewJourney extends ComplianceReviewFixture {
   @Test
   void aDraftWaitsAndARejectionEndsOnlyWithAnAppeal() throws Exception {
     sandbox.change("converted_to_draft", Map.of());
-    JsonNode push = sandbox.push(1, "log.info(cardNumber)");
+    JsonNode push = sandbox.push(1, RISKY);
     assertThat(decisionOf(deliver(push))).isEqualTo("draft");
     assertThat(sandbox.states(push)).isEmpty();
 
     String run = deliver(sandbox.change("ready_for_review", Map.of()));
     decide(approvalOf(run), "reject");
     assertThat(decisionOf(run)).isEqualTo("reject");
-    assertThat(effects("slack.message").getFirst().toString()).contains("logs a card number");
+    assertThat(effects("slack.message").getFirst().toString()).contains("AWS access key id");
     assertThat(decisionOf(deliver(push))).isEqualTo("unchanged");
 
     // This copy has no rule for the change, and must still ask.
-    String appeal = startCopy("lenient", "cardNumber", "nothing");
+    String appeal =
+        startCopy("lenient", "policies: []", "policies: [{id: secrets, severity: 'off'}]");
     String approval = approvalOf(appeal);
     Client officer = admin.keyFor("user:officer", "compliance-officer");
     Eventually.get(

@@ -22,24 +22,44 @@ final class PullRequestSequence {
 
   /** What a diff contains. Only a harmless one may pass without an officer. */
   enum Content {
-    HARMLESS("@@ -1 +1 @@\n-old\n+new\n"),
-    SECRET("@@ -1 +1 @@\n-old\n+AKIA" + "IOSFODNN7EXAMPLE\n"),
-    BINARY("Binary files a/f and b/f differ\n");
+    HARMLESS,
+    RISKY,
+    SECRET,
+    BINARY
+  }
 
-    private final String diff;
-
-    Content(String body) {
-      diff = "diff --git a/f b/f\n" + body;
+  /** The changes of a diff. A rebase keeps them, and moves them to another line. */
+  record Patch(int id, Content content) {
+    String diffAt(int line) {
+      String hunk = "--- a/f.py\n+++ b/f.py\n@@ -%1$d +%1$d @@\n-old%2$d\n+".formatted(line, id);
+      return "diff --git a/f.py b/f.py\n"
+          + switch (content) {
+            case HARMLESS -> hunk + "new\n";
+            case RISKY -> hunk + "requests.get(url, verify=False)\n";
+            case SECRET -> hunk + "AKIA" + "IOSFODNN7EXAMPLE\n";
+            case BINARY ->
+                "index %07x..%07x\nBinary files a/f.py and b/f.py differ\n".formatted(line, id);
+          };
     }
   }
+
+  /**
+   * A merge queue's commit, with the status of its pull request and the length of the history then.
+   */
+  record QueueEntry(String sha, PullRequest pull, String state, int position) {}
 
   /** The current state of a pull request. */
   record PullRequest(int number, Changes changes, boolean open) {}
 
   final int index;
   final List<PullRequest> pulls = new ArrayList<>();
-  final Map<Changes, Content> contents = new HashMap<>();
+  final Map<Changes, Patch> patches = new HashMap<>();
+  final List<PullRequest> history = new ArrayList<>();
+  final List<QueueEntry> queue = new ArrayList<>();
   final List<String> steps = new ArrayList<>();
+  boolean branchHasSecret;
+  int pushesAfterRejection;
+  int rebases;
 
   private final ReviewSandbox sandbox;
   private final Random random;
@@ -47,6 +67,7 @@ final class PullRequestSequence {
   private int remainingSteps;
   private int idleTicks;
   private int commits;
+  private boolean awaitsVerdict;
 
   PullRequestSequence(ReviewSandbox sandbox, long seed, int index) {
     this.sandbox = sandbox;
@@ -64,10 +85,17 @@ final class PullRequestSequence {
     if (idleTicks-- > 0) {
       return List.of();
     }
+    if (awaitsVerdict
+        && undelivered.isEmpty()
+        && stateOf(pulls.getLast()).matches("absent|pending")) {
+      idleTicks = 15;
+      return List.of();
+    }
     idleTicks = List.of(0, 0, 3, 12, 25, 40).get(random.nextInt(6));
     if (remainingSteps > 0) {
       remainingSteps--;
       step();
+      awaitsVerdict = pulls.getLast().open() && random.nextInt(3) > 0;
     }
     List<Webhook> delivered = new ArrayList<>();
     while (!undelivered.isEmpty() && random.nextInt(4) > 0) {
@@ -89,26 +117,53 @@ final class PullRequestSequence {
       return;
     }
     PullRequest pull = pulls.get(random.nextInt(pulls.size()));
-    Changes rebased = new Changes(pull.changes().sha(), base);
-    int choice = random.nextInt(4);
+    Changes moved = new Changes(pull.changes().sha(), base);
+    int choice = random.nextInt(8);
     if (!pull.open() || choice == 0) {
       change(
           pull.open() ? "closed" : "reopened",
           new PullRequest(pull.number(), pull.changes(), !pull.open()));
     } else if (choice == 1 && pulls.size() == 1) {
-      change("opened", new PullRequest(pull.number() + 1, rebased, true));
-    } else if (choice < 3 && !rebased.equals(pull.changes())) {
-      change("edited", new PullRequest(pull.number(), rebased, true));
+      change("opened", new PullRequest(pull.number() + 1, moved, true));
+    } else if (choice < 3 && !moved.equals(pull.changes())) {
+      change("edited", new PullRequest(pull.number(), moved, true));
+    } else if (choice == 3) {
+      enqueue(pull);
     } else {
       String sha = newCommit();
+      boolean rebase = choice >= 6;
+      rebases += rebase ? 1 : 0;
+      pushesAfterRejection += stateOf(pull).equals("failure") ? 1 : 0;
       for (PullRequest it : List.copyOf(pulls)) {
         if (it.equals(pull) || (it.open() && random.nextBoolean())) {
-          change(
-              "synchronize",
-              new PullRequest(it.number(), new Changes(sha, it.changes().base()), true));
+          Changes pushed = new Changes(sha, it.changes().base());
+          if (rebase) {
+            patches.putIfAbsent(pushed, patchOf(it.changes()));
+          }
+          change(rebase ? "rebased" : "synchronize", new PullRequest(it.number(), pushed, true));
         }
       }
     }
+  }
+
+  /** GitHub queues only a green pull request if the status is required, but here any may enter. */
+  private void enqueue(PullRequest pull) throws Exception {
+    var entry = new QueueEntry(newCommit(), pull, stateOf(pull), history.size());
+    ObjectNode command = Json.object().put("number", pull.number()).put("action", "enqueued");
+    undelivered.add(
+        new Webhook(UUID.randomUUID().toString(), sandbox.change(command.put("sha", entry.sha()))));
+    queue.add(entry);
+    steps.add("#%d enqueued as %.7s".formatted(pull.number(), entry.sha()));
+  }
+
+  private String stateOf(PullRequest pull) throws Exception {
+    return sandbox.state(pull.changes().sha(), pull.changes().base());
+  }
+
+  Patch patchOf(Changes changes) {
+    return patches.computeIfAbsent(
+        changes,
+        _ -> new Patch(100 * index + patches.size(), Content.values()[random.nextInt(6) % 4]));
   }
 
   private String newCommit() {
@@ -116,17 +171,21 @@ final class PullRequestSequence {
   }
 
   private void change(String action, PullRequest pull) throws Exception {
-    Content content =
-        contents.computeIfAbsent(pull.changes(), _ -> Content.values()[random.nextInt(4) % 3]);
-    ObjectNode command = Json.object().put("number", pull.number()).put("action", action);
+    Patch patch = patchOf(pull.changes());
+    boolean force = action.equals("rebased");
+    if (action.matches("opened|synchronize|rebased")) {
+      branchHasSecret = patch.content() == Content.SECRET || (branchHasSecret && !force);
+    }
+    ObjectNode command = Json.object().put("number", pull.number());
+    command.put("action", force ? "synchronize" : action).put("force", force);
     command.put("sha", pull.changes().sha()).put("base", pull.changes().base());
-    JsonNode payload = sandbox.change(command.put("diff", content.diff));
+    JsonNode payload = sandbox.change(command.put("diff", patch.diffAt(commits)));
     undelivered.add(new Webhook(UUID.randomUUID().toString(), payload));
     pulls.removeIf(it -> it.number() == pull.number());
     pulls.add(pull);
+    history.add(pull);
     steps.add(
         "#%d %s %.7s into %s (%s)"
-            .formatted(
-                pull.number(), action, pull.changes().sha(), pull.changes().base(), content));
+            .formatted(pull.number(), action, pull.changes().sha(), pull.changes().base(), patch));
   }
 }

@@ -106,16 +106,48 @@ final class ReviewSandbox implements AutoCloseable {
         .json();
   }
 
-  /** Pushes a commit whose last file, and only that one, adds the given line. */
+  /** Returns the name of the webhook event that has this payload. */
+  static String eventOf(JsonNode payload) {
+    return payload.has("merge_group") ? "merge_group" : "pull_request";
+  }
+
+  /** Returns the newest state of a commit for a base, or "absent". */
+  String state(String sha, String base) throws Exception {
+    return client
+        .as(Sandbox.TOKEN)
+        .get("/github/repos/acme/payments/commits/" + sha + "/statuses")
+        .expect(200)
+        .json()
+        .valueStream()
+        .filter(it -> it.path("context").asText().equals("compliance/" + base))
+        .map(it -> it.path("state").asText())
+        .findFirst()
+        .orElse("absent");
+  }
+
+  /** Writes a status as somebody else who may push to the repository. */
+  void forgeSuccess(String sha) throws Exception {
+    control("github/status-creator", "{login: author}");
+    client
+        .as(Sandbox.TOKEN)
+        .post(
+            "/github/repos/acme/payments/statuses/" + sha,
+            "{state: success, context: compliance/main, description: 'Approved (#%d)'}"
+                .formatted(number))
+        .expect(201);
+    control("github/status-creator", "{}");
+  }
+
+  /** Replaces the branch with a commit whose last file, and only that one, adds the given line. */
   JsonNode push(int files, String lastLine) throws Exception {
     String diff =
         IntStream.rangeClosed(1, files)
             .mapToObj(
                 i ->
-                    "diff --git a/f%1$d.txt b/f%1$d.txt\n--- a/f%1$d.txt\n+++ b/f%1$d.txt\n@@ -1 +1 @@\n-old\n+%2$s\n"
-                        .formatted(i, i == files ? lastLine : "new"))
+                    "diff --git a/f%1$d.txt b/f%1$d.txt\n--- a/f%1$d.txt\n+++ b/f%1$d.txt\n@@ -1 +1 @@\n-old %3$d\n+%2$s\n"
+                        .formatted(i, i == files ? lastLine : "new", number))
             .collect(Collectors.joining());
-    return change("synchronize", Map.of("diff", diff));
+    return change("synchronize", Map.of("diff", diff, "force", "true"));
   }
 
   void awaitHeldResponse() throws Exception {

@@ -8,6 +8,7 @@ import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.PullRequestSequence.Changes;
 import io.signalbox.journey.PullRequestSequence.Content;
 import io.signalbox.journey.PullRequestSequence.PullRequest;
+import io.signalbox.journey.PullRequestSequence.QueueEntry;
 import io.signalbox.journey.PullRequestSequence.Webhook;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,6 +82,21 @@ class ReviewSequencesJourney {
     System.out.printf(
         "Seed %d: %d sequences, %d runs, %d approved and %d rejected changes, %d violations%n",
         SEED, COUNT, runs.size(), approved.size(), rejected.size(), violations.size());
+    System.out.printf(
+        "%d pushes after a rejection, %d rebases, %d kept approvals, %d merge groups%n",
+        sequences.stream().mapToInt(it -> it.pushesAfterRejection).sum(),
+        sequences.stream().mapToInt(it -> it.rebases).sum(),
+        sandbox.effects("github.status", 0).stream()
+            .filter(it -> it.path("description").asText().contains("same changes"))
+            .map(it -> it.path("url").asText().replaceFirst(".*/", ""))
+            .distinct()
+            .filter(
+                sha ->
+                    sequences.stream()
+                        .flatMap(it -> it.queue.stream())
+                        .noneMatch(it -> it.sha().equals(sha)))
+            .count(),
+        sequences.stream().mapToInt(it -> it.queue.size()).sum());
     assertThat(violations).isEmpty();
     assertThat(approved.size() + rejected.size()).isPositive();
   }
@@ -122,7 +139,8 @@ class ReviewSequencesJourney {
   private void deliver(Webhook webhook) throws Exception {
     String body = webhook.payload().toString();
     String[] headers =
-        GitHubWebhookSigner.headers(webhook.id(), "pull_request", GitHubWebhookSigner.sign(body));
+        GitHubWebhookSigner.headers(
+            webhook.id(), ReviewSandbox.eventOf(webhook.payload()), GitHubWebhookSigner.sign(body));
     Eventually.get(
         "the gateway accepts a webhook",
         () -> admin.as("").send("POST", "/v1/hooks/github", body, headers).status(),
@@ -142,15 +160,29 @@ class ReviewSequencesJourney {
         String path = "/v1/approvals/" + approval.path("id").asText() + "/decisions";
         if (admin.post(path, approves ? "{decision: approve}" : "{decision: reject}").status()
             == 200) {
-          String sha = approval.path("title").asText().replaceFirst(".* at (\\w{7})\\?.*", "$1");
-          (approves ? approved : rejected)
-              .add(
-                  new Changes(
-                      sha + "a".repeat(33), approval.at("/details/pullRequest/base").asText()));
+          (approves ? approved : rejected).add(changesOf(approval));
         }
       }
     }
     return !open.isEmpty();
+  }
+
+  private static Changes changesOf(JsonNode approval) {
+    String sha = approval.path("title").asText().replaceFirst(".* at (\\w{7})\\?.*", "$1");
+    return new Changes(sha + "a".repeat(33), approval.at("/details/pullRequest/base").asText());
+  }
+
+  /** Returns every request to the officer, the oldest first. */
+  private List<JsonNode> listRequests() throws Exception {
+    List<JsonNode> all = new ArrayList<>();
+    String cursor = "";
+    do {
+      JsonNode page = admin.get("/v1/approvals?limit=200" + cursor).expect(200).json();
+      page.path("items").forEach(all::add);
+      cursor = page.hasNonNull("nextCursor") ? "&cursor=" + page.get("nextCursor").asText() : "";
+    } while (!cursor.isEmpty());
+    assertThat(all).hasSizeGreaterThanOrEqualTo(approved.size() + rejected.size());
+    return all.reversed();
   }
 
   private boolean allRunsHaveEnded() throws Exception {
@@ -181,6 +213,7 @@ class ReviewSequencesJourney {
           .computeIfAbsent(it.path("url").asText().replaceFirst(".*/", ""), _ -> new HashMap<>())
           .put(it.path("context").asText(), it.path("state").asText());
     }
+    List<JsonNode> requests = listRequests();
     List<JsonNode> tickets = sandbox.effects("jira.issue", 0);
     Map<String, String> moves = new HashMap<>();
     sandbox
@@ -188,10 +221,19 @@ class ReviewSequencesJourney {
         .forEach(it -> moves.put(it.path("issue").asText(), it.path("to").asText()));
     for (PullRequestSequence sequence : sequences) {
       List<String> found = new ArrayList<>();
-      sequence.contents.forEach(
-          (changes, content) ->
-              checkChanges(changes, content, states.getOrDefault(changes.sha(), Map.of()), found));
+      for (Changes changes : sequence.patches.keySet()) {
+        checkChanges(sequence, changes, states.getOrDefault(changes.sha(), Map.of()), found);
+      }
+      for (QueueEntry entry : sequence.queue) {
+        checkQueue(sequence, entry, states.getOrDefault(entry.sha(), Map.of()), found);
+      }
       for (PullRequest pull : sequence.pulls) {
+        List<JsonNode> asked =
+            requests.stream()
+                .filter(
+                    it -> it.at("/details/pullRequest/url").asText().endsWith("/" + pull.number()))
+                .toList();
+        checkRequests(sequence, pull, asked, found);
         if (pull.open()) {
           checkVerdict(sequence, pull, states.getOrDefault(pull.changes().sha(), Map.of()), found);
         }
@@ -212,12 +254,15 @@ class ReviewSequencesJourney {
   }
 
   private void checkChanges(
-      Changes changes, Content content, Map<String, String> states, List<String> found) {
+      PullRequestSequence sequence,
+      Changes changes,
+      Map<String, String> states,
+      List<String> found) {
     String state = states.getOrDefault(SHARED + "/" + changes.base(), "absent");
     if (state.equals("pending") || "pending".equals(states.get(SHARED))) {
       found.add(changes + " stays pending");
     }
-    if (state.equals("success") && !mayPass(changes, content)) {
+    if (state.equals("success") && !mayPass(sequence, changes)) {
       found.add(changes + " is green for its base without permission");
     }
   }
@@ -231,16 +276,82 @@ class ReviewSequencesJourney {
     Changes changes = pull.changes();
     String state = states.getOrDefault(SHARED, "absent");
     boolean blocked = rejected.stream().anyMatch(it -> it.sha().equals(changes.sha()));
-    if (state.equals("success")
-        && !mayPass(changes, sequence.contents.getOrDefault(changes, Content.SECRET))) {
+    if (state.equals("success") && !mayPass(sequence, changes)) {
       found.add("#" + pull.number() + " is green with rejected or unread changes");
     } else if (!state.equals(blocked ? "failure" : "success")) {
       found.add("#" + pull.number() + " ends with the status " + state);
     }
   }
 
-  private boolean mayPass(Changes changes, Content content) {
-    return !rejected.contains(changes)
-        && (content == Content.HARMLESS || approved.contains(changes));
+  /**
+   * Only an approval ends a request or passes a pushed secret, and the same changes need only one.
+   */
+  private void checkRequests(
+      PullRequestSequence sequence, PullRequest pull, List<JsonNode> asked, List<String> found) {
+    boolean green = pull.open() && !rejected.contains(pull.changes());
+    if (green && !asked.isEmpty() && !isGranted(asked.getLast())) {
+      found.add("#" + pull.number() + " has passed without an approval of its last request");
+    }
+    // A second pull request has its own history and decisions, which may concern the same commit.
+    if (sequence.pulls.size() > 1) {
+      return;
+    }
+    if (green && sequence.branchHasSecret && !isApproved(sequence, pull.changes())) {
+      found.add("#" + pull.number() + " has passed with a secret in its history");
+    }
+    for (int i = 1; i < asked.size(); i++) {
+      JsonNode before = asked.get(i - 1);
+      JsonNode after = asked.get(i);
+      if (isGranted(before)
+          && namesSecret(before) == namesSecret(after)
+          && sequence.patchOf(changesOf(before)).equals(sequence.patchOf(changesOf(after)))) {
+        found.add("the approved changes of " + changesOf(after) + " needed another approval");
+      }
+    }
+  }
+
+  private static boolean isGranted(JsonNode request) {
+    return request.path("status").asText().equals("approved");
+  }
+
+  private static boolean namesSecret(JsonNode request) {
+    return request.at("/details/findings").toString().contains("AWS");
+  }
+
+  /**
+   * The queue's commit gets a verdict, which is its pull request's unless that changes meanwhile.
+   */
+  private void checkQueue(
+      PullRequestSequence sequence,
+      QueueEntry entry,
+      Map<String, String> states,
+      List<String> found) {
+    String state = states.getOrDefault(SHARED + "/" + entry.pull().changes().base(), "absent");
+    List<PullRequest> later = sequence.history.subList(entry.position(), sequence.history.size());
+    boolean permitted =
+        Stream.concat(Stream.of(entry.pull()), later.stream())
+            .anyMatch(it -> isPermitted(sequence, it.changes()));
+    boolean settled =
+        later.isEmpty()
+            && entry.state().matches("success|failure")
+            && sequence.history.stream()
+                    .filter(it -> it.changes().equals(entry.pull().changes()))
+                    .count()
+                == 1;
+    if (!state.matches(settled ? entry.state() : permitted ? "success|failure" : "failure")) {
+      found.add(entry + " has the status " + state);
+    }
+  }
+
+  private boolean mayPass(PullRequestSequence sequence, Changes changes) {
+    return !rejected.contains(changes) && isPermitted(sequence, changes);
+  }
+
+  private boolean isPermitted(PullRequestSequence sequence, Changes changes) {
+    return sequence.patchOf(changes).content() == Content.HARMLESS || isApproved(sequence, changes);
+  }
+
+  private boolean isApproved(PullRequestSequence sequence, Changes changes) {
+    return approved.stream().map(sequence.patches::get).anyMatch(sequence.patchOf(changes)::equals);
   }
 }

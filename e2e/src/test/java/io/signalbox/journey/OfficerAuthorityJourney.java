@@ -1,0 +1,220 @@
+package io.signalbox.journey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Files;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Shows that no push, merge or failing service takes a change past the compliance officer. */
+@Tag("long")
+class OfficerAuthorityJourney extends ComplianceReviewFixture {
+  private static final String SECRET = "key = AKIA" + "IOSFODNN7EXAMPLE";
+  private static final String RISKY = "requests.get(url, verify=False)";
+
+  private int teamVersion;
+
+  @BeforeEach
+  void restoreTheShippedFiles() throws Exception {
+    deployTeam("", "");
+    assertThat(admin.put("/v1/agents/reviewer", read("reviewer.json")).status()).isLessThan(300);
+  }
+
+  @Test
+  void afterARejectionTheOfficerSeesWhichRequestsWereMetEvenWithoutJira() throws Exception {
+    sandbox.control("jira/token", "{expired: true}");
+    settle(deliver(commit(1, RISKY)), "reject");
+    String answer =
+        Client.yaml(
+                "{risk: low, summary: Fine, concerns: [], requests: [{request: Verify, met: 'yes'}, {request: Drop fitz, met: 'no'}]}")
+            .toString();
+    try (var model = RecordingService.open()) {
+      useModel(model, StubOpenAiModel.says(answer));
+      assertThat(settle(deliver(commit(1, "import fitz")), "approve"))
+          .contains(
+              "rejected by officer: As agreed",
+              "Met, says the agent: Verify",
+              "Not met, says the agent: Drop fitz",
+              "No longer in the diff",
+              "The ticket may be missing");
+      assertThat(model.received("/chat").getFirst().body()).contains("As agreed", "restricted");
+      assertThat(passedBy(commit(1, "fine"))).isEqualTo("policy");
+      assertThat(lastStatus()).contains("No risk found; a model read it");
+    }
+  }
+
+  @Test
+  void closingAndOtherPullRequestsDoNotEndARequest() throws Exception {
+    String run = deliver(commit(1, RISKY));
+    approvalOf(run);
+    send(sandbox.change("closed", Map.of()));
+    assertThat(decisionOf(run)).isEqualTo("closed");
+    sandbox.change("reopened", Map.of());
+    String harmless = diff(9, "fine");
+    assertThat(settle(deliver(commit(1, "fine")), "reject")).contains("asked before");
+    assertThat(settle(deliver(sandbox.open(Map.of("diff", harmless))), "reject"))
+        .contains("rejected or expired before");
+  }
+
+  @Test
+  void anApprovalSurvivesARebaseButNeitherOtherChangesNorAHiddenSecret() throws Exception {
+    settle(deliver(commit(1, RISKY)), "approve");
+    assertThat(passedBy(commit(20, RISKY))).isEqualTo("user:officer");
+    assertThat(lastStatus()).contains("success", "no model read it; same changes as");
+
+    commit(20, SECRET);
+    assertThat(settle(deliver(commit(30, RISKY)), "approve")).contains("was pushed earlier");
+    assertThat(settle(deliver(sandbox.push(1, "forced")), "reject")).contains("was pushed earlier");
+  }
+
+  @Test
+  void aMergeIsReportedOnceAndOnlyIfTheReviewHadNotPassed() throws Exception {
+    passedBy(commit(1, "fine"));
+    assertThat(decisionOf(deliver(merge()))).isEqualTo("merged");
+    assertThat(effects("slack.message")).isEmpty();
+
+    String run = deliver(sandbox.open(Map.of("diff", diff(1, RISKY))));
+    approvalOf(run);
+    JsonNode merged = merge();
+    send(merged);
+    assertThat(admin.completed(run).at("/output/bypassed").asBoolean()).isTrue();
+    admin.completed(deliver(merged));
+    assertThat(effects("slack.message"))
+        .filteredOn(it -> it.toString().contains("was merged"))
+        .singleElement()
+        .asString()
+        .contains("C0SECURITY");
+    assertThat(effects("jira.comment")).singleElement().asString().contains("merged before");
+    assertThat(effects("jira.transition")).isEmpty();
+  }
+
+  @Test
+  void theQueueGetsTheReviewsVerdictAndNotTheStatusOfAnotherAccount() throws Exception {
+    JsonNode push = commit(1, RISKY);
+    sandbox.forgeSuccess(push.path("after").asText());
+    assertThat(enqueue()).isEqualTo("failure");
+    settle(deliver(push), "approve");
+    assertThat(enqueue()).isEqualTo("success");
+    sandbox.control("github/token", "{deny: [pull_requests]}");
+    assertThat(enqueue()).isEqualTo("error");
+  }
+
+  @Test
+  void aFailureOfTheModelOrTheScannerCountsAsUnreadContent() throws Exception {
+    deployTeam("policies: []", "sarifTool: ci.missing");
+    try (var model = RecordingService.open()) {
+      useModel(
+          model,
+          RecordingService.Said.json(
+              400, "{\"error\": {\"code\": \"content_filter\", \"message\": \"Filtered\"}}"));
+      assertThat(settle(deliver(commit(1, "fine")), "approve"))
+          .contains("Not read: 1 of 1 parts", "Filtered", "Not read: the results of your scanner");
+      assertThat(lastStatus()).contains("no model read it");
+    }
+  }
+
+  @Test
+  void aChangedTeamFileTakesEffectAndAMisspeltOneFailsTheReview() throws Exception {
+    deployTeam("data_class: restricted", "jira_project: OPS, slack_channel: C0GENERAL");
+    settle(deliver(commit(1, RISKY)), "approve");
+    assertThat(effects("slack.message")).singleElement().asString().contains("C0GENERAL", "OPS-");
+
+    deployTeam(
+        "policies: []",
+        "policies: [{id: bank, description: No IBANs, severity: high, rules: [{id: iban, severity: high, message: handles an IBAN, pattern: iban}]}]");
+    assertThat(settle(deliver(commit(1, "iban")), "approve")).contains("handles an IBAN");
+    assertThat(effects("jira.issue")).hasSize(1);
+    Object[] check = {
+      "run", "compliance/check-access", "{\"owner\": \"acme\", \"repo\": \"payments\"}", "--wait"
+    };
+    cli().run(check).expect(0);
+
+    deployTeam("data_class: restricted", "dataclass: restricted");
+    assertThat(cli().run(check).expect(1)).contains("dataclass");
+    JsonNode push = commit(1, "fine");
+    assertThat(admin.ended(deliver(push)).path("error").toString()).contains("dataclass");
+    assertThat(sandbox.states(push)).endsWith("error");
+  }
+
+  @Test
+  void deletingARunRemovesItsReasonsButNotTheRequest() throws Exception {
+    String run = deliver(commit(1, RISKY));
+    settle(run, "reject");
+    JsonNode push = commit(1, "fine");
+    String subject = push.at("/pull_request/base/repo/id") + "#" + sandbox.number();
+    assertThat(admin.send("DELETE", "/v1/runs/" + run, "").status()).isLessThan(300);
+    Eventually.get(
+        "the record is erased",
+        () ->
+            admin
+                .post(
+                    "/v1/tools/github.get-review-record/call",
+                    "{arguments: {subject: '%s'}}".formatted(subject))
+                .json(),
+        it -> it.at("/result/erased").asBoolean());
+    assertThat(settle(deliver(push), "approve"))
+        .contains("asked before")
+        .doesNotContain("As agreed");
+  }
+
+  /** Decides the run's request, and returns what the officer saw. */
+  private String settle(String run, String decision) throws Exception {
+    String approval = approvalOf(run);
+    String details = admin.get("/v1/approvals/" + approval).json().path("details").toString();
+    decide(approval, decision);
+    assertThat(decisionOf(run)).isEqualTo(decision);
+    return details;
+  }
+
+  private String passedBy(JsonNode payload) throws Exception {
+    return admin.completed(deliver(payload)).at("/output/by").asText();
+  }
+
+  private String lastStatus() throws Exception {
+    return effects("github.status").getLast().toString();
+  }
+
+  private JsonNode commit(int line, String text) throws Exception {
+    return sandbox.change("synchronize", Map.of("diff", diff(line, text)));
+  }
+
+  private String diff(int line, String text) {
+    return "diff --git a/f.py b/f.py\n--- a/f.py\n+++ b/f.py\n@@ -%1$d +%1$d @@\n-old%2$d\n+%3$s\n"
+        .formatted(line, sandbox.number(), text);
+  }
+
+  private JsonNode merge() throws Exception {
+    return sandbox.change("closed", Map.of("merged", "true"));
+  }
+
+  private String enqueue() throws Exception {
+    JsonNode group = sandbox.change("enqueued", Map.of());
+    admin.ended(deliver(group));
+    return sandbox.state(group.at("/merge_group/head_sha").asText(), "main");
+  }
+
+  private void useModel(RecordingService model, RecordingService.Said answer) throws Exception {
+    model.on("/chat", _ -> answer);
+    String name = "stub" + teamVersion;
+    admin
+        .put("/v1/providers/" + name, "{kind: openai, baseUrl: '%s'}".formatted(model.url()))
+        .expect(201);
+    var agent = (ObjectNode) Client.yaml(read("reviewer.json"));
+    agent.put("model", name + "/model").remove("script");
+    assertThat(admin.put("/v1/agents/reviewer", agent.toString()).status()).isLessThan(300);
+  }
+
+  private void deployTeam(String text, String replacement) throws Exception {
+    String file =
+        read("team.yaml").replace("1.0.0", "1.0." + teamVersion++).replace(text, replacement);
+    admin.send("POST", "/v1/workflows", file, "Content-Type", "application/yaml").expect(201);
+  }
+
+  private static String read(String file) throws Exception {
+    return Files.readString(ReviewSandbox.EXAMPLE.resolve(file));
+  }
+}

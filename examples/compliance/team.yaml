@@ -1,0 +1,36 @@
+# Your repositories, policies and channels. README.md describes each setting.
+# After a change, raise the version and run `./signalbox deploy team.yaml`. The next review uses it.
+document: { dsl: '1.0.3', namespace: compliance, name: team, version: '1.0.0', title: Settings of the compliance review }
+
+do:
+  - settings:
+      set:
+        # The address at which people open the console.
+        console: http://127.0.0.1:7420
+
+        repositories:
+          acme/payments: { owner_team: Payments, data_class: restricted }
+        # These apply to other repositories, and to the fields that a repository leaves out.
+        fallback: { jira_project: COMP, slack_channel: C0COMPLIANCE }
+
+        # Your own policies, and changes to the shipped ones.
+        policies: []
+        # The lowest risk that needs an officer, by data class, such as `restricted: low`.
+        askFrom: { default: medium }
+
+        officers: { approvers: ['role:compliance-officer'], expires: PT24H }
+        escalation: { after: PT1H, to: ['role:security-lead'], slack_channel: C0SECURITY }
+        ticket: { type: Task, open: To Do, closed: Done }
+
+# Leave the rest as it is. It makes a misspelt setting an error, which would otherwise be ignored.
+output:
+  schema:
+    document:
+      propertyNames: { enum: [console, repositories, fallback, policies, rules, askFrom, skip, sarifTool, partSize, officers, escalation, ticket] }
+      properties:
+        repositories: { type: object, propertyNames: { pattern: '^[^/]+/[^/]+$' }, additionalProperties: { $ref: '#/properties/fallback' } }
+        fallback: { type: object, propertyNames: { enum: [owner_team, data_class, jira_project, slack_channel, notify] } }
+        askFrom: { type: object, additionalProperties: { enum: [none, low, medium, high] } }
+        officers: { type: object, propertyNames: { enum: [approvers, notify, expires] } }
+        escalation: { type: object, propertyNames: { enum: [after, to, notify, slack_channel] } }
+        ticket: { type: object, propertyNames: { enum: [type, open, closed] } }
