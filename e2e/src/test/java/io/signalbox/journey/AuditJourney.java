@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.audit.AuditNote;
 import io.signalbox.runtime.audit.OfflineAuditVerifier;
 import io.signalbox.runtime.storage.Sql;
 import java.nio.file.Files;
@@ -88,6 +89,45 @@ class AuditJourney {
     Files.writeString(
         file, client.get("/v1/audit/checkpoint" + query).expect(200).response().body());
     return file;
+  }
+
+  @Test
+  void aChangeIsRefusedIfItsEntryCannotBeStored() throws Exception {
+    String key = "{principal: 'service:unrecorded', roles: [viewer]}";
+    try (Connection connection = JournalChainReader.open(GATEWAY.database())) {
+      Sql.execute(
+          connection, "alter table audit_outbox add constraint broken check (false) not valid");
+      try {
+        client.post("/v1/keys", key).problem(503);
+      } finally {
+        Sql.execute(connection, "alter table audit_outbox drop constraint broken");
+      }
+    }
+    assertThat(client.get("/v1/keys").expect(200).response().body()).doesNotContain("unrecorded");
+  }
+
+  @Test
+  void anEntryOfAnEndedNodeIsWrittenOnceAndARefusedChangeLeavesNone() throws Exception {
+    client.post("/v1/freezes", "{}").expect(422);
+    AuditNote note =
+        AuditNote.failed("default", "user:ada", "freezes.post", "/v1/freezes", "unfinished");
+    try (Connection connection = JournalChainReader.open(GATEWAY.database())) {
+      for (String id : List.of("repeated", "repeated", "last")) {
+        Sql.update(
+            connection,
+            "insert into audit_outbox (id, notes, node, due_at) values (?, ?, 'ended', 'infinity')",
+            id,
+            Json.tree(List.of(note.with("row", id))).toString());
+        Eventually.get(
+            "the delivery", () -> Sql.exists(connection, "table audit_outbox"), it -> !it);
+      }
+    }
+    JsonNode entries =
+        Eventually.get(
+            "the last entry",
+            () -> found("action=freezes.post"),
+            it -> it.findValuesAsText("row").contains("last"));
+    assertThat(entries).hasSize(2);
   }
 
   @Test

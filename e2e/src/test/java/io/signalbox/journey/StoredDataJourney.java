@@ -205,8 +205,7 @@ class StoredDataJourney {
         Statement statement = connection.createStatement()) {
       statement.execute("drop schema public cascade; create schema public");
       statement.execute(new String(sql.readAllBytes(), StandardCharsets.UTF_8));
-      // The restore procedure requires this step on a new server.
-      statement.execute("set search_path = public; call renumber_journal()");
+      statement.execute("set search_path = public");
       if (name.equals("format-9")) {
         // The kept event would otherwise expire as the dump ages.
         statement.execute("update inbox set received_at = now()");

@@ -24,6 +24,7 @@ import io.signalbox.text.credential.PlainCredentials;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -76,6 +77,13 @@ final class HttpAuditor {
           "/v1/messages",
           "/jobs");
 
+  /**
+   * Matches the administrative routes that store nothing, and so work without a writable database.
+   */
+  private static final Pattern STORES_NOTHING =
+      Pattern.compile(
+          "/v1/(expressions|policies/replay|.*/(check|try|simulate|preview|export|drain))");
+
   /** The most entries that describe one change. */
   private static final int MAX_PARTS = 50;
 
@@ -113,34 +121,59 @@ final class HttpAuditor {
     }
   }
 
-  /** Serves a request, and records it with its changes if it is administrative and succeeds. */
+  /** Serves a request, and records it with its changes if it is administrative. */
   CompletionStage<ApiResponse> recordChange(
       ApiCall call, Supplier<CompletionStage<ApiResponse>> work) {
     if (call.principal().isEmpty() || !isAdministrative(call.endpoint())) {
       return work.get();
     }
-    BiConsumer<ApiResponse, Map<String, String>> report =
-        (response, details) ->
-            recordInParts(withRemoteAddress(call, administrationNote(call, response)), details);
-    return Blocking.runOnVirtualThread(() -> changes.observe(call, work, report));
+    return Blocking.runOnVirtualThread(() -> serveChange(call, work));
+  }
+
+  /** A change may take several transactions and actors, so its entry is committed before them. */
+  private ApiResponse serveChange(ApiCall call, Supplier<CompletionStage<ApiResponse>> work) {
+    String why = "The request did not finish, so its change may or may not have been stored.";
+    AuditNote unfinished =
+        withRemoteAddress(
+            call,
+            AuditNote.failed(
+                    call.tenant(), call.caller().id(), action(call.endpoint()), target(call), why)
+                .with("outcome", "unknown"));
+    boolean stores = !STORES_NOTHING.matcher(call.endpoint().pattern()).matches();
+    AuditTrail.PendingChange change =
+        stores ? auditTrail.beginChange(unfinished) : notes -> notes.forEach(auditTrail::record);
+    try {
+      return changes.observe(
+          call,
+          work,
+          (response, details) ->
+              change.finish(
+                  split(withRemoteAddress(call, administrationNote(call, response)), details)));
+    } catch (RuntimeException e) {
+      boolean isRefused =
+          (e instanceof ProblemException || e instanceof RefusalException)
+              && ProblemMapper.toProblem(e).status() < 500;
+      change.finish(stores && !isRefused ? List.of(unfinished) : List.of());
+      throw e;
+    }
   }
 
   /** An entry has room for few details, so a large change takes several numbered entries. */
-  private void recordInParts(AuditNote note, Map<String, String> details) {
+  private static List<AuditNote> split(AuditNote note, Map<String, String> details) {
+    // Two details are reserved for the number and for the time of a late entry.
     List<List<Map.Entry<String, String>>> parts =
         Lists.partition(
-            List.copyOf(details.entrySet()), AuditNote.MAX_DETAILS - note.detail().size() - 1);
-    if (parts.isEmpty()) {
-      auditTrail.record(note);
-    }
+            List.copyOf(details.entrySet()), AuditNote.MAX_DETAILS - note.detail().size() - 2);
+    List<AuditNote> notes = new ArrayList<>();
     for (int i = 0; i < Math.min(parts.size(), MAX_PARTS); i++) {
       AuditNote part =
           parts.size() == 1 ? note : note.with("part", (i + 1) + " of " + parts.size());
       for (Map.Entry<String, String> detail : parts.get(i)) {
         part = part.with(detail.getKey(), detail.getValue());
       }
-      auditTrail.record(part);
+      notes.add(part);
     }
+    return notes.isEmpty() ? List.of(note) : notes;
   }
 
   /** Records a failed request if it was refused for its credential or its permissions. */

@@ -1,5 +1,7 @@
 package io.signalbox.http;
 
+import io.signalbox.protocol.audit.AuditNote;
+import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.audit.GateCommand;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -7,6 +9,20 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 /** An audit log that records its entries in memory. */
 final class FakeAuditLog {
   private FakeAuditLog() {}
+
+  static AuditTrail.Outbox outbox(FakeBackendState world) {
+    return new AuditTrail.Outbox() {
+      @Override
+      public AuditTrail.PendingChange begin(AuditNote ifUnfinished) {
+        return world.notes::addAll;
+      }
+
+      @Override
+      public void add(AuditNote note) {
+        world.notes.add(note);
+      }
+    };
+  }
 
   static Behavior<GateCommand> create(FakeBackendState world) {
     return Behaviors.receiveMessage(

@@ -9,6 +9,7 @@ import io.signalbox.http.rest.ApiParts;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.audit.AuditTrail;
 import io.signalbox.protocol.audit.GateCommand;
 import io.signalbox.protocol.calllog.DirectModelCalls;
 import io.signalbox.protocol.cluster.ClusterUpgrade;
@@ -83,6 +84,7 @@ final class TestHttpServer {
     sharding.init(
         Entity.of(RunCommand.KEY, it -> FakeRun.create(WORLD, RunId.parse(it.getEntityId()))));
     sharding.init(Entity.of(GateCommand.KEY, _ -> FakeAuditLog.create(WORLD)));
+    AuditTrail.of(KIT.system()).use(FakeAuditLog.outbox(WORLD));
     sharding.init(Entity.of(SessionCommand.KEY, it -> Fakes.session(it.getEntityId())));
     return URI.create("http://127.0.0.1:" + listen(SETTINGS, dependencies()).port());
   }

@@ -40,6 +40,7 @@ import io.signalbox.runtime.access.AdminCredential;
 import io.signalbox.runtime.access.CredentialVerifier;
 import io.signalbox.runtime.action.ActionStore;
 import io.signalbox.runtime.audit.AuditLogEntity;
+import io.signalbox.runtime.audit.AuditOutbox;
 import io.signalbox.runtime.audit.CheckpointSigner;
 import io.signalbox.runtime.audit.JdbcAuditArchive;
 import io.signalbox.runtime.blob.JdbcBlobStore;
@@ -254,11 +255,15 @@ public final class RuntimeModule {
                 .withStopMessage(AuditLogEntity.stop())
                 .withRole(NodeRole.RUNTIME.text())
                 .withSettings(withoutAutoPassivation(system)));
+    String node = Cluster.get(system).selfMember().uniqueAddress().toString();
+    AuditOutbox outbox = new AuditOutbox(database, AuditTrail.of(system), node);
+    AuditTrail.of(system).use(outbox);
     AffectedRunMonitor.start(system, database);
     SharedServicesModule.scheduleWhenDue(
         system, database, "erasure hooks", extensions::cleanBatch, extensions.dueQuery());
     boolean executesCalls = Cluster.get(system).selfMember().hasRole(NodeRole.RUNTIME.text());
     if (executesCalls) {
+      outbox.start(new BackgroundLoops(system));
       startBackgroundWork(system, database, settings, clock);
     }
     return new Services(
@@ -274,18 +279,17 @@ public final class RuntimeModule {
                     settings.sessions()),
                 catalog.tenantRules(),
                 keys,
-                Cluster.get(system).selfMember().uniqueAddress().toString(),
+                node,
                 accessTimeout,
                 clock)
-            .start(system, "signalbox-access", AuditTrail.of(system)::record),
+            .start(system, "signalbox-access", outbox::add),
         new JdbcAuditArchive(
             database,
             settings.audit(),
             keys,
             new ContentEraser(system, database, keys, extensions)::erase,
             new JournalRemover(system, database, keys)::delete,
-            new PostgresCallRetention(
-                database, settings.retention(), AuditTrail.of(system)::record)),
+            new PostgresCallRetention(database, settings.retention(), outbox::add)),
         tenant ->
             catalog
                 .tenantRules()

@@ -103,7 +103,7 @@ public final class SharedServicesModule {
     return new JdbcUserConnectionStore(
         database,
         ContentKeyStore.of(system.classicSystem()),
-        AuditTrail.of(system)::record,
+        AuditTrail.of(system)::recordChange,
         settings.notifications().publicUrl());
   }
 

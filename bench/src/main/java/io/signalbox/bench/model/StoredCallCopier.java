@@ -52,7 +52,7 @@ record StoredCallCopier(Connection connection) {
             "persistence_id",
                 "'calls|default|' || " + CHAIN.formatted("cast(split_part(%s, '|', 3) as bigint)"),
             "ordering", "%s + n * 10000000",
-            "xid", "pg_current_xact_id()"));
+            "xid", "write_position()"));
   }
 
   private void copy(int copies, String table, String selection, Map<String, String> changes)

@@ -63,6 +63,7 @@ public final class FailoverHandler {
 
   private void onChange(Connection connection, PrimaryConnections.Server server)
       throws SQLException {
+    SchemaMigrations.adoptDatabase(connection);
     detector.compareAll(connection);
     changes.announce(connection);
     WriteProbe.writeRow(connection, node, server);

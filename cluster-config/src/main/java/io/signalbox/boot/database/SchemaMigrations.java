@@ -1,6 +1,7 @@
 package io.signalbox.boot.database;
 
 import io.signalbox.boot.postgres.RetryPause;
+import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -58,13 +59,21 @@ public final class SchemaMigrations {
             pending);
       }
       var result = flyway.migrate();
+      try (Connection connection = source.getConnection()) {
+        adoptDatabase(connection);
+      }
       log.info(
           "The database at {} is up to date: {} migrations run.",
           address,
           result.migrationsExecuted);
-    } catch (FlywayException e) {
+    } catch (FlywayException | SQLException e) {
       throw new IOException("The database could not be migrated: " + e.getMessage() + advice(e), e);
     }
+  }
+
+  /** Continues positions and sequences above the stored ones if the database is a copy. */
+  static void adoptDatabase(Connection connection) throws SQLException {
+    Sql.execute(connection, "select adopt_database()");
   }
 
   /** Waits until the pool has a connection, and fails on an error that waiting cannot fix. */

@@ -30,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class JournalReaderTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
@@ -218,7 +220,7 @@ class JournalReaderTest {
   }
 
   @Test
-  void rowsFromAnotherServerStopTheViewsUntilTheyAreRenumbered() throws Exception {
+  void rowsFromAnotherServerAreReadWithoutARepair() throws Exception {
     views.reader();
     try (Connection connection = open()) {
       TestJournalWriter.write(connection, "t|a", 1, begin());
@@ -232,11 +234,9 @@ class JournalReaderTest {
       TestJournalWriter.write(connection, "t|b", 1, begin());
       run(
           connection,
-          "update event_journal set xid = '900000000' where persistence_id = 'run|t|b'");
+          "update event_journal set xid = (xid::text::bigint + 900000000)::text::xid8 where persistence_id = 'run|t|b'");
       connection.commit();
     }
-    eventually(() -> assertThat(views.behind()).isEqualTo(-1));
-    sql("call renumber_journal()");
     views.caughtUp();
     assertThat(views.ids("t")).containsExactly("a", "b");
     assertThat(
@@ -245,6 +245,78 @@ class JournalReaderTest {
                     + " where s.name = 'told of a' and (j.xid, j.ordering) > (s.xid, s.ordering)"
                     + " and j.xid < (select settled_xid())"))
         .isEqualTo("run|t|b");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8, false", "9, true"})
+  void theFirstWriteAfterAMoveIsReadAndTheOldProcedureServesTheOldRelease(
+      int level, String staysShifted) throws Exception {
+    sql("update format_level set level = " + level);
+    commitRun("before");
+    sql(
+        "update event_journal set xid = (xid::text::bigint + 5000000000)::text::xid8",
+        "update view_offset set (xid, ordering) = (select xid, ordering from event_journal)");
+    commitRun("between");
+    sql("call renumber_journal()");
+    commitRun("after");
+    views.reader();
+    views.caughtUp();
+    assertThat(views.ids("t")).containsExactly("after", "between");
+    assertThat(ask("select (last_position() > pg_current_xact_id())::text"))
+        .isEqualTo(staysShifted);
+  }
+
+  @Test
+  void aCopyAdvancesEverySequenceOnlyIfTheyWereLeftBehind() throws Exception {
+    String copy = "update journal_epoch set shift = shift";
+    String advanced = "select count(*) from pg_sequences where last_value > 1e15";
+    commitRun("before");
+    String shift = ask("select shift from journal_epoch");
+    sql(copy, "select adopt_database()");
+    assertThat(ask(advanced)).isEqualTo("0");
+    sql(copy, "alter sequence event_journal_ordering_seq restart", "select adopt_database()");
+    assertThat(ask(advanced))
+        .as("advance_sequences() must name every sequence")
+        .isEqualTo(
+            ask("select count(*) from pg_sequences where sequencename <> 'cluster_node_id_seq'"));
+    assertThat(ask("select shift from journal_epoch")).isEqualTo(shift);
+  }
+
+  @Test
+  void aTransactionDelaysNothingUntilItWritesToTheJournalAndIsThenNotSkipped() throws Exception {
+    views.reader();
+    try (Connection other = open()) {
+      run(other, "create table other_application as select count(*) from event_journal");
+      commitRun("first");
+      views.caughtUp();
+      assertThat(views.ids("t")).containsExactly("first");
+      TestJournalWriter.write(other, "t|late", 1, begin());
+      commitRun("second");
+      whileNothingElseHappens(() -> assertThat(views.ids("t")).containsExactly("first"));
+      other.commit();
+    }
+    views.caughtUp();
+    assertThat(views.ids("t")).containsExactlyInAnyOrder("first", "late", "second");
+  }
+
+  @Test
+  void aSnapshotDoesNotPassAWriterThatHasCommittedSince() throws Exception {
+    try (Connection slow = open();
+        Connection reader = open()) {
+      TestJournalWriter.write(slow, "t|slow", 1, begin());
+      commitRun("quick");
+      Sql.execute(reader, "set transaction isolation level repeatable read; select 1");
+      slow.commit();
+      assertThat(Sql.exists(reader, "select from event_journal where xid < settled_xid()"))
+          .isFalse();
+    }
+  }
+
+  private void commitRun(String id) throws Exception {
+    try (Connection connection = open()) {
+      TestJournalWriter.write(connection, "t|" + id, 1, begin());
+      connection.commit();
+    }
   }
 
   @Test

@@ -1,23 +1,67 @@
 package io.signalbox.protocol.audit;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 
 /** Writes entries to the audit trail. Any module may call it from any thread. */
-public final class AuditTrail {
+public final class AuditTrail implements Extension {
+  private static final ExtensionId<AuditTrail> ID =
+      new ExtensionId<>() {
+        @Override
+        public AuditTrail createExtension(ActorSystem<?> system) {
+          return new AuditTrail(ClusterSharding.get(system));
+        }
+      };
+
   private final ClusterSharding sharding;
+  private volatile Optional<Outbox> outbox = Optional.empty();
+
+  /** Stores entries in the database until the journal has them. Its methods block. */
+  public interface Outbox {
+    PendingChange begin(AuditNote ifUnfinished);
+
+    void add(AuditNote note);
+  }
+
+  /** A change that has a provisional entry. */
+  @FunctionalInterface
+  public interface PendingChange {
+    /** Replaces the provisional entry, with none if nothing was changed. This method blocks. */
+    void finish(List<AuditNote> notes);
+  }
 
   private AuditTrail(ClusterSharding sharding) {
     this.sharding = sharding;
   }
 
   public static AuditTrail of(ActorSystem<?> system) {
-    return new AuditTrail(ClusterSharding.get(system));
+    return ID.apply(system);
+  }
+
+  /** Names the outbox, which a node does before it accepts requests. */
+  public void use(Outbox nodeOutbox) {
+    outbox = Optional.of(nodeOutbox);
+  }
+
+  /**
+   * Commits an entry before a change is made, and throws if it cannot. The log gets this entry
+   * unless the change is finished. This method blocks.
+   */
+  public PendingChange beginChange(AuditNote ifUnfinished) {
+    return outbox.orElseThrow().begin(ifUnfinished);
+  }
+
+  /** Records a change that has been made, even if no runtime node is up. This method blocks. */
+  public void recordChange(AuditNote note) {
+    outbox.orElseThrow().add(note);
   }
 
   /**
@@ -33,7 +77,11 @@ public final class AuditTrail {
    * recorded.
    */
   public CompletionStage<GateReply> recordAndConfirm(AuditNote note, Duration timeout) {
-    String id = newId();
+    return recordAndConfirm(newId(), note, timeout);
+  }
+
+  /** Records an entry that may be sent again under the same id. */
+  public CompletionStage<GateReply> recordAndConfirm(String id, AuditNote note, Duration timeout) {
     return entityFor(note).ask(to -> new GateCommand.Enter(id, note, Optional.of(to)), timeout);
   }
 

@@ -104,7 +104,7 @@ public final class JdbcPersonDirectory implements PersonDirectory {
         .serverChanges()
         .repeatAfterChange(connection -> endCredentials(connection, tenant, revocation, pauses));
     revocations.tell(Topic.publish(new KeyRevoked(tenant)));
-    audit.record(
+    audit.recordChange(
         AuditNote.done(tenant, by, "person.offboard", id)
             .with("why", reason)
             .with("schedules", pauses ? "paused" : "kept")
@@ -178,7 +178,7 @@ public final class JdbcPersonDirectory implements PersonDirectory {
               return PersonTable.find(connection, tenant, id).orElseThrow();
             });
     revocations.tell(Topic.publish(new KeyRevoked(tenant)));
-    audit.record(AuditNote.done(tenant, by, "person.enable", id));
+    audit.recordChange(AuditNote.done(tenant, by, "person.enable", id));
     return person;
   }
 

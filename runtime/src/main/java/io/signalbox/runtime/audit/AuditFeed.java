@@ -37,14 +37,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads one page of the audit feed. The feed follows transaction ids up to the oldest open
- * transaction, so nothing can appear behind a cursor later. An item's own time cannot promise that.
+ * Reads one page of the audit feed. The feed follows positions up to the oldest open writer, so
+ * nothing can appear behind a cursor later. An item's own time cannot promise that.
  */
 final class AuditFeed {
   /** This bounds the work of a page whose filters match nothing. */
   private static final int MAX_ROWS = 1_000;
 
-  private static final String SERVER = "select pg_postmaster_start_time() as started_at";
+  /** Shifted positions can also be used again after a restore on the same server. */
+  private static final String SERVER =
+      "select greatest(pg_postmaster_start_time(), (select began_at from journal_epoch where shift > 0)) as started_at";
 
   /** The views have stored the entries of all rows up to their offset. */
   private static final String ROWS =

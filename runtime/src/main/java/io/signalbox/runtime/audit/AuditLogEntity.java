@@ -1,5 +1,6 @@
 package io.signalbox.runtime.audit;
 
+import com.google.common.collect.EvictingQueue;
 import io.signalbox.protocol.audit.AuditLogEvent;
 import io.signalbox.protocol.audit.AuditLogEventBatch;
 import io.signalbox.protocol.audit.AuditLogId;
@@ -10,13 +11,13 @@ import io.signalbox.protocol.journal.JournalRow;
 import io.signalbox.protocol.journal.UnreadableRows;
 import io.signalbox.protocol.support.cluster.RecoveryGuard;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -64,6 +65,9 @@ public final class AuditLogEntity
   private final Map<String, PendingNote> writing = new HashMap<>();
   private List<PendingNote> pending = new ArrayList<>();
   private boolean stopping;
+
+  /** The ids of the latest stored entries, which the outbox sends again if it got no reply. */
+  private final Queue<String> storedIds = EvictingQueue.create(1_000);
 
   private record PendingNote(
       AuditNote note, AuditLogEvent.Noted event, Optional<ActorRef<GateReply>> replyTo) {}
@@ -149,8 +153,15 @@ public final class AuditLogEntity
       passToSubstitute(it);
       return Effect().noReply();
     }
-    Instant now = clock.instant();
-    if (pending.size() >= settings.maxQueued() || !repeats.isNew(it.note(), now)) {
+    boolean isAwaited = it.replyTo().isPresent();
+    if (isAwaited && storedIds.contains(it.id())) {
+      return Effect().reply(it.replyTo().get(), new GateReply.Written());
+    }
+    if (isAwaited) {
+      pending.removeIf(earlier -> earlier.event().id().equals(it.id()));
+    }
+    if (pending.size() >= settings.maxQueued()
+        || !(isAwaited || repeats.isNew(it.note(), clock.instant()))) {
       if (pending.size() >= settings.maxQueued()) {
         context
             .getLog()
@@ -271,7 +282,9 @@ public final class AuditLogEntity
         // A damaged row before the last one does not set the entity aside, so it is reported here.
         var _ = UnreadableRows.read("event_journal", persistenceId().id(), row::batch);
       }
-      return recovery.apply(state, row, () -> state.apply(row));
+      AuditLogState next = recovery.apply(state, row, () -> state.apply(row));
+      storedIds.addAll(next.last());
+      return next;
     };
   }
 
@@ -279,13 +292,20 @@ public final class AuditLogEntity
   public SignalHandler<AuditLogState> signalHandler() {
     return newSignalHandlerBuilder()
         .onSignal(RecoveryCompleted.instance(), this::onRecovered)
-        .onSignal(PreRestart.instance(), _ -> recovery.onRestart())
+        .onSignal(
+            PreRestart.instance(),
+            _ -> {
+              // A new database server may lack the rows.
+              storedIds.clear();
+              recovery.onRestart();
+            })
         .build();
   }
 
   /** After a failed write, queues again the entries that are not in the last stored row. */
   private void onRecovered(AuditLogState state) {
     ActorRef<GateCommand> self = context.getSelf();
+    storedIds.addAll(state.last());
     recovery.onRecovered(() -> self.tell(InternalCommand.IDLE));
     context.setReceiveTimeout(settings.idleTimeout(), InternalCommand.IDLE);
     pending =

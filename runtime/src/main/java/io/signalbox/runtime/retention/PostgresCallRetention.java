@@ -53,11 +53,12 @@ public record PostgresCallRetention(
   public CompletionStage<JsonNode> choose(String tenant, Optional<Duration> keep, String by) {
     return database
         .call(it -> Sql.update(it, CHOOSE, tenant, keep.map(Duration::toMillis)))
-        .thenRun(
+        .thenRunAsync(
             () ->
                 audit.accept(
                     AuditNote.done(tenant, by, "retention.choose", "model-calls")
-                        .with("keep", format(keep))))
+                        .with("keep", format(keep))),
+            database.threads())
         .thenCompose(_ -> describe(tenant));
   }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * One journal row as it is stored. The array must not be modified.
  *
- * @param transactionId the id of the PostgreSQL transaction that wrote the row (column {@code xid})
+ * @param transactionId the position of the transaction that wrote the row (column {@code xid})
  */
 @SuppressWarnings("ArrayRecordComponent")
 record StoredJournalRow(

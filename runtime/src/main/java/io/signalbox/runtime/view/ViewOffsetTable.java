@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads the journal after the views' offset. A row is read only after every transaction of this
- * database that started no later has ended, because only then can no earlier row appear.
+ * Reads the journal after the views' offset. A row is read only after every writer with an earlier
+ * position has ended, because only then can no earlier row appear.
  */
 record ViewOffsetTable(Connection connection, ViewSettings settings) {
   // The ordering makes the query use the index. With `exists`, the planner may scan the whole
@@ -20,9 +20,7 @@ record ViewOffsetTable(Connection connection, ViewSettings settings) {
           where (j.xid, j.ordering) > (o.xid, o.ordering)
             and j.xid < (select settled_xid())
           order by j.xid, j.ordering limit 1) is not null as pending,
-        greatest(o.xid::text::numeric, coalesce(
-            (select j.xid::text::numeric from event_journal_live j order by j.xid desc limit 1), 0))
-          >= pg_snapshot_xmax(pg_current_snapshot())::text::numeric as ahead
+        database_has_moved(o.xid) as moved
       from view_offset o where o.name = 'views'
       """;
 
@@ -30,7 +28,7 @@ record ViewOffsetTable(Connection connection, ViewSettings settings) {
   static final String ANY_WORK =
       "select 1 where not exists (select from ("
           + PEEK
-          + ") peek where not (faulted or pending or ahead))";
+          + ") peek where not (faulted or pending or moved))";
 
   private static final String NEXT =
       """
@@ -54,11 +52,6 @@ record ViewOffsetTable(Connection connection, ViewSettings settings) {
    */
   private static final long MAX_BYTES = 4 << 20;
 
-  private static final String RENUMBER_ADVICE =
-      "the journal carries transaction numbers that this database has not reached, which happens"
-          + " after a dump is restored into a new server; stop all nodes and run: call"
-          + " renumber_journal();";
-
   /** Checks cheaply for new rows, without taking a lock or a transaction id. */
   boolean hasPendingWork() throws SQLException {
     List<Boolean> pending =
@@ -67,8 +60,10 @@ record ViewOffsetTable(Connection connection, ViewSettings settings) {
             settings.statementTimeout(),
             PEEK,
             row -> {
-              if (row.getBoolean("ahead")) {
-                throw new ViewConsistencyException(RENUMBER_ADVICE);
+              if (row.getBoolean("moved")) {
+                Sql.execute(connection, "select adopt_database(xid) from view_offset");
+                // Writers wait until this transaction ends, so the rows are left to the next one.
+                return false;
               }
               return row.getBoolean("pending") || row.getBoolean("faulted");
             });

@@ -266,7 +266,7 @@ public final class WakeService {
             order by j.xid, j.ordering limit 1) is null as caught_up
         from view_offset o where o.name = 'views'
         """;
-    private static final String MARK = "select pg_snapshot_xmax(pg_current_snapshot()) as mark";
+    private static final String MARK = "select end_position() as mark";
 
     /** The position of a sweep in the table. */
     record Position(OffsetDateTime nextCheck, String kind, String entityId) {

@@ -140,7 +140,7 @@ public record BudgetKind(BudgetScopeValidator scopes, ModelDirectory models, Ins
         before = send(call, correction);
       } catch (RuntimeException e) {
         // A correction whose reply is late can still take effect.
-        trail.record(
+        trail.recordChange(
             describe.apply(
                 AuditNote.failed(
                     call.tenant(),
@@ -153,7 +153,7 @@ public record BudgetKind(BudgetScopeValidator scopes, ModelDirectory models, Ins
       ObjectNode result = Json.object();
       result.set("before", BudgetJson.amountsToJson(before));
       result.set("used", BudgetJson.amountsToJson(correction.applyTo(before)));
-      trail.record(
+      trail.recordChange(
           describe
               .apply(AuditNote.done(call.tenant(), call.caller().id(), ACTION, target))
               .with("before", result.path("before").toString()));

@@ -30,7 +30,7 @@ public record UpgradeRoutes(ClusterUpgrade upgrade, AuditTrail audit) {
     call.requireOperator();
     int before = upgrade.finalizeUpgrade();
     if (before < FormatLevel.NEWEST) {
-      audit.record(
+      audit.recordChange(
           AuditNote.done(call.tenant(), call.caller().id(), "upgrade.finalize", "format-level")
               .with("from", Integer.toString(before))
               .with("to", Integer.toString(FormatLevel.NEWEST)));

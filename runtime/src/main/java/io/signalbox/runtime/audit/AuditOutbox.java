@@ -1,0 +1,117 @@
+package io.signalbox.runtime.audit;
+
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.audit.AuditNote;
+import io.signalbox.protocol.audit.AuditTrail;
+import io.signalbox.protocol.audit.GateReply;
+import io.signalbox.protocol.support.concurrent.BackgroundLoops;
+import io.signalbox.runtime.storage.Database;
+import io.signalbox.runtime.storage.Sql;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the audit entries of administrative changes in a table until the journal has them. They
+ * therefore survive a crash, a lost message and a time without runtime nodes.
+ *
+ * @param node this node's incarnation
+ */
+public record AuditOutbox(Database database, AuditTrail trail, String node)
+    implements AuditTrail.Outbox {
+  private static final Logger log = LoggerFactory.getLogger(AuditOutbox.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration LONGEST_CHANGE = Duration.ofMinutes(10);
+  private static final String INSERT =
+      "insert into audit_outbox (id, notes, node, due_at) values (?, ?, ?, now() + make_interval(secs => ?))";
+  private static final String DELETE = "delete from audit_outbox where id = ?";
+  private static final String DUE =
+      "select id from audit_outbox where due_at <= now() or not node_lives(node)";
+  private static final String CLAIM =
+      "update audit_outbox set node = ?, due_at = now() + make_interval(secs => ?) where id in ("
+          + DUE
+          + " order by due_at limit 100 for update skip locked) returning id, stored_at, notes";
+
+  private record Row(String id, List<AuditNote> notes) {
+    Row(List<AuditNote> notes) {
+      this(UUID.randomUUID().toString(), List.copyOf(notes));
+    }
+  }
+
+  /** Starts to deliver the entries that their own node has not delivered. */
+  public void start(BackgroundLoops loops) {
+    database
+        .poller()
+        .register("audit outbox", Duration.ofSeconds(1), DUE + " limit 1")
+        .repeat(loops, "The waiting audit entries could not be read", this::deliverDue);
+  }
+
+  @Override
+  public AuditTrail.PendingChange begin(AuditNote ifUnfinished) {
+    Row provisional = new Row(List.of(ifUnfinished));
+    insert(provisional, LONGEST_CHANGE, "");
+    return notes -> replace(provisional.id(), new Row(notes));
+  }
+
+  @Override
+  public void add(AuditNote note) {
+    replace("", new Row(List.of(note)));
+  }
+
+  private void replace(String replacedId, Row row) {
+    try {
+      insert(row, TIMEOUT, replacedId);
+    } catch (RuntimeException e) {
+      // The change has been made, so its request must not fail. Its provisional entry remains.
+      log.warn("The outcome of a change could not be stored for the audit log: {}", e.toString());
+    }
+    deliver(row);
+  }
+
+  private void insert(Row row, Duration delay, String replacedId) {
+    String sql = "with replaced as (" + DELETE + ") " + INSERT;
+    String notes = Json.tree(row.notes()).toString();
+    database.callOrRefuse(
+        it -> Sql.update(it, sql, replacedId, row.id(), notes, node, delay.toSeconds()));
+  }
+
+  private void deliverDue() throws SQLException {
+    database
+        .callBlocking(
+            it ->
+                Sql.queryReadable(
+                    it, "audit_outbox", CLAIM, AuditOutbox::readLate, node, TIMEOUT.toSeconds()))
+        .forEach(this::deliver);
+  }
+
+  /**
+   * An entry gets the time of its journal row, so a late one also says when the change was made.
+   */
+  private static Row readLate(ResultSet row) throws SQLException {
+    String time = Sql.instant(row, "stored_at").toString();
+    Stream<AuditNote> notes = Stream.of(Sql.json(row, "notes", AuditNote[].class));
+    return new Row(row.getString("id"), notes.map(it -> it.with("occurredAt", time)).toList());
+  }
+
+  /**
+   * Sends the entries, and deletes the row once all are written. Otherwise it becomes due again.
+   */
+  private void deliver(Row row) {
+    CompletionStage<Boolean> written = CompletableFuture.completedStage(true);
+    for (int i = 0; i < row.notes().size(); i++) {
+      written =
+          written.thenCombine(
+              trail.recordAndConfirm(row.id() + "-" + i, row.notes().get(i), TIMEOUT),
+              (all, reply) -> all && reply instanceof GateReply.Written);
+    }
+    var _ =
+        written.thenCompose(all -> database.call(it -> all ? Sql.update(it, DELETE, row.id()) : 0));
+  }
+}
