@@ -1,9 +1,11 @@
 package io.signalbox.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import com.typesafe.config.ConfigFactory;
 import io.signalbox.boot.config.ConfigLoader;
 import io.signalbox.boot.config.ServerArguments;
 import io.signalbox.protocol.Json;
@@ -13,8 +15,11 @@ import io.signalbox.protocol.Sent;
 import io.signalbox.protocol.SessionId;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.access.Principal;
+import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.cluster.FormatLevel;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.event.CloudEvent;
+import io.signalbox.protocol.mcp.McpSessionCommand;
 import io.signalbox.protocol.quota.Bill;
 import io.signalbox.protocol.quota.BudgetShare;
 import io.signalbox.protocol.quota.QuotaAmounts;
@@ -36,18 +41,24 @@ import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
+import io.signalbox.protocol.transport.NodeMessageSerializer;
+import java.nio.BufferOverflowException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializers;
+import org.apache.pekko.serialization.jackson.JacksonCborSerializer;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -56,12 +67,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SerializationTest {
   private static final Instant NOW = Instant.parse("2026-02-03T04:05:06.123456789Z");
+  private static final String RELEASED_SERIALIZER =
+      """
+      pekko.actor.serialization-identifiers.signalbox-message = 7003
+      pekko.serialization.jackson.allowed-class-prefix = [io.signalbox]
+      """;
+
   private final ActorTestKit kit = kit();
 
   private static ActorTestKit kit() {
     try {
       return ActorTestKit.create(
-          "signalbox", ConfigLoader.load(ServerArguments.parse(List.of()), Map.of()));
+          "signalbox",
+          ConfigFactory.parseString(RELEASED_SERIALIZER)
+              .withFallback(ConfigLoader.load(ServerArguments.parse(List.of()), Map.of())));
     } catch (Exception e) {
       throw new IllegalStateException(e);
     }
@@ -202,6 +221,52 @@ class SerializationTest {
                 Optional.empty(),
                 List.of())),
         new RunReply.Refused(new Refusal.TooBusy("away", Duration.ofSeconds(3))));
+  }
+
+  @Test
+  void aLargeMessageFitsTheFrameOfThePreviousReleaseUntilTheUpgradeIsFinalized() throws Exception {
+    var system = (ExtendedActorSystem) kit.system().classicSystem();
+    var current = new NodeMessageSerializer(system);
+    var released = new JacksonCborSerializer(system, "signalbox-message");
+    var prose = new RunCommand.Said("k", 0, "word ".repeat(400_000));
+    String manifest = released.manifest(prose);
+    byte[] compressed = current.toBinary(prose);
+    assertThat(compressed.length).isLessThan(250_000);
+    assertThat(released.fromBinary(compressed, current.manifest(prose))).isEqualTo(prose);
+    assertThat(current.fromBinary(compressed, manifest)).isEqualTo(prose);
+    assertThat(current.fromBinary(released.toBinary(prose), manifest)).isEqualTo(prose);
+
+    var noise =
+        new RunCommand.Said("k", 0, new Random(1).longs(50_000).boxed().toList().toString());
+    assertThatThrownBy(() -> current.toBinary(noise)).isInstanceOf(BufferOverflowException.class);
+    FormatLevel.of(kit.system()).raiseTo(9);
+    assertThat(current.fromBinary(current.toBinary(noise), manifest)).isEqualTo(noise);
+  }
+
+  @Test
+  void aResultAboveTheLimitIsReplacedByANamedFailure() {
+    var serializer = new NodeMessageSerializer((ExtendedActorSystem) kit.system().classicSystem());
+    JsonNode large = Json.object().put("id", "k-7").put("result", "x".repeat(32 << 20));
+    Outcome outcome = new Outcome.Succeeded(large, Usage.NONE);
+    for (Sent result :
+        List.of(
+            new RunCommand.Performed("k-7", 1, outcome),
+            new SessionCommand.ToolSettled("k-7", "c", outcome),
+            new McpSessionCommand.Finish("r", large),
+            new McpSessionCommand.Frame.Event("e", Optional.of(large), false))) {
+      assertThat(serializer.fromBinary(serializer.toBinary(result), serializer.manifest(result)))
+          .hasSameClassAs(result)
+          .asString()
+          .contains("k-7", "message_undeliverable");
+    }
+  }
+
+  @Test
+  void aTextThatWasCutInsideACharacterStillTravels() {
+    var serializer = new NodeMessageSerializer((ExtendedActorSystem) kit.system().classicSystem());
+    var cut = new RunCommand.Said("k", 0, "a\ud83d");
+    assertThat(serializer.fromBinary(serializer.toBinary(cut), serializer.manifest(cut)))
+        .isEqualTo(new RunCommand.Said("k", 0, "a\ufffd"));
   }
 
   @ParameterizedTest

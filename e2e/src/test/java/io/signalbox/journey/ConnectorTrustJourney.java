@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.postgres.EmbeddedPostgres;
 import io.signalbox.boot.postgres.RunningPostgres;
 import io.signalbox.journey.RecordingService.Said;
@@ -189,7 +188,7 @@ class ConnectorTrustJourney {
     String url = away.url() + "?user=" + away.user() + "&password=" + away.password();
     String settings =
         early.settings() + "signalbox.http.connectors.connections-per-connector = 1\n";
-    try (GatewayNode gateway = LiveGateway.start(data, url, settings)) {
+    try (LiveNodes gateway = LiveNodes.start(data, url, settings)) {
       try (SSLSocket socket = shaken(early, identity)) {
         assertThat(asked(socket)).startsWith("HTTP/1.1 503");
       }

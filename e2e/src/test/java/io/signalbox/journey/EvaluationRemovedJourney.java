@@ -3,7 +3,6 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.extension.ExtensionRegistry;
 import java.nio.file.Path;
@@ -22,7 +21,7 @@ class EvaluationRemovedJourney {
       throws Exception {
     String database = LiveGateway.address(DATABASE);
     String settings = LiveGateway.masterKey();
-    try (GatewayNode node = LiveGateway.start(data, database, settings)) {
+    try (LiveNodes node = LiveNodes.start(data, database, settings)) {
       Client admin = connect(node, data);
       admin.put("/v1/agents/clerk/draft", agent("Hello")).expect(200);
       JsonNode published = admin.post("/v1/agents/clerk/publish", "{}").expect(201).json();
@@ -49,7 +48,7 @@ class EvaluationRemovedJourney {
             ExtensionRegistry.installed().all().stream()
                 .filter(it -> !it.name().equals("evaluation"))
                 .toList());
-    try (GatewayNode node = LiveGateway.start(data, database, settings, others)) {
+    try (LiveNodes node = LiveNodes.start(data, database, settings, others)) {
       Client admin = connect(node, data);
       admin.get("/v1/suites").problem(404);
       SuiteGateway.assertNotPassed(admin.put("/v1/agents/clerk", agent("Changed")));
@@ -61,7 +60,7 @@ class EvaluationRemovedJourney {
     }
   }
 
-  private static Client connect(GatewayNode node, Path data) throws Exception {
+  private static Client connect(LiveNodes node, Path data) throws Exception {
     node.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
     return new Client(node.address(), LiveGateway.key(data));
   }

@@ -3,7 +3,6 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,11 +28,11 @@ class ForgedKeysJourney {
 
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
 
-  private record Started(Client admin, GatewayNode gateway, Path data) implements AutoCloseable {
+  private record Started(Client admin, LiveNodes gateway, Path data) implements AutoCloseable {
     static Started configured() throws Exception {
       Path data = TestDataFolders.make("configured");
-      GatewayNode gateway =
-          LiveGateway.start(
+      LiveNodes gateway =
+          LiveNodes.start(
               data, LiveGateway.address(DATABASE), "signalbox.admin-key = \"" + CONFIGURED + "\"");
       gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
       return new Started(new Client(gateway.address(), CONFIGURED), gateway, data);

@@ -5,7 +5,6 @@ import static io.signalbox.journey.A2aJourney.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import java.nio.file.Path;
 import java.util.List;
@@ -229,8 +228,7 @@ class HostedCasesJourney implements HostedCaseScenarios {
     JsonNode files = admin.post("/v1/suites/moved/export", "{}").expect(200).json().path("files");
     assertThat(files.toString()).contains("I am ").doesNotContain(SuiteGateway.EMAIL);
 
-    try (GatewayNode node =
-        LiveGateway.start(data, LiveGateway.address(EMPTY), GATEWAY.settings())) {
+    try (LiveNodes node = LiveNodes.start(data, LiveGateway.address(EMPTY), GATEWAY.settings())) {
       node.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
       Client other = new Client(node.address(), LiveGateway.key(data));
       other.post("/v1/suites/moved/import", "files: " + files).expect(200);

@@ -3,7 +3,6 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.RecordingService.Received;
 import io.signalbox.journey.RecordingService.Said;
@@ -51,7 +50,7 @@ class LifecycleEventsJourney {
           }
           """
               .formatted(sink.url());
-      try (GatewayNode gateway = LiveGateway.start(data, LiveGateway.address(DATABASE), settings)) {
+      try (LiveNodes gateway = LiveNodes.start(data, LiveGateway.address(DATABASE), settings)) {
         gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
         Client client = new Client(gateway.address(), LiveGateway.key(data));
         client.deploy(

@@ -110,11 +110,14 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
 
   @Override
   public void afterAll(ExtensionContext context) throws Exception {
-    for (AutoCloseable it : open) {
-      it.close();
+    try {
+      for (AutoCloseable it : open) {
+        it.close();
+      }
+    } finally {
+      open.clear();
+      database.afterAll(context);
     }
-    open.clear();
-    database.afterAll(context);
   }
 
   /** Starts exactly one node, which is not yet ready. Ordinary journeys use {@link LiveNodes}. */

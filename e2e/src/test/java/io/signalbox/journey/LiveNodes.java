@@ -1,5 +1,7 @@
 package io.signalbox.journey;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.signalbox.boot.GatewayNode;
 import io.signalbox.extension.ExtensionRegistry;
 import java.net.URI;
@@ -8,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
 
@@ -48,13 +51,16 @@ final class LiveNodes implements AutoCloseable {
       throws Exception {
     LiveNodes started = new LiveNodes();
     if (layout == Layout.ONE) {
-      started.nodes.add(LiveGateway.start(data, database, settings, extensions));
+      started.nodes.add(
+          LiveGateway.start(data, database, SerializingMailbox.SETTINGS + settings, extensions));
       return started;
     }
     // A pause of this JVM must not look like the failure of a node.
     String shared =
         """
         signalbox.cluster { seeds = ["127.0.0.1:%d"], acceptable-pause = 60s }
+        # The nodes stop together, so one may wait in vain for the other's answer.
+        pekko.coordinated-shutdown.phases { cluster-exiting.timeout = 1s, cluster-exiting-done.timeout = 1s }
         %s
         signalbox.cluster { port = %d, roles = [%s] }
         """;
@@ -99,6 +105,12 @@ final class LiveNodes implements AutoCloseable {
 
   @Override
   public void close() {
-    nodes.reversed().forEach(GatewayNode::close);
+    // Nodes that leave together have no shards to hand over.
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      nodes.forEach(it -> threads.execute(it::close));
+    }
+    assertThat(SerializingMailbox.takeFaults())
+        .as("Messages that a cluster could not deliver")
+        .isEmpty();
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -55,7 +54,7 @@ class ReplayRestartJourney {
     Path data = TestDataFolders.make("replay");
     String settings = "signalbox.runtime.runs.snapshot-every = 2\n" + LiveGateway.masterKey();
     ArrayNode messages;
-    try (GatewayNode gateway = LiveGateway.start(data, LiveGateway.address(EMPTY), settings)) {
+    try (LiveNodes gateway = LiveNodes.start(data, LiveGateway.address(EMPTY), settings)) {
       ReplayFixture replays = connect(gateway, data);
       replays.open("new", "{model: recorded, replay: {recording: %s}}".formatted(recording));
       ExternalAgentSession agent = replays.agent("new", "Pay three times");
@@ -69,7 +68,7 @@ class ReplayRestartJourney {
       assertThat(agent.step()).containsExactly("payment 1");
       messages = agent.messages();
     }
-    try (GatewayNode gateway = LiveGateway.start(data, LiveGateway.address(EMPTY), settings)) {
+    try (LiveNodes gateway = LiveNodes.start(data, LiveGateway.address(EMPTY), settings)) {
       ReplayFixture replays = connect(gateway, data);
       ExternalAgentSession agent = replays.agent("new", "");
       agent.messages().removeAll().addAll(messages);
@@ -84,7 +83,7 @@ class ReplayRestartJourney {
     assertThat(MODEL.outside().received("/")).hasSize(requests);
   }
 
-  private static ReplayFixture connect(GatewayNode gateway, Path data) throws Exception {
+  private static ReplayFixture connect(LiveNodes gateway, Path data) throws Exception {
     gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
     return new ReplayFixture(new Client(gateway.address(), LiveGateway.key(data)));
   }

@@ -3,7 +3,6 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.journey.PullRequestSequence.Changes;
 import io.signalbox.journey.PullRequestSequence.Content;
@@ -48,7 +47,7 @@ class ReviewSequencesJourney {
   private final Set<Changes> approved = new HashSet<>();
   private final Set<Changes> rejected = new HashSet<>();
   private Path data;
-  private GatewayNode gateway;
+  private LiveNodes gateway;
   private Client admin;
   private ReviewSandbox sandbox;
   private List<JsonNode> runs = List.of();
@@ -59,7 +58,7 @@ class ReviewSequencesJourney {
     sandbox = new ReviewSandbox(data.resolve("sandbox"));
     sandbox.control("github/rate-limits", "{lifted: true}");
     sandbox.control("slack/rate-limits", "{lifted: true}");
-    gateway = LiveGateway.start(data, LiveGateway.address(DATABASE), sandbox.settings());
+    gateway = LiveNodes.start(data, LiveGateway.address(DATABASE), sandbox.settings());
     gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
     admin = new Client(gateway.address(), LiveGateway.key(data));
     deploy();

@@ -5,7 +5,6 @@ import static io.signalbox.journey.SuiteGateway.await;
 import static io.signalbox.journey.SuiteGateway.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import java.nio.file.Path;
 import java.util.List;
@@ -104,7 +103,7 @@ class SuiteErasureJourney {
     String settings =
         GATEWAY.settings()
             + "\nsignalbox.runtime.retention { keep.completed = 2s, check-every = 1s }";
-    try (GatewayNode node = LiveGateway.start(data, LiveGateway.address(RETAINING), settings)) {
+    try (LiveNodes node = LiveNodes.start(data, LiveGateway.address(RETAINING), settings)) {
       node.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
       Client client = new Client(node.address(), LiveGateway.key(data));
       List<String> erasures =

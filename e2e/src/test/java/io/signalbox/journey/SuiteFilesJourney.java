@@ -8,7 +8,6 @@ import static io.signalbox.journey.SuiteGateway.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +39,7 @@ class SuiteFilesJourney {
     assertThat(named.path("warnings").toString()).contains("typo").doesNotContain("amount");
     int sent = GATEWAY.outside().received("/").size();
 
-    try (GatewayNode node = LiveGateway.start(data, LiveGateway.address(EMPTY), "")) {
+    try (LiveNodes node = LiveNodes.start(data, LiveGateway.address(EMPTY), "")) {
       node.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
       Client empty = new Client(node.address(), LiveGateway.key(data));
       empty.post("/v1/suites/moved/import", "files: " + files).expect(200);
@@ -164,7 +163,7 @@ class SuiteFilesJourney {
   void anEvaluationIsResumedAfterItsNodeHasRestarted(@TempDir Path data) throws Exception {
     GATEWAY.record("restarted", "restarted-1");
     String evaluation;
-    try (GatewayNode node = LiveGateway.start(data, LiveGateway.address(EMPTY), "")) {
+    try (LiveNodes node = LiveNodes.start(data, LiveGateway.address(EMPTY), "")) {
       node.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
       Client client = new Client(node.address(), LiveGateway.key(data));
       client
@@ -175,7 +174,7 @@ class SuiteFilesJourney {
       evaluation =
           start(client, "restarted", "{subject: {kind: recording}, repeats: 30, parallelism: 2}");
     }
-    try (GatewayNode node = LiveGateway.start(data, LiveGateway.address(EMPTY), "")) {
+    try (LiveNodes node = LiveNodes.start(data, LiveGateway.address(EMPTY), "")) {
       node.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
       Client client = new Client(node.address(), LiveGateway.key(data));
       assertThat(await(client, evaluation).path("status").asText()).isEqualTo("interrupted");

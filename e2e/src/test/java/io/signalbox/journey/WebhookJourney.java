@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.boot.GatewayNode;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.http.hooks.WebhookSignatures;
 import io.signalbox.journey.RecordingService.Received;
@@ -82,7 +81,7 @@ class WebhookJourney {
     try (RecordingService outside =
         RecordingService.open().on("/hook", _ -> Said.json(status.get(), "{}"))) {
       String run;
-      try (GatewayNode gateway = LiveGateway.start(one, address, SETTINGS)) {
+      try (LiveNodes gateway = LiveNodes.start(one, address, SETTINGS)) {
         gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
         Client admin = new Client(gateway.address(), LiveGateway.key(one));
         channel(admin, outside);
@@ -99,7 +98,7 @@ class WebhookJourney {
       // the node is gone, and the message still due; another node finds it
       status.set(200);
       int before = outside.received("/hook").size();
-      try (GatewayNode gateway = LiveGateway.start(two, address, SETTINGS)) {
+      try (LiveNodes gateway = LiveNodes.start(two, address, SETTINGS)) {
         gateway.ready().toCompletableFuture().get(60, TimeUnit.SECONDS);
         Client admin = new Client(gateway.address(), LiveGateway.key(two));
         for (JsonNode letter : admin.get("/v1/dead-letters").expect(200).json().path("items")) {
