@@ -44,6 +44,7 @@ import io.signalbox.runtime.audit.AuditOutbox;
 import io.signalbox.runtime.audit.CheckpointSigner;
 import io.signalbox.runtime.audit.JdbcAuditArchive;
 import io.signalbox.runtime.blob.JdbcBlobStore;
+import io.signalbox.runtime.catalog.CatalogChangeAnnouncer;
 import io.signalbox.runtime.catalog.NodeCatalog;
 import io.signalbox.runtime.definition.DefinitionPermissions;
 import io.signalbox.runtime.definition.DefinitionReader;
@@ -194,6 +195,7 @@ public final class RuntimeModule {
             settings.catalogRefresh(),
             FormatLevel.of(system)::require);
     catalog.startRefreshing(system);
+    CatalogChangeAnnouncer.start(system, catalog);
     ActorRef<EventCommand> events =
         spawn(
             system,

@@ -65,6 +65,7 @@ record CatalogOperation(NodeCatalog node, Database database, Optional<OwnerGuard
     if (database.commits()) {
       // If this read fails, the change is still stored and the next refresh finds it.
       CompletionStage<T> read = node.catalogs.read(tenant).handle((_, _) -> result);
+      node.catalogs.announcer.ifPresent(it -> it.announce(tenant));
       CatalogPropagation.await();
       return Blocking.join(read);
     }

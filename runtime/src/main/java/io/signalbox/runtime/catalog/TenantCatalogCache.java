@@ -62,6 +62,9 @@ final class TenantCatalogCache {
   private static final Comparator<Snapshot> RECENCY =
       Comparator.comparingLong(Snapshot::server).thenComparingLong(Snapshot::version);
 
+  /** Empty for a catalog that is not part of a cluster. */
+  volatile Optional<CatalogChangeAnnouncer> announcer = Optional.empty();
+
   private final Database database;
   private final DefinitionReader reader;
   private final ContentKeyStore keys;
@@ -184,6 +187,11 @@ final class TenantCatalogCache {
               freshness.confirm(tenant, beganAt);
               return cached;
             });
+  }
+
+  /** Reads the catalog again, unless this node has never needed it. */
+  CompletionStage<?> readIfUsed(String tenant) {
+    return snapshots.containsKey(tenant) ? read(tenant) : CompletableFuture.completedStage(false);
   }
 
   CatalogFreshness freshness() {
