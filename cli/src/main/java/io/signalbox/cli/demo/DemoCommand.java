@@ -1,7 +1,16 @@
 package io.signalbox.cli.demo;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.signalbox.cli.AnsiStyle;
 import io.signalbox.cli.CliException;
+import io.signalbox.cli.CliJson;
+import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.InputReader;
+import io.signalbox.cli.TerminalWriter;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -12,16 +21,16 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
 /**
- * The {@code demo} command, which runs the compliance example against a sandbox, kills the server
- * twice, and checks the outcome.
+ * The {@code demo} command, which runs the compliance example against a sandbox. It reviews the user's own change, or reviews a sample while it kills the server twice.
  */
 @CommandLine.Command(
     name = "demo",
     mixinStandardHelpOptions = true,
     description = {
-      "Run the compliance review of a pull request against simulated GitHub, Jira and Slack",
-      "services. The server is killed twice during the run. The exit code is 1 if any side effect",
-      "was lost or happened twice. Without a terminal, the demo approves the simulated request."
+      "Run the compliance review against simulated GitHub, Jira and Slack services.",
+      "With --repo or --diff, it reviews your own change and prints the findings.",
+      "Otherwise it reviews a sample, kills the server twice, and exits with 1 if a",
+      "side effect was lost or happened twice."
     })
 public final class DemoCommand implements Callable<Integer> {
   /** The mutually exclusive options that supply the decision. */
@@ -54,50 +63,112 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(names = "--keep", description = "Keep the demo directory.")
   private boolean keep;
 
+  @Option(names = "--repo", paramLabel = "PATH", description = "Review the last commit of this git repository.")
+  private Optional<Path> repository = Optional.empty();
+
+  @Option(names = "--range", paramLabel = "A..B", description = "Review these commits of the repository, or one commit.")
+  private Optional<String> range = Optional.empty();
+
+  @Option(names = "--diff", paramLabel = "FILE", description = "Review this unified diff, or - for standard input.")
+  private Optional<Path> diff = Optional.empty();
+
+  @Option(names = "--sarif", paramLabel = "FILE", description = "Add the results of your own scanner. Repeatable.")
+  private List<String> sarifFiles = new ArrayList<>();
+
+  @Option(names = "--team", paramLabel = "FILE", description = "Use the policies and settings of this team.yaml.")
+  private Optional<Path> teamFile = Optional.empty();
+
+  @Option(names = "--model", paramLabel = "PROVIDER/MODEL", description = "Let this model read the masked change, such as ollama/qwen3.")
+  private Optional<String> model = Optional.empty();
+
+  @Option(names = "--journal", description = "Also print the run's journal.")
+  private boolean journal;
+
+  @Option(names = "--json", description = "Print the report as JSON.")
+  private boolean json;
+
   @Override
   public Integer call() throws CliException {
-    DemoDecision decision = decisionOptions.decision();
-    DemoConsole console = new DemoConsole();
+    // The input is read first, so that a mistake is reported before anything starts.
+    Optional<LocalChange> change = readChange();
+    List<JsonNode> sarif = readSarif();
+    Optional<String> team = teamFile.isPresent() ? Optional.of(InputReader.readFile(teamFile.get())) : Optional.empty();
+    // The user's own code goes to a model only on request.
+    if (model.isEmpty() && change.isEmpty() && !System.getenv().getOrDefault("OPENAI_API_KEY", "").isBlank()) {
+      model = Optional.of("openai/" + System.getenv().getOrDefault("OPENAI_MODEL", "gpt-5-mini"));
+    }
+    var console = new DemoConsole(json ? TerminalWriter.standardError() : TerminalWriter.standardOutput(), journal);
+    console.out().println("Reviewing ", AnsiStyle.BOLD.apply(change.map(LocalChange::title).orElse("a fictional pull request")));
+    console.out().println("Signalbox starts on this machine, with simulated GitHub, Jira and Slack services.");
     DemoWorkspace workspace = DemoWorkspace.create();
     try (DemoCleanup cleanup = new DemoCleanup(workspace)) {
-      return runDemo(console, workspace, cleanup, decision);
-    }
-  }
-
-  private int runDemo(
-      DemoConsole console, DemoWorkspace workspace, DemoCleanup cleanup, DemoDecision decision)
-      throws CliException {
-    try {
-      console.heading("Starting the sandbox and the server");
-      console.note("folder " + workspace.directory());
       if (keep) {
-        cleanup.keepDirectory();
+        cleanup.keepDirectory(console);
       }
-      DemoSandbox sandbox = cleanup.add(DemoSandbox.start(workspace, console), DemoSandbox::stop);
-      DemoServer server =
-          cleanup.add(
-              new DemoServer(workspace, port, database, sandbox.url(), console), DemoServer::stop);
-      server.start();
-      List<String> violations = new DemoScenario(console, server, sandbox, workspace).run(decision);
-      return printResult(console, violations, cleanup);
-    } catch (CliException failure) {
-      cleanup.keepDirectory();
-      console.failure("The demo failed. Its directory is kept: " + workspace.directory());
-      throw failure;
+      try {
+        DemoSandbox sandbox = cleanup.add(DemoSandbox.start(workspace, change), DemoSandbox::stop);
+        DemoServer server = cleanup.add(new DemoServer(workspace, port, database, sandbox.url(), console), DemoServer::stop);
+        server.start();
+        GatewayClient admin = cleanup.add(server.newClient(workspace.adminKey()), GatewayClient::close);
+        DemoScenario.deploy(admin, model, team);
+        var scenario = new DemoScenario(console, server, sandbox);
+        if (change.isPresent()) {
+          return printResult(console, scenario.reviewChange(admin, change.get(), sarif, decisionOptions.decision()), cleanup);
+        }
+        console.out().println("Console: ", server.url(), ", with the key in ", workspace.dataDirectory().resolve("admin.key").toString());
+        return printResult(console, scenario.reviewSample(admin, decisionOptions.decision()), cleanup);
+      } catch (CliException failure) {
+        cleanup.keepDirectory(console);
+        throw failure;
+      }
     }
   }
 
-  private int printResult(DemoConsole console, List<String> violations, DemoCleanup cleanup) {
-    console.heading("The outcome");
-    if (violations.isEmpty()) {
+  private Optional<LocalChange> readChange() throws CliException {
+    require(repository.isEmpty() || diff.isEmpty(), "Pass either --repo or --diff.");
+    require(range.isEmpty() || repository.isPresent(), "--range needs --repo PATH.");
+    if (repository.isPresent()) {
+      return Optional.of(LocalChange.fromRepository(repository.get(), range.orElse("HEAD")));
+    }
+    require(diff.isPresent() || (sarifFiles.isEmpty() && teamFile.isEmpty()), "--sarif and --team need --repo or --diff.");
+    return diff.isPresent() ? Optional.of(LocalChange.fromFile(diff.get())) : Optional.empty();
+  }
+
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new CommandLine.ParameterException(new CommandLine(new DemoCommand()), message);
+    }
+  }
+
+  private List<JsonNode> readSarif() throws CliException {
+    List<JsonNode> logs = new ArrayList<>();
+    for (String file : sarifFiles) {
+      logs.add(CliJson.parse(InputReader.readFile(file), file));
+      if (!logs.getLast().path("runs").isArray()) {
+        throw CliException.local(file + " is not SARIF, because it has no list \"runs\".", "Choose SARIF 2.1 as your scanner's output format.");
+      }
+    }
+    return logs;
+  }
+
+  private int printResult(DemoConsole console, ObjectNode report, DemoCleanup cleanup) {
+    model.ifPresent(it -> report.put("model", it));
+    JsonNode violations = report.path("violations");
+    if (json) {
+      TerminalWriter.standardOutput().printJson("", report);
+    } else if (violations.isMissingNode()) {
+      ReviewReportPrinter.print(report, console.out());
+    } else if (violations.isEmpty()) {
       console.success("Every effect happened exactly once, although the server was killed twice.");
-      console.success(
-          "No completed task was started again. The call in flight became unknown, was probed, and"
-              + " was then settled.");
+      console.out().println();
+      ReviewReportPrinter.printReviewer(report, console.out());
+      console.out().println("Review your own last commit with ", AnsiStyle.BOLD.apply("./signalbox demo --repo PATH"), ", or see every step with --journal.");
+    }
+    if (violations.isEmpty()) {
       return 0;
     }
-    cleanup.keepDirectory();
-    violations.forEach(console::failure);
+    violations.forEach(it -> console.failure(it.asText()));
+    cleanup.keepDirectory(console);
     return 1;
   }
 
@@ -119,7 +190,8 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     /** Keeps the demo directory so that the user can inspect it. */
-    synchronized void keepDirectory() {
+    synchronized void keepDirectory(DemoConsole console) {
+console.out().println("The demo's folder is kept: " + workspace.directory());
       keep = true;
     }
 

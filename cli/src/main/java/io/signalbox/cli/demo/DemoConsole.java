@@ -10,8 +10,14 @@ import io.signalbox.cli.TerminalWriter;
  * interleave.
  */
 final class DemoConsole {
-  private final TerminalWriter out = TerminalWriter.standardOutput();
+  private final TerminalWriter out;
+  private final boolean showsJournal;
   private int headingNumber;
+
+  DemoConsole(TerminalWriter out, boolean showsJournal) {
+    this.out = out;
+    this.showsJournal = showsJournal;
+  }
 
   synchronized void heading(String title) {
     headingNumber++;
@@ -36,7 +42,7 @@ final class DemoConsole {
   }
 
   synchronized void event(CliHistoryEvent event) {
-    if (HistoryEventFormatter.isVisible(event)) {
+    if (showsJournal && HistoryEventFormatter.isVisible(event)) {
       out.println("   ", HistoryEventFormatter.format(event));
     }
   }

@@ -34,7 +34,7 @@ enum DemoDecision {
     // The launcher sets this property if both standard input and standard output are a terminal.
     if (!Boolean.getBoolean("signalbox.asks")) {
       console.note(
-          "There is no terminal to ask on, so the demo approves the simulated request. Pass --reject to see a rejection.");
+          "Without a terminal to ask on, the demo approves. Pass --reject to see a rejection.");
       return APPROVE;
     }
     BufferedReader in =

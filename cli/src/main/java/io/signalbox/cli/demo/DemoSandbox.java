@@ -1,12 +1,15 @@
 package io.signalbox.cli.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.ConnectionOptions;
 import io.signalbox.cli.GatewayClient;
 import io.signalbox.cli.PollDelay;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,8 +21,9 @@ record DemoSandbox(DemoProcess process, URI url, GatewayClient controlClient) {
   private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  static DemoSandbox start(DemoWorkspace workspace, DemoConsole console) throws CliException {
+  static DemoSandbox start(DemoWorkspace workspace, Optional<LocalChange> change) throws CliException {
     Path home = ConnectionOptions.home();
+    Path seed = change.isPresent() ? writeSeed(workspace, change.get()) : home.resolve("examples/compliance");
     DemoProcess process =
         DemoProcess.start(
             "sandbox",
@@ -33,15 +37,34 @@ record DemoSandbox(DemoProcess process, URI url, GatewayClient controlClient) {
                 "--data",
                 workspace.sandboxDirectory().toString(),
                 "--seed",
-                home.resolve("examples/compliance").toString()));
+                seed.toString()));
     URI url = URI.create(process.awaitLine("sandbox ready ", STARTUP_TIMEOUT));
-    console.success(
-        "The sandbox for GitHub, Jira and Slack is at "
-            + url
-            + " (process "
-            + process.pid()
-            + "). Calls to these services stay on this machine.");
     return new DemoSandbox(process, url, new GatewayClient(url, Optional.empty()));
+  }
+
+  /** Writes the pull request local/changes#1 into a folder that only this user can read. */
+  private static Path writeSeed(DemoWorkspace workspace, LocalChange change) throws CliException {
+    String sample = DemoScenario.readJson("pull_request.json").toString();
+    var payload = (ObjectNode) CliJson.parse(sample.replace("acme/payments", "local/changes"), "The sample");
+    payload.put("number", 1).withObjectProperty("pull_request").put("number", 1).put("title", "Local changes").put("body", "").put("commits", 1)
+        .put("changed_files", change.diff().lines().filter(it -> it.startsWith("diff --git ")).count());
+    try {
+      Path seed = Files.createTempDirectory(workspace.directory(), "seed");
+      Files.writeString(seed.resolve("change.json"), payload.toString());
+      Files.writeString(seed.resolve("change.diff"), change.history().orElse(change.diff()));
+      return seed;
+    } catch (IOException e) {
+      throw CliException.local("Cannot copy the change: " + e.getMessage(), "Check the free space in " + workspace.directory() + ".");
+    }
+  }
+
+  /** Completes the seeded pull request, and returns the input with which a review names it. */
+  ObjectNode openPullRequest(LocalChange change) throws CliException {
+    if (change.history().isPresent()) {
+      controlClient.post("/_sandbox/github/pull-request",
+          CliJson.object().put("repository", "local/changes").put("number", 1).put("action", "synchronize").put("diff", change.diff()));
+    }
+    return CliJson.object().put("owner", "local").put("repo", "changes").put("number", 1);
   }
 
   /** Withholds the next response of this operation after its side effect has been stored. */
@@ -59,7 +82,7 @@ record DemoSandbox(DemoProcess process, URI url, GatewayClient controlClient) {
     while (controlClient.get("/_sandbox/held").path("items").isEmpty()) {
       if (System.nanoTime() > deadline) {
         throw CliException.local(
-            "The call to Jira never arrived.", "See the run's history above for the cause.");
+            "The call to Jira never arrived.", "Run the demo with --journal to see the cause.");
       }
       PollDelay.sleep(POLL_INTERVAL);
     }

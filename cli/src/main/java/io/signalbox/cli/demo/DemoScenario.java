@@ -2,17 +2,15 @@ package io.signalbox.cli.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.signalbox.cli.AnsiStyle;
 import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliHistoryEvent;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.ConnectionOptions;
-import io.signalbox.cli.DisplayFormat;
 import io.signalbox.cli.GatewayClient;
-import io.signalbox.cli.HistoryEventFormatter;
 import io.signalbox.cli.HistoryStreamReader;
+import io.signalbox.cli.InputReader;
 import io.signalbox.cli.PollDelay;
-import io.signalbox.cli.TextTable;
+import io.signalbox.cli.TerminalWriter;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -26,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,59 +34,56 @@ import java.util.function.Predicate;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Executes the steps of the demo in order, and prints the summary after its run has ended. */
+/** Executes the steps of the demo in order, for the sample or for the user's own change. */
 record DemoScenario(
-    DemoConsole console, DemoServer server, DemoSandbox sandbox, DemoWorkspace workspace) {
+    DemoConsole console, DemoServer server, DemoSandbox sandbox) {
   private static final String SECRET = "it-is-no-secret-in-the-sandbox";
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
-  private static final String DEFAULT_MODEL = "gpt-5-mini";
-  private static final Set<String> SHOWN_EVENT_TYPES =
-      Set.of(
-          "workflow.started",
-          "workflow.completed",
-          "workflow.faulted",
-          "tool.called",
-          "tool.unknown",
-          "tool.probed",
-          "tool.returned",
-          "tool.failed",
-          "tool.requested",
-          "tool.refused",
-          "message.sent",
-          "approval.requested",
-          "approval.decided",
-          "retry.scheduled",
-          "task.retried",
-          "task.faulted");
 
-  /** Runs the scenario and returns the violations that the final checks found. */
-  List<String> run(DemoDecision requested) throws CliException {
-    console.heading("Deploying the definitions");
-    try (GatewayClient admin = server.newClient(workspace.adminKey())) {
-      String model = deploy(admin);
-      console.success(
-          "Deployed workflow compliance/pull-request-review, agent reviewer ("
-              + model
-              + ") and tool internal.repository-info.");
-      String officerKey = createOfficerKey(admin);
-      console.success("Created an API key for user:carol with the role compliance-officer.");
-      console.note(
-          "The console is at "
-              + server.url()
-              + " (sign in with the key in "
-              + workspace.dataDirectory().resolve("admin.key")
-              + ").");
+  /** A local model may need minutes for each part of a change. */
+  private static final Duration REVIEW_TIMEOUT = Duration.ofHours(1);
 
-      console.heading("GitHub delivers a signed webhook: a pull request was opened");
-      String runId = deliverWebhook(admin);
-      DemoHistoryFollower follower = DemoHistoryFollower.start(admin, runId, console);
-      killDuringCall(follower);
-      String approvalId = killWhileWaiting(admin, follower);
-      DemoDecision decision = decide(approvalId, officerKey, requested);
-      follower.await("the end of the run", CliHistoryEvent::isTerminal);
-
-      return reportAndVerify(admin, runId, follower.events(), decision, model);
+  /** Reviews the sample, and returns its report with the {@code violations} that the checks found. */
+  ObjectNode reviewSample(GatewayClient admin, DemoDecision requested) throws CliException {
+    String officerKey = createOfficerKey(admin);
+    console.heading("A pull request is opened that exports card data");
+    String runId = deliverWebhook(admin);
+    DemoHistoryFollower follower = DemoHistoryFollower.start(admin, runId, console);
+    killDuringCall(follower);
+    String approvalId = killWhileWaiting(admin, follower);
+    DemoDecision decision = requested.resolve(console);
+    try (GatewayClient officer = server.newClient(officerKey)) {
+      decide(officer, approvalId, decision);
     }
+    console.success("Carol, the officer, chose to " + decision.apiValue + ": " + decision.reason);
+    ObjectNode report = awaitReport(admin, runId, follower).put("decision", decision.apiValue);
+    JsonNode received = sandbox.receivedRequests();
+    console.heading("The simulated services have the result");
+    printEffects(received);
+    var violations = report.putArray("violations");
+    DemoChecks.checkEffects(received, decision).forEach(violations::add);
+    DemoChecks.checkNoTaskRestarted(follower.events()).forEach(violations::add);
+    DemoChecks.checkCallProbed(follower.events()).forEach(violations::add);
+    return report;
+  }
+
+  /** Reviews the user's own change as a pull request, and returns its report. */
+  ObjectNode reviewChange(GatewayClient admin, LocalChange change, List<JsonNode> sarif, DemoDecision requested) throws CliException {
+    ObjectNode request = CliJson.object();
+    request.putObject("workflow").put("namespace", "compliance").put("name", "pull-request-review");
+    ObjectNode input = sandbox.openPullRequest(change);
+    input.putArray("sarif").addAll(sarif);
+    String runId = admin.post("/v1/runs", request.set("input", input)).path("id").asText();
+    DemoHistoryFollower follower = DemoHistoryFollower.start(admin, runId, console);
+    CliHistoryEvent event = follower.await("the verdict", REVIEW_TIMEOUT, it -> it.isTerminal() || it.type().equals("approval.requested"));
+    if (event.isTerminal()) {
+      return awaitReport(admin, runId, follower);
+    }
+    // The report is the run's output, so the run needs a decision even if the user has given none.
+    boolean isGiven = requested != DemoDecision.ASK;
+    decide(admin, event.data().path("approvalId").asText(), isGiven ? requested : DemoDecision.REJECT);
+    ObjectNode report = awaitReport(admin, runId, follower);
+    return isGiven ? report.put("decision", requested.apiValue) : report;
   }
 
   private static String createOfficerKey(GatewayClient admin) throws CliException {
@@ -100,13 +96,8 @@ record DemoScenario(
     sandbox.holdResponse("jira", "create-issue");
     DemoWebhookDelivery delivery = DemoWebhookDelivery.of(example("pull_request.json"), SECRET);
     delivery.send(server.url());
-    console.success("Delivery " + delivery.id() + " was accepted.");
-    JsonNode duplicateResponse = delivery.send(server.url());
-    console.success(
-        "The same delivery was sent again and "
-            + (duplicateResponse.path("fresh").asBoolean()
-                ? "was treated as new."
-                : "was recognized as a duplicate."));
+    boolean isFresh = delivery.send(server.url()).path("fresh").asBoolean();
+    console.success("GitHub sent its signed webhook twice, and the second was " + (isFresh ? "treated as new." : "recognized as a duplicate."));
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (System.nanoTime() < deadline) {
       JsonNode runs =
@@ -114,7 +105,6 @@ record DemoScenario(
               .get("/v1/runs?workflow=pull-request-review&label=event%3D" + delivery.id())
               .path("items");
       if (!runs.isEmpty()) {
-        console.success("Started run " + runs.get(0).path("id").asText());
         return runs.get(0).path("id").asText();
       }
       PollDelay.sleep(Duration.ofMillis(100));
@@ -123,226 +113,88 @@ record DemoScenario(
   }
 
   private void killDuringCall(DemoHistoryFollower follower) throws CliException {
-    sandbox.awaitHeldResponse(TIMEOUT);
     follower.await(
-        "the call to Jira",
+        "the call to Jira", REVIEW_TIMEOUT,
         event -> event.type().equals("tool.called") && event.task().contains("/createIssue"));
-    console.heading("Jira has created the ticket but has not responded yet: the server is killed");
+sandbox.awaitHeldResponse(TIMEOUT);
+    console.heading("The review finds risks and creates a ticket, but the server dies before Jira responds");
     server.kill();
     sandbox.dropHeldResponse();
     server.start();
-    console.note(
-        "The outcome of the call is now unknown. Before sending it again, Signalbox searches Jira"
-            + " for the call's marker.");
     follower.await(
-        "the probe",
+        "the probe", TIMEOUT,
         event ->
             event.type().equals("tool.returned")
                 && event.data().path("settledBy").asText().equals("probe"));
+    console.success("Signalbox searched Jira, found its ticket, and did not create another.");
   }
 
   private String killWhileWaiting(GatewayClient admin, DemoHistoryFollower follower)
       throws CliException {
     CliHistoryEvent requestEvent =
-        follower.await("the approval", event -> event.type().equals("approval.requested"));
+        follower.await("the approval", TIMEOUT, event -> event.type().equals("approval.requested"));
     String approvalId = requestEvent.data().path("approvalId").asText();
-    console.heading("The run waits for the compliance officer: the server is killed again");
+    console.heading("The review waits for a compliance officer, and the server dies again");
     server.kill();
     server.start();
     JsonNode afterRestart = admin.get("/v1/approvals/" + approvalId);
-    console.success(
-        "Approval "
-            + approvalId
-            + " is still "
-            + afterRestart.path("status").asText()
-            + ": "
-            + afterRestart.path("title").asText());
+    console.success("The request is still %s: %s".formatted(afterRestart.path("status").asText(), afterRestart.path("title").asText()));
+    afterRestart.at("/details/findings").forEach(it -> console.note("    " + it.asText()));
     return approvalId;
   }
 
-  private DemoDecision decide(String approvalId, String officerKey, DemoDecision requested)
-      throws CliException {
-    console.heading("The decision");
-    DemoDecision decision = requested.resolve(console);
-    try (GatewayClient officer = server.newClient(officerKey)) {
-      officer.post(
-          "/v1/approvals/" + approvalId + "/decisions",
-          CliJson.object().put("decision", decision.apiValue).put("reason", decision.reason));
-    }
-    return decision;
+  private static void decide(GatewayClient officer, String approvalId, DemoDecision decision) throws CliException {
+    officer.post("/v1/approvals/" + approvalId + "/decisions", CliJson.object().put("decision", decision.apiValue).put("reason", decision.reason));
   }
 
-  private List<String> reportAndVerify(
-      GatewayClient admin,
-      String runId,
-      List<CliHistoryEvent> history,
-      DemoDecision decision,
-      String model)
-      throws CliException {
-
-    console.heading("The run's history");
-    printHistory(history);
-    JsonNode received = sandbox.receivedRequests();
-    console.heading("Requests that the sandbox received");
-    printReceivedRequests(received);
-    console.heading("Calls that were retried or probed");
-    printRecoveries(history);
-    console.heading("Real and simulated parts");
-    printSimulationNotes(model);
-    List<String> violations = new ArrayList<>();
-    String status = admin.get("/v1/runs/" + runId).path("status").asText();
-    if (!status.equals("completed")) {
-      violations.add("The run is " + status + " instead of completed.");
+  private static ObjectNode awaitReport(GatewayClient admin, String runId, DemoHistoryFollower follower) throws CliException {
+    follower.await("the end of the run", TIMEOUT, CliHistoryEvent::isTerminal);
+    JsonNode run = admin.get("/v1/runs/" + runId);
+    if (!(run.at("/output/report") instanceof ObjectNode report)) {
+      throw CliException.local("The review has no verdict. " + run.at("/error/detail").asText(), "Run the demo with --journal to see each step.");
     }
-    violations.addAll(DemoChecks.checkEffects(received, decision));
-    violations.addAll(DemoChecks.checkNoTaskRestarted(history));
-    violations.addAll(DemoChecks.checkCallProbed(history));
-    return violations;
+    return report.put("needsOfficer", !run.at("/output/by").asText().equals("policy"));
   }
 
-  private void printHistory(List<CliHistoryEvent> history) {
-    TextTable table = new TextTable("SEQ", "TIME", "EVENT", "TASK", "WHAT");
-    for (CliHistoryEvent event : history) {
-      if (SHOWN_EVENT_TYPES.contains(event.type())) {
-        table.row(
-            Long.toString(event.seq()),
-            DisplayFormat.timeOfDay(event.time()),
-            event.type(),
-            DisplayFormat.taskName(event.task()),
-            DisplayFormat.truncate(HistoryEventFormatter.details(event), 90));
-      }
-    }
-    table.print(console.out());
-    console
-        .out()
-        .println(AnsiStyle.DIM.apply("(Task start and completion events are omitted here.)"));
-  }
-
-  /** Prints one row for each sandbox operation, with the number of requests and side effects. */
-  private void printReceivedRequests(JsonNode received) {
-    Map<String, List<JsonNode>> byOperation = new LinkedHashMap<>();
+  /** Prints one line for each service. */
+  private void printEffects(JsonNode received) {
+    Map<String, Set<String>> byService = new LinkedHashMap<>();
     for (JsonNode request : received) {
-      String name = request.path("service").asText() + "." + request.path("operation").asText();
-      byOperation.computeIfAbsent(name, _ -> new ArrayList<>()).add(request);
-    }
-    TextTable table = new TextTable("OPERATION", "REQUESTS", "EFFECTS", "ANSWERS", "EFFECT");
-    byOperation.forEach(
-        (name, requests) ->
-            table.row(
-                name,
-                Integer.toString(requests.size()),
-                Integer.toString(
-                    requests.stream().mapToInt(request -> request.path("effects").size()).sum()),
-                String.join(
-                    ", ",
-                    requests.stream()
-                        .map(request -> request.path("answer").asText())
-                        .distinct()
-                        .toList()),
-                describeEffects(requests)));
-    table.print(console.out());
-  }
-
-  private static String describeEffects(List<JsonNode> requests) {
-    List<String> descriptions = new ArrayList<>();
-    for (JsonNode request : requests) {
       for (JsonNode effect : request.path("effects")) {
-        descriptions.add(describeEffect(effect.path("kind").asText(), effect.path("data")));
+        byService.computeIfAbsent(request.path("service").asText(), _ -> new LinkedHashSet<>()).add(describeEffect(effect.path("kind").asText(), effect.path("data")));
       }
     }
-    return DisplayFormat.truncate(String.join("; ", descriptions), 80);
+    byService.forEach((service, effects) -> console.note("%-8s%s".formatted(service, String.join(" → ", effects))));
   }
 
   private static String describeEffect(String kind, JsonNode data) {
     return switch (kind) {
-      case "github.status" -> data.path("state").asText();
-      case "github.comment" -> data.path("body").asText().lines().findFirst().orElse("");
-      case "jira.issue" -> data.path("key").asText() + " " + data.at("/fields/summary").asText();
-      case "jira.transition" ->
-          data.path("issue").asText()
-              + " "
-              + data.path("from").asText()
-              + " → "
-              + data.path("to").asText();
-      case "slack.message", "slack.update" -> data.at("/message/text").asText();
-      default -> kind;
+      case "github.status" -> "status " + data.path("state").asText();
+      case "jira.issue" -> "ticket " + data.path("key").asText();
+      case "jira.transition" -> data.path("to").asText();
+      default -> kind.substring(kind.indexOf('.') + 1);
     };
   }
 
-  /** Prints every call that was retried, probed or had an unknown outcome. */
-  private void printRecoveries(List<CliHistoryEvent> history) {
-    int shown = 0;
-    for (CliHistoryEvent event : history) {
-      boolean unusual =
-          switch (event.type()) {
-            case "tool.unknown", "tool.probed", "retry.scheduled" -> true;
-            case "tool.called", "message.sent" -> event.data().path("attempt").asInt(1) > 1;
-            case "tool.returned" -> event.data().path("settledBy").asText().equals("probe");
-            default -> false;
-          };
-      if (unusual) {
-        shown++;
-        console.note(
-            event.type()
-                + "  "
-                + DisplayFormat.taskName(event.task())
-                + "  "
-                + HistoryEventFormatter.details(event));
-      }
-    }
-    if (shown == 0) {
-      console.note("nothing");
-    }
-  }
-
-  private void printSimulationNotes(String model) {
-    console.note(
-        "GitHub, Jira and Slack were simulated by a sandbox at "
-            + sandbox.url()
-            + ". The pull request is fictional.");
-    console.note(
-        model.startsWith("scripted/")
-            ? "The agent's responses were scripted ("
-                + model
-                + "), so no model was called. Set OPENAI_API_KEY to use a real model."
-            : "The agent's responses came from " + model + ".");
-    console.note(
-        "The decision was submitted with an API key created for this demo (user:carol, role"
-            + " compliance-officer).");
-    console.note(
-        "The policy scan, the database query, the journal and the two SIGKILLs were real.");
-  }
-
-  /** Deploys the definitions and returns the name of the agent's model. */
-  private static String deploy(GatewayClient client) throws CliException {
+  /** Deploys the definitions. Without a model, the agent follows its script. */
+  static void deploy(GatewayClient client, Optional<String> model, Optional<String> team) throws CliException {
     JsonNode tool = readJson("internal.repository-info.json");
     client.put("/v1/tools/" + tool.path("name").asText(), tool);
     ObjectNode agent = (ObjectNode) readJson("reviewer.json");
-    Optional.ofNullable(System.getenv("OPENAI_API_KEY"))
-        .filter(key -> !key.isBlank())
-        .ifPresent(
-            _ -> {
-              agent.remove("script");
-              agent.put(
-                  "model", "openai/" + System.getenv().getOrDefault("OPENAI_MODEL", DEFAULT_MODEL));
-            });
-    client.put("/v1/agents/" + agent.path("name").asText(), agent);
+    model.ifPresent(it -> agent.put("model", it).remove("script"));
+    TerminalWriter.warnAll(client.put("/v1/agents/" + agent.path("name").asText(), agent).path("warnings"));
+    if (team.isPresent()) {
+      client.post("/v1/workflows", "application/yaml", team.get());
+    }
     client.post("/v1/workflows", "application/yaml", readText("review.yaml"));
-    return agent.path("model").asText();
   }
 
-  private static JsonNode readJson(String name) throws CliException {
+  static JsonNode readJson(String name) throws CliException {
     return CliJson.parse(readText(name), name);
   }
 
   private static String readText(String name) throws CliException {
-    Path file = example(name);
-    try {
-      return Files.readString(file);
-    } catch (IOException e) {
-      throw CliException.local(
-          "Cannot read " + file + ".", "Run the demo from a complete checkout of the repository.");
-    }
+    return InputReader.readFile(example(name));
   }
 
   private static Path example(String name) {
@@ -448,9 +300,9 @@ record DemoScenario(
     }
 
     /** Waits for the first matching event. Fails if the run ends or the timeout expires first. */
-    synchronized CliHistoryEvent await(String description, Predicate<CliHistoryEvent> condition)
+    synchronized CliHistoryEvent await(String description, Duration timeout, Predicate<CliHistoryEvent> condition)
         throws CliException {
-      long deadline = System.nanoTime() + TIMEOUT.toNanos();
+      long deadline = System.nanoTime() + timeout.toNanos();
       while (true) {
         Optional<CliHistoryEvent> found = events.stream().filter(condition).findFirst();
         if (found.isPresent()) {
@@ -463,7 +315,7 @@ record DemoScenario(
         if (remainingMillis <= 0 || events.stream().anyMatch(CliHistoryEvent::isTerminal)) {
           throw CliException.local(
               "The demo waited in vain for " + description + ".",
-              "See the run's history above for the cause.");
+              "Run it with --journal to see the cause.");
         }
         try {
           wait(remainingMillis);

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -56,7 +55,6 @@ final class DemoServer {
         List.of("--port", Integer.toString(port), "--data", workspace.dataDirectory().toString()));
     command.addAll(List.of("--config", example.resolve("sandbox.conf").toString()));
     databaseUrl.ifPresent(url -> command.addAll(List.of("--db-url", url)));
-    long startNanos = System.nanoTime();
     DemoProcess started =
         DemoProcess.start(
             "server",
@@ -65,21 +63,13 @@ final class DemoServer {
             command);
     process = Optional.of(started);
     started.awaitLine("ready ", STARTUP_TIMEOUT);
-    double seconds = (System.nanoTime() - startNanos) / 1e9;
-    console.success(
-        String.format(
-            Locale.ROOT,
-            "The server is ready at %s after %.1f s (process %d).",
-            url(),
-            seconds,
-            started.pid()));
   }
 
   void kill() {
     process.ifPresent(
         it -> {
           it.kill();
-          console.crash("Sent SIGKILL to the server (process " + it.pid() + ").");
+          console.crash("Sent SIGKILL to the server (process " + it.pid() + "). It starts again.");
         });
     process = Optional.empty();
   }
