@@ -21,7 +21,8 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
 /**
- * The {@code demo} command, which runs the compliance example against a sandbox. It reviews the user's own change, or reviews a sample while it kills the server twice.
+ * The {@code demo} command, which runs the compliance example against a sandbox. It reviews the
+ * user's own change, or reviews a sample while it kills the server twice.
  */
 @CommandLine.Command(
     name = "demo",
@@ -63,22 +64,40 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(names = "--keep", description = "Keep the demo directory.")
   private boolean keep;
 
-  @Option(names = "--repo", paramLabel = "PATH", description = "Review the last commit of this git repository.")
+  @Option(
+      names = "--repo",
+      paramLabel = "PATH",
+      description = "Review the last commit of this git repository.")
   private Optional<Path> repository = Optional.empty();
 
-  @Option(names = "--range", paramLabel = "A..B", description = "Review these commits of the repository, or one commit.")
+  @Option(
+      names = "--range",
+      paramLabel = "A..B",
+      description = "Review these commits of the repository, or one commit.")
   private Optional<String> range = Optional.empty();
 
-  @Option(names = "--diff", paramLabel = "FILE", description = "Review this unified diff, or - for standard input.")
+  @Option(
+      names = "--diff",
+      paramLabel = "FILE",
+      description = "Review this unified diff, or - for standard input.")
   private Optional<Path> diff = Optional.empty();
 
-  @Option(names = "--sarif", paramLabel = "FILE", description = "Add the results of your own scanner. Repeatable.")
+  @Option(
+      names = "--sarif",
+      paramLabel = "FILE",
+      description = "Add the results of your own scanner. Repeatable.")
   private List<String> sarifFiles = new ArrayList<>();
 
-  @Option(names = "--team", paramLabel = "FILE", description = "Use the policies and settings of this team.yaml.")
+  @Option(
+      names = "--team",
+      paramLabel = "FILE",
+      description = "Use the policies and settings of this team.yaml.")
   private Optional<Path> teamFile = Optional.empty();
 
-  @Option(names = "--model", paramLabel = "PROVIDER/MODEL", description = "Let this model read the masked change, such as ollama/qwen3.")
+  @Option(
+      names = "--model",
+      paramLabel = "PROVIDER/MODEL",
+      description = "Let this model read the masked change, such as ollama/qwen3.")
   private Optional<String> model = Optional.empty();
 
   @Option(names = "--journal", description = "Also print the run's journal.")
@@ -92,14 +111,27 @@ public final class DemoCommand implements Callable<Integer> {
     // The input is read first, so that a mistake is reported before anything starts.
     Optional<LocalChange> change = readChange();
     List<JsonNode> sarif = readSarif();
-    Optional<String> team = teamFile.isPresent() ? Optional.of(InputReader.readFile(teamFile.get())) : Optional.empty();
+    Optional<String> team =
+        teamFile.isPresent() ? Optional.of(InputReader.readFile(teamFile.get())) : Optional.empty();
     // The user's own code goes to a model only on request.
-    if (model.isEmpty() && change.isEmpty() && !System.getenv().getOrDefault("OPENAI_API_KEY", "").isBlank()) {
+    if (model.isEmpty()
+        && change.isEmpty()
+        && !System.getenv().getOrDefault("OPENAI_API_KEY", "").isBlank()) {
       model = Optional.of("openai/" + System.getenv().getOrDefault("OPENAI_MODEL", "gpt-5-mini"));
     }
-    var console = new DemoConsole(json ? TerminalWriter.standardError() : TerminalWriter.standardOutput(), journal);
-    console.out().println("Reviewing ", AnsiStyle.BOLD.apply(change.map(LocalChange::title).orElse("a fictional pull request")));
-    console.out().println("Signalbox starts on this machine, with simulated GitHub, Jira and Slack services.");
+    var console =
+        new DemoConsole(
+            json ? TerminalWriter.standardError() : TerminalWriter.standardOutput(), journal);
+    console
+        .out()
+        .println(
+            "Reviewing ",
+            AnsiStyle.BOLD.apply(
+                change.map(LocalChange::title).orElse("a fictional pull request")));
+    console
+        .out()
+        .println(
+            "Signalbox starts on this machine, with simulated GitHub, Jira and Slack services.");
     DemoWorkspace workspace = DemoWorkspace.create();
     try (DemoCleanup cleanup = new DemoCleanup(workspace)) {
       if (keep) {
@@ -107,16 +139,30 @@ public final class DemoCommand implements Callable<Integer> {
       }
       try {
         DemoSandbox sandbox = cleanup.add(DemoSandbox.start(workspace, change), DemoSandbox::stop);
-        DemoServer server = cleanup.add(new DemoServer(workspace, port, database, sandbox.url(), console), DemoServer::stop);
+        DemoServer server =
+            cleanup.add(
+                new DemoServer(workspace, port, database, sandbox.url(), console),
+                DemoServer::stop);
         server.start();
-        GatewayClient admin = cleanup.add(server.newClient(workspace.adminKey()), GatewayClient::close);
+        GatewayClient admin =
+            cleanup.add(server.newClient(workspace.adminKey()), GatewayClient::close);
         DemoScenario.deploy(admin, model, team);
         var scenario = new DemoScenario(console, server, sandbox);
         if (change.isPresent()) {
-          return printResult(console, scenario.reviewChange(admin, change.get(), sarif, decisionOptions.decision()), cleanup);
+          return printResult(
+              console,
+              scenario.reviewChange(admin, change.get(), sarif, decisionOptions.decision()),
+              cleanup);
         }
-        console.out().println("Console: ", server.url(), ", with the key in ", workspace.dataDirectory().resolve("admin.key").toString());
-        return printResult(console, scenario.reviewSample(admin, decisionOptions.decision()), cleanup);
+        console
+            .out()
+            .println(
+                "Console: ",
+                server.url(),
+                ", with the key in ",
+                workspace.dataDirectory().resolve("admin.key").toString());
+        return printResult(
+            console, scenario.reviewSample(admin, decisionOptions.decision()), cleanup);
       } catch (CliException failure) {
         cleanup.keepDirectory(console);
         throw failure;
@@ -130,7 +176,9 @@ public final class DemoCommand implements Callable<Integer> {
     if (repository.isPresent()) {
       return Optional.of(LocalChange.fromRepository(repository.get(), range.orElse("HEAD")));
     }
-    require(diff.isPresent() || (sarifFiles.isEmpty() && teamFile.isEmpty()), "--sarif and --team need --repo or --diff.");
+    require(
+        diff.isPresent() || (sarifFiles.isEmpty() && teamFile.isEmpty()),
+        "--sarif and --team need --repo or --diff.");
     return diff.isPresent() ? Optional.of(LocalChange.fromFile(diff.get())) : Optional.empty();
   }
 
@@ -145,7 +193,9 @@ public final class DemoCommand implements Callable<Integer> {
     for (String file : sarifFiles) {
       logs.add(CliJson.parse(InputReader.readFile(file), file));
       if (!logs.getLast().path("runs").isArray()) {
-        throw CliException.local(file + " is not SARIF, because it has no list \"runs\".", "Choose SARIF 2.1 as your scanner's output format.");
+        throw CliException.local(
+            file + " is not SARIF, because it has no list \"runs\".",
+            "Choose SARIF 2.1 as your scanner's output format.");
       }
     }
     return logs;
@@ -162,7 +212,12 @@ public final class DemoCommand implements Callable<Integer> {
       console.success("Every effect happened exactly once, although the server was killed twice.");
       console.out().println();
       ReviewReportPrinter.printReviewer(report, console.out());
-      console.out().println("Review your own last commit with ", AnsiStyle.BOLD.apply("./signalbox demo --repo PATH"), ", or see every step with --journal.");
+      console
+          .out()
+          .println(
+              "Review your own last commit with ",
+              AnsiStyle.BOLD.apply("./signalbox demo --repo PATH"),
+              ", or see every step with --journal.");
     }
     if (violations.isEmpty()) {
       return 0;
@@ -191,7 +246,7 @@ public final class DemoCommand implements Callable<Integer> {
 
     /** Keeps the demo directory so that the user can inspect it. */
     synchronized void keepDirectory(DemoConsole console) {
-console.out().println("The demo's folder is kept: " + workspace.directory());
+      console.out().println("The demo's folder is kept: " + workspace.directory());
       keep = true;
     }
 

@@ -21,9 +21,13 @@ record DemoSandbox(DemoProcess process, URI url, GatewayClient controlClient) {
   private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  static DemoSandbox start(DemoWorkspace workspace, Optional<LocalChange> change) throws CliException {
+  static DemoSandbox start(DemoWorkspace workspace, Optional<LocalChange> change)
+      throws CliException {
     Path home = ConnectionOptions.home();
-    Path seed = change.isPresent() ? writeSeed(workspace, change.get()) : home.resolve("examples/compliance");
+    Path seed =
+        change.isPresent()
+            ? writeSeed(workspace, change.get())
+            : home.resolve("examples/compliance");
     DemoProcess process =
         DemoProcess.start(
             "sandbox",
@@ -45,24 +49,40 @@ record DemoSandbox(DemoProcess process, URI url, GatewayClient controlClient) {
   /** Writes the pull request local/changes#1 into a folder that only this user can read. */
   private static Path writeSeed(DemoWorkspace workspace, LocalChange change) throws CliException {
     String sample = DemoScenario.readJson("pull_request.json").toString();
-    var payload = (ObjectNode) CliJson.parse(sample.replace("acme/payments", "local/changes"), "The sample");
-    payload.put("number", 1).withObjectProperty("pull_request").put("number", 1).put("title", "Local changes").put("body", "").put("commits", 1)
-        .put("changed_files", change.diff().lines().filter(it -> it.startsWith("diff --git ")).count());
+    var payload =
+        (ObjectNode) CliJson.parse(sample.replace("acme/payments", "local/changes"), "The sample");
+    payload
+        .put("number", 1)
+        .withObjectProperty("pull_request")
+        .put("number", 1)
+        .put("title", "Local changes")
+        .put("body", "")
+        .put("commits", 1)
+        .put(
+            "changed_files",
+            change.diff().lines().filter(it -> it.startsWith("diff --git ")).count());
     try {
       Path seed = Files.createTempDirectory(workspace.directory(), "seed");
       Files.writeString(seed.resolve("change.json"), payload.toString());
       Files.writeString(seed.resolve("change.diff"), change.history().orElse(change.diff()));
       return seed;
     } catch (IOException e) {
-      throw CliException.local("Cannot copy the change: " + e.getMessage(), "Check the free space in " + workspace.directory() + ".");
+      throw CliException.local(
+          "Cannot copy the change: " + e.getMessage(),
+          "Check the free space in " + workspace.directory() + ".");
     }
   }
 
   /** Completes the seeded pull request, and returns the input with which a review names it. */
   ObjectNode openPullRequest(LocalChange change) throws CliException {
     if (change.history().isPresent()) {
-      controlClient.post("/_sandbox/github/pull-request",
-          CliJson.object().put("repository", "local/changes").put("number", 1).put("action", "synchronize").put("diff", change.diff()));
+      controlClient.post(
+          "/_sandbox/github/pull-request",
+          CliJson.object()
+              .put("repository", "local/changes")
+              .put("number", 1)
+              .put("action", "synchronize")
+              .put("diff", change.diff()));
     }
     return CliJson.object().put("owner", "local").put("repo", "changes").put("number", 1);
   }

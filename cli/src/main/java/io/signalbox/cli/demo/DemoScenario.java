@@ -35,15 +35,16 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /** Executes the steps of the demo in order, for the sample or for the user's own change. */
-record DemoScenario(
-    DemoConsole console, DemoServer server, DemoSandbox sandbox) {
+record DemoScenario(DemoConsole console, DemoServer server, DemoSandbox sandbox) {
   private static final String SECRET = "it-is-no-secret-in-the-sandbox";
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** A local model may need minutes for each part of a change. */
   private static final Duration REVIEW_TIMEOUT = Duration.ofHours(1);
 
-  /** Reviews the sample, and returns its report with the {@code violations} that the checks found. */
+  /**
+   * Reviews the sample, and returns its report with the {@code violations} that the checks found.
+   */
   ObjectNode reviewSample(GatewayClient admin, DemoDecision requested) throws CliException {
     String officerKey = createOfficerKey(admin);
     console.heading("A pull request is opened that exports card data");
@@ -68,20 +69,27 @@ record DemoScenario(
   }
 
   /** Reviews the user's own change as a pull request, and returns its report. */
-  ObjectNode reviewChange(GatewayClient admin, LocalChange change, List<JsonNode> sarif, DemoDecision requested) throws CliException {
+  ObjectNode reviewChange(
+      GatewayClient admin, LocalChange change, List<JsonNode> sarif, DemoDecision requested)
+      throws CliException {
     ObjectNode request = CliJson.object();
     request.putObject("workflow").put("namespace", "compliance").put("name", "pull-request-review");
     ObjectNode input = sandbox.openPullRequest(change);
     input.putArray("sarif").addAll(sarif);
     String runId = admin.post("/v1/runs", request.set("input", input)).path("id").asText();
     DemoHistoryFollower follower = DemoHistoryFollower.start(admin, runId, console);
-    CliHistoryEvent event = follower.await("the verdict", REVIEW_TIMEOUT, it -> it.isTerminal() || it.type().equals("approval.requested"));
+    CliHistoryEvent event =
+        follower.await(
+            "the verdict",
+            REVIEW_TIMEOUT,
+            it -> it.isTerminal() || it.type().equals("approval.requested"));
     if (event.isTerminal()) {
       return awaitReport(admin, runId, follower);
     }
     // The report is the run's output, so the run needs a decision even if the user has given none.
     boolean isGiven = requested != DemoDecision.ASK;
-    decide(admin, event.data().path("approvalId").asText(), isGiven ? requested : DemoDecision.REJECT);
+    decide(
+        admin, event.data().path("approvalId").asText(), isGiven ? requested : DemoDecision.REJECT);
     ObjectNode report = awaitReport(admin, runId, follower);
     return isGiven ? report.put("decision", requested.apiValue) : report;
   }
@@ -97,7 +105,9 @@ record DemoScenario(
     DemoWebhookDelivery delivery = DemoWebhookDelivery.of(example("pull_request.json"), SECRET);
     delivery.send(server.url());
     boolean isFresh = delivery.send(server.url()).path("fresh").asBoolean();
-    console.success("GitHub sent its signed webhook twice, and the second was " + (isFresh ? "treated as new." : "recognized as a duplicate."));
+    console.success(
+        "GitHub sent its signed webhook twice, and the second was "
+            + (isFresh ? "treated as new." : "recognized as a duplicate."));
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (System.nanoTime() < deadline) {
       JsonNode runs =
@@ -114,15 +124,18 @@ record DemoScenario(
 
   private void killDuringCall(DemoHistoryFollower follower) throws CliException {
     follower.await(
-        "the call to Jira", REVIEW_TIMEOUT,
+        "the call to Jira",
+        REVIEW_TIMEOUT,
         event -> event.type().equals("tool.called") && event.task().contains("/createIssue"));
-sandbox.awaitHeldResponse(TIMEOUT);
-    console.heading("The review finds risks and creates a ticket, but the server dies before Jira responds");
+    sandbox.awaitHeldResponse(TIMEOUT);
+    console.heading(
+        "The review finds risks and creates a ticket, but the server dies before Jira responds");
     server.kill();
     sandbox.dropHeldResponse();
     server.start();
     follower.await(
-        "the probe", TIMEOUT,
+        "the probe",
+        TIMEOUT,
         event ->
             event.type().equals("tool.returned")
                 && event.data().path("settledBy").asText().equals("probe"));
@@ -138,20 +151,28 @@ sandbox.awaitHeldResponse(TIMEOUT);
     server.kill();
     server.start();
     JsonNode afterRestart = admin.get("/v1/approvals/" + approvalId);
-    console.success("The request is still %s: %s".formatted(afterRestart.path("status").asText(), afterRestart.path("title").asText()));
+    console.success(
+        "The request is still %s: %s"
+            .formatted(afterRestart.path("status").asText(), afterRestart.path("title").asText()));
     afterRestart.at("/details/findings").forEach(it -> console.note("    " + it.asText()));
     return approvalId;
   }
 
-  private static void decide(GatewayClient officer, String approvalId, DemoDecision decision) throws CliException {
-    officer.post("/v1/approvals/" + approvalId + "/decisions", CliJson.object().put("decision", decision.apiValue).put("reason", decision.reason));
+  private static void decide(GatewayClient officer, String approvalId, DemoDecision decision)
+      throws CliException {
+    officer.post(
+        "/v1/approvals/" + approvalId + "/decisions",
+        CliJson.object().put("decision", decision.apiValue).put("reason", decision.reason));
   }
 
-  private static ObjectNode awaitReport(GatewayClient admin, String runId, DemoHistoryFollower follower) throws CliException {
+  private static ObjectNode awaitReport(
+      GatewayClient admin, String runId, DemoHistoryFollower follower) throws CliException {
     follower.await("the end of the run", TIMEOUT, CliHistoryEvent::isTerminal);
     JsonNode run = admin.get("/v1/runs/" + runId);
     if (!(run.at("/output/report") instanceof ObjectNode report)) {
-      throw CliException.local("The review has no verdict. " + run.at("/error/detail").asText(), "Run the demo with --journal to see each step.");
+      throw CliException.local(
+          "The review has no verdict. " + run.at("/error/detail").asText(),
+          "Run the demo with --journal to see each step.");
     }
     return report.put("needsOfficer", !run.at("/output/by").asText().equals("policy"));
   }
@@ -161,10 +182,14 @@ sandbox.awaitHeldResponse(TIMEOUT);
     Map<String, Set<String>> byService = new LinkedHashMap<>();
     for (JsonNode request : received) {
       for (JsonNode effect : request.path("effects")) {
-        byService.computeIfAbsent(request.path("service").asText(), _ -> new LinkedHashSet<>()).add(describeEffect(effect.path("kind").asText(), effect.path("data")));
+        byService
+            .computeIfAbsent(request.path("service").asText(), _ -> new LinkedHashSet<>())
+            .add(describeEffect(effect.path("kind").asText(), effect.path("data")));
       }
     }
-    byService.forEach((service, effects) -> console.note("%-8s%s".formatted(service, String.join(" → ", effects))));
+    byService.forEach(
+        (service, effects) ->
+            console.note("%-8s%s".formatted(service, String.join(" → ", effects))));
   }
 
   private static String describeEffect(String kind, JsonNode data) {
@@ -177,12 +202,14 @@ sandbox.awaitHeldResponse(TIMEOUT);
   }
 
   /** Deploys the definitions. Without a model, the agent follows its script. */
-  static void deploy(GatewayClient client, Optional<String> model, Optional<String> team) throws CliException {
+  static void deploy(GatewayClient client, Optional<String> model, Optional<String> team)
+      throws CliException {
     JsonNode tool = readJson("internal.repository-info.json");
     client.put("/v1/tools/" + tool.path("name").asText(), tool);
     ObjectNode agent = (ObjectNode) readJson("reviewer.json");
     model.ifPresent(it -> agent.put("model", it).remove("script"));
-    TerminalWriter.warnAll(client.put("/v1/agents/" + agent.path("name").asText(), agent).path("warnings"));
+    TerminalWriter.warnAll(
+        client.put("/v1/agents/" + agent.path("name").asText(), agent).path("warnings"));
     if (team.isPresent()) {
       client.post("/v1/workflows", "application/yaml", team.get());
     }
@@ -300,7 +327,8 @@ sandbox.awaitHeldResponse(TIMEOUT);
     }
 
     /** Waits for the first matching event. Fails if the run ends or the timeout expires first. */
-    synchronized CliHistoryEvent await(String description, Duration timeout, Predicate<CliHistoryEvent> condition)
+    synchronized CliHistoryEvent await(
+        String description, Duration timeout, Predicate<CliHistoryEvent> condition)
         throws CliException {
       long deadline = System.nanoTime() + timeout.toNanos();
       while (true) {

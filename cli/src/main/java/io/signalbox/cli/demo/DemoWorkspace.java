@@ -21,7 +21,9 @@ record DemoWorkspace(Path directory) {
       // The embedded database may run as another user, who must be able to traverse the directory.
       Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
       // The sandbox's journal may hold the user's code.
-      Files.createDirectory(directory.resolve("sandbox"), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+      Files.createDirectory(
+          directory.resolve("sandbox"),
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       return new DemoWorkspace(directory);
     } catch (IOException e) {
       throw CliException.local(

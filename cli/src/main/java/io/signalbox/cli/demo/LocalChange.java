@@ -24,26 +24,47 @@ record LocalChange(String title, String diff, Optional<String> history) {
   private static final int MAX_BYTES = 32 << 20;
   private static final String DIFF_HINT = "Write it with `git diff` or `diff -ruN`, or use --repo.";
   private static final Pattern PLAIN_HEADER =
-      Pattern.compile("(?md)^--- [^\\n]+\\n\\+\\+\\+ (?!/dev/null)(?:b/)?([^\\t\\n]+).*\\n@@ |^--- (?:a/)?([^\\t\\n]+).*\\n\\+\\+\\+ .*\\n@@ |^Binary files .{1,4096}? and (.{1,4096}) differ$");
-  private static final Pattern UNREADABLE_HEADER = Pattern.compile("(?md)^(?:diff --git (?!\"?a/)|diff --cc |Only in .*: ).*");
+      Pattern.compile(
+          "(?md)^--- [^\\n]+\\n\\+\\+\\+ (?!/dev/null)(?:b/)?([^\\t\\n]+).*\\n@@ |^--- (?:a/)?([^\\t\\n]+).*\\n\\+\\+\\+ .*\\n@@ |^Binary files .{1,4096}? and (.{1,4096}) differ$");
+  private static final Pattern UNREADABLE_HEADER =
+      Pattern.compile("(?md)^(?:diff --git (?!\"?a/)|diff --cc |Only in .*: ).*");
 
   /** Reads one commit, or what a pull request from B into A would show for {@code A..B}. */
   static LocalChange fromRepository(Path path, String range) throws CliException {
     if (!Files.isDirectory(path)) {
-      throw CliException.local("\"" + path + "\" is not a folder.", "Give --repo the folder of a git repository, or use --diff FILE.");
+      throw CliException.local(
+          "\"" + path + "\" is not a folder.",
+          "Give --repo the folder of a git repository, or use --diff FILE.");
     }
-    String folder = new Git(path, "\"" + path + "\" cannot be read as a git repository.", "Check the path, or use --diff FILE.").run("rev-parse", "--absolute-git-dir").strip();
-    var git = new Git(Path.of(folder), "The commits \"%s\" cannot be read in %s.".formatted(range, path),
-        "Give --range a commit, or A..B with a common ancestor, such as main..HEAD. A shallow clone needs `git fetch --unshallow`.");
+    String folder =
+        new Git(
+                path,
+                "\"" + path + "\" cannot be read as a git repository.",
+                "Check the path, or use --diff FILE.")
+            .run("rev-parse", "--absolute-git-dir")
+            .strip();
+    var git =
+        new Git(
+            Path.of(folder),
+            "The commits \"%s\" cannot be read in %s.".formatted(range, path),
+            "Give --range a commit, or A..B with a common ancestor, such as main..HEAD. A shallow clone needs `git fetch --unshallow`.");
     String[] ends = range.split("\\.{2,3}", 2);
     String head = git.resolve(ends[ends.length - 1]);
     String title = ends.length == 2 ? range : git.run("rev-list", "-1", "--oneline", head).strip();
-    String base = ends.length == 2 ? git.run("merge-base", git.resolve(ends[0]), head).strip() : git.parent(head);
+    String base =
+        ends.length == 2
+            ? git.run("merge-base", git.resolve(ends[0]), head).strip()
+            : git.parent(head);
     String diff = git.diff("", base, head);
     String commits = ends.length == 2 ? git.run("rev-list", "--reverse", base + ".." + head) : "";
-    var history = commits.lines().count() > 1 ? Optional.of(git.diff(commits, "--root", "--stdin")) : Optional.<String>empty();
+    var history =
+        commits.lines().count() > 1
+            ? Optional.of(git.diff(commits, "--root", "--stdin"))
+            : Optional.<String>empty();
     if (diff.isEmpty() && history.isEmpty()) {
-      throw CliException.local("\"%s\" has no changes in %s.".formatted(range, path), "In --range A..B, A is the base and B has the changes.");
+      throw CliException.local(
+          "\"%s\" has no changes in %s.".formatted(range, path),
+          "In --range A..B, A is the base and B has the changes.");
     }
     return new LocalChange(title, diff, history);
   }
@@ -55,11 +76,14 @@ record LocalChange(String title, String diff, Optional<String> history) {
     text = text.endsWith("\n") ? text : text + "\n";
     var unreadable = UNREADABLE_HEADER.matcher(text);
     if (unreadable.find()) {
-      throw CliException.local("The diff in %s has a line that cannot be reviewed: %s".formatted(name, unreadable.group()),
+      throw CliException.local(
+          "The diff in %s has a line that cannot be reviewed: %s"
+              .formatted(name, unreadable.group()),
           "Write it with `git diff --src-prefix=a/ --dst-prefix=b/` or `diff -ruN`, or use --repo.");
     }
     // With --numstat, git only parses the diff.
-    new Git(Path.of("/"), "The text in " + name + " is not a complete unified diff.", DIFF_HINT).pipe(text, "apply", "--numstat");
+    new Git(Path.of("/"), "The text in " + name + " is not a complete unified diff.", DIFF_HINT)
+        .pipe(text, "apply", "--numstat");
     if (text.lines().noneMatch(it -> it.startsWith("diff --git "))) {
       text = PLAIN_HEADER.matcher(text).replaceAll("diff --git a/$1$2$3 b/$1$2$3\n$0");
     }
@@ -69,17 +93,38 @@ record LocalChange(String title, String diff, Optional<String> history) {
   /** Runs git in a folder, and reports its failure with this summary and hint. */
   private record Git(Path folder, String summary, String hint) {
     String resolve(String name) throws CliException {
-      return run("rev-parse", "--verify", "--quiet", "--end-of-options", (name.isEmpty() ? "HEAD" : name) + "^{commit}").strip();
+      return run(
+              "rev-parse",
+              "--verify",
+              "--quiet",
+              "--end-of-options",
+              (name.isEmpty() ? "HEAD" : name) + "^{commit}")
+          .strip();
     }
 
-    /** The stored commit names its parent even in a shallow clone, where it would seem to be the first. */
+    /**
+     * The stored commit names its parent even in a shallow clone, where it would seem to be the
+     * first.
+     */
     String parent(String commit) throws CliException {
       String line = run("cat-file", "commit", commit).lines().skip(1).findFirst().orElse("");
       return line.startsWith("parent ") ? line.substring("parent ".length()) : "--root";
     }
 
     String diff(String input, String from, String to) throws CliException {
-      return pipe(input, "-c", "core.quotePath=false", "diff-tree", "-p", "-M", "--full-index", "--no-commit-id", "--ignore-submodules=none", from, to, "--");
+      return pipe(
+          input,
+          "-c",
+          "core.quotePath=false",
+          "diff-tree",
+          "-p",
+          "-M",
+          "--full-index",
+          "--no-commit-id",
+          "--ignore-submodules=none",
+          from,
+          to,
+          "--");
     }
 
     String run(String... arguments) throws CliException {
@@ -87,23 +132,32 @@ record LocalChange(String title, String diff, Optional<String> history) {
     }
 
     String pipe(String input, String... arguments) throws CliException {
-      var builder = new ProcessBuilder("git", "-c", "core.fsmonitor=false").directory(folder.toFile());
+      var builder =
+          new ProcessBuilder("git", "-c", "core.fsmonitor=false").directory(folder.toFile());
       builder.command().addAll(List.of(arguments));
-      builder.environment().keySet().removeIf(it -> it.startsWith("GIT_") && !it.startsWith("GIT_CONFIG"));
+      builder
+          .environment()
+          .keySet()
+          .removeIf(it -> it.startsWith("GIT_") && !it.startsWith("GIT_CONFIG"));
       // A partial clone would otherwise download and store missing objects.
       builder.environment().putAll(Map.of("GIT_NO_LAZY_FETCH", "1", "GIT_ALLOW_PROTOCOL", ""));
       try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
         Process process = builder.start();
-        var errors = threads.submit(() -> new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8));
-        threads.execute(() -> {
-          try (var in = new PrintStream(process.getOutputStream(), false, StandardCharsets.UTF_8)) {
-            in.print(input);
-          }
-        });
+        var errors =
+            threads.submit(
+                () -> new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8));
+        threads.execute(
+            () -> {
+              try (var in =
+                  new PrintStream(process.getOutputStream(), false, StandardCharsets.UTF_8)) {
+                in.print(input);
+              }
+            });
         byte[] output = process.getInputStream().readNBytes(MAX_BYTES + 1);
         if (output.length > MAX_BYTES) {
           process.destroyForcibly();
-          throw CliException.local("The changes are larger than 32 MiB.", "Choose a smaller --range.");
+          throw CliException.local(
+              "The changes are larger than 32 MiB.", "Choose a smaller --range.");
         }
         if (process.waitFor() != 0) {
           throw CliException.fromProcess(summary, errors.get(), hint);

@@ -1,0 +1,84 @@
+package io.signalbox.cli.demo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LocalChangeTest {
+  private static final String PLAIN = "--- a/x.py\n+++ b/x.py\n@@ -1 +1 @@\n-a\n+b\n";
+
+  @Test
+  void aCommitOrARangeIsReadWhateverTheRepositoryConfigures(@TempDir Path repo) throws Exception {
+    git(repo, "init");
+    git(repo, "config", "diff.external", "false");
+    git(repo, "config", "diff.noprefix", "true");
+    commit(repo, "one");
+    assertThat(LocalChange.fromRepository(repo, "HEAD").diff())
+        .startsWith("diff --git a/x")
+        .contains("+one");
+    commit(repo, "two");
+    commit(repo, "three");
+    Path inner = Files.createDirectory(repo.resolve("inner"));
+    assertThat(LocalChange.fromRepository(inner, "HEAD").diff()).contains("-two\n+three");
+    var range = LocalChange.fromRepository(repo, "HEAD~2..");
+    assertThat(range.diff()).contains("-one\n+three");
+    assertThat(range.history().orElseThrow()).contains("+two");
+  }
+
+  @Test
+  void aBadPathOrRangeIsNamed(@TempDir Path repo) throws Exception {
+    assertThatThrownBy(() -> LocalChange.fromRepository(repo.resolve("no"), "HEAD"))
+        .hasMessageContaining("is not a folder");
+    assertThatThrownBy(() -> LocalChange.fromRepository(repo, "HEAD"))
+        .hasMessageContaining("git repository");
+    git(repo, "init");
+    commit(repo, "one");
+    commit(repo, "two");
+    for (String range : List.of("nothing..HEAD", "--all", "HEAD..HEAD~1")) {
+      assertThatThrownBy(() -> LocalChange.fromRepository(repo, range)).hasMessageContaining(range);
+    }
+    git(repo, "clone", "--depth=1", repo.toUri().toString(), "shallow");
+    assertThatThrownBy(() -> LocalChange.fromRepository(repo.resolve("shallow"), "HEAD"))
+        .hasMessageContaining("cannot be read");
+  }
+
+  @Test
+  void aPlainDiffFromWindowsIsReadAndADamagedOneIsRefused(@TempDir Path folder) throws Exception {
+    Path file =
+        Files.writeString(
+            folder.resolve("a.diff"), PLAIN.replace("\n", "\r\n"), StandardCharsets.UTF_16);
+    assertThat(LocalChange.fromFile(file).diff()).isEqualTo("diff --git a/x.py b/x.py\n" + PLAIN);
+    for (String text :
+        List.of("", "prose", PLAIN.replace("+b\n", ""), PLAIN + "Only in b: y.py\n")) {
+      Files.writeString(file, text);
+      assertThatThrownBy(() -> LocalChange.fromFile(file)).hasMessageContaining("a.diff");
+    }
+  }
+
+  private static void commit(Path repo, String text) throws Exception {
+    Files.writeString(repo.resolve("x"), text + "\n");
+    git(repo, "add", "x");
+    git(
+        repo,
+        "-c",
+        "user.name=A",
+        "-c",
+        "user.email=a@example.com",
+        "commit",
+        "--no-gpg-sign",
+        "-m",
+        text);
+  }
+
+  private static void git(Path repo, String... arguments) throws Exception {
+    var builder = new ProcessBuilder("git").directory(repo.toFile());
+    builder.command().addAll(List.of(arguments));
+    assertThat(builder.start().waitFor()).isZero();
+  }
+}
