@@ -65,6 +65,22 @@ class LauncherJourney {
 
   @Test
   @Tag("long")
+  void theDemoReviewsADiffAndShowsItsTextHarmlessly() throws Exception {
+    Files.createSymbolicLink(folder.resolve("examples"), Path.of("../examples").toRealPath());
+    Files.copy(folder.resolve("lib/cli.jars"), folder.resolve("lib/sandbox.jars"));
+    Path diff =
+        Files.writeString(
+            folder.resolve("a.diff"),
+            "--- a/a.py\n+++ b/a.py\n@@ -7,2 +7 @@\n-@login_required # \033[2J\n def export():\n");
+    Said demo = launch("demo", "--diff", diff.toString());
+    assertThat(demo.text())
+        .contains("a.py:7", "access: ", "- @login_required", "officer must decide", "No model read")
+        .doesNotContain("\033");
+    assertThat(demo.code()).isZero();
+  }
+
+  @Test
+  @Tag("long")
   void aServerIsStartedInspectedAndStopped() throws Exception {
     Path config = Files.writeString(folder.resolve("old.conf"), "signalbox.leave-notice = 0s");
     Said started = launch("start", "--port", "0", "--config", config.toString());

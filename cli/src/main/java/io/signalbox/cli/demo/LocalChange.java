@@ -22,7 +22,8 @@ import java.util.regex.Pattern;
  */
 record LocalChange(String title, String diff, Optional<String> history) {
   private static final int MAX_BYTES = 32 << 20;
-  private static final String DIFF_HINT = "Write it with `git diff` or `diff -ruN`, or use --repo.";
+  private static final String DIFF_HINT =
+      "Write it with `git diff --no-color` or `diff -ruN`, or use --repo.";
   private static final Pattern PLAIN_HEADER =
       Pattern.compile(
           "(?md)^--- [^\\n]+\\n\\+\\+\\+ (?!/dev/null)(?:b/)?([^\\t\\n]+).*\\n@@ |^--- (?:a/)?([^\\t\\n]+).*\\n\\+\\+\\+ .*\\n@@ |^Binary files .{1,4096}? and (.{1,4096}) differ$");
@@ -73,6 +74,10 @@ record LocalChange(String title, String diff, Optional<String> history) {
   static LocalChange fromFile(Path file) throws CliException {
     String name = file.toString().equals("-") ? "standard input" : file.toString();
     String text = InputReader.readFile(file).replace("\r\n", "\n");
+    if (text.lines().anyMatch(it -> it.startsWith("\033["))) {
+      text = text.replaceAll("\\e\\[[\\d;]*m", ""); // The diff was saved with its colours.
+    }
+    text = text.contains("\n") ? text : text.replace('\r', '\n');
     text = text.endsWith("\n") ? text : text + "\n";
     var unreadable = UNREADABLE_HEADER.matcher(text);
     if (unreadable.find()) {
@@ -160,7 +165,9 @@ record LocalChange(String title, String diff, Optional<String> history) {
               "The changes are larger than 32 MiB.", "Choose a smaller --range.");
         }
         if (process.waitFor() != 0) {
-          throw CliException.fromProcess(summary, errors.get(), hint);
+          // Further lines may quote the diff with its secrets.
+          throw CliException.fromProcess(
+              summary, errors.get().lines().findFirst().orElse(""), hint);
         }
         return new String(output, StandardCharsets.UTF_8);
       } catch (IOException | ExecutionException e) {

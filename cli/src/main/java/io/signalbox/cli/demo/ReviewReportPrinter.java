@@ -40,7 +40,7 @@ final class ReviewReportPrinter {
                     "secrets: ",
                     it.asText(),
                     ", stays in an earlier commit. Revoke it."));
-    report.path("gaps").forEach(it -> out.println(label("unread"), it.asText()));
+    report.path("gaps").forEach(it -> out.println(label("unknown"), it.asText()));
     report.path("skipped").forEach(it -> out.println(label("skipped"), it.asText()));
     report.at("/reviewer/concerns").forEach(it -> out.println(label("model"), it.asText()));
     if (!report.path("pushed").isEmpty()

@@ -55,6 +55,10 @@ class LocalChangeTest {
             folder.resolve("a.diff"), PLAIN.replace("\n", "\r\n"), StandardCharsets.UTF_16);
     assertThat(LocalChange.fromFile(file).diff()).isEqualTo("diff --git a/x.py b/x.py\n" + PLAIN);
     for (String text :
+        List.of(PLAIN.replace('\n', '\r'), PLAIN.replaceAll(".+", "\033[1m$0\033[m"))) {
+      assertThat(LocalChange.fromFile(Files.writeString(file, text)).diff()).endsWith(PLAIN);
+    }
+    for (String text :
         List.of("", "prose", PLAIN.replace("+b\n", ""), PLAIN + "Only in b: y.py\n")) {
       Files.writeString(file, text);
       assertThatThrownBy(() -> LocalChange.fromFile(file)).hasMessageContaining("a.diff");
