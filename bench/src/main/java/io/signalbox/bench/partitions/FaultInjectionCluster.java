@@ -2,6 +2,8 @@ package io.signalbox.bench.partitions;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.bench.kit.BenchPostgres;
+import io.signalbox.bench.kit.BenchmarkOptions;
+import io.signalbox.bench.kit.PgBouncer;
 import io.signalbox.bench.partitions.PartitionTestClient.ApiRequest;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,7 +19,6 @@ import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** The database, its proxy and the nodes in the test network. */
 final class FaultInjectionCluster {
@@ -28,11 +29,13 @@ final class FaultInjectionCluster {
 
   private static final int HTTP_PORT = 8080;
   private static final int CLUSTER_PORT = 7355;
+  private static final int DISCOVERY_PORT = 7626;
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   /** On a busy machine a start takes a minute, and the cluster can give up several in a row. */
   private static final Duration HEAL_TIMEOUT = Duration.ofMinutes(10);
 
+  private final BenchmarkOptions options;
   private final Path folder;
   private final List<VirtualHost> hosts;
   private final FaultTraps traps;
@@ -43,16 +46,23 @@ final class FaultInjectionCluster {
   private final PartitionTestClient client;
 
   /** Starts the database and its proxy. */
-  FaultInjectionCluster(Path folder, int size, FaultTraps traps) throws IOException {
+  FaultInjectionCluster(Path folder, int size, FaultTraps traps, BenchmarkOptions options)
+      throws IOException {
+    this.options = options;
     this.folder = folder;
     this.hosts = VirtualHost.nodes().limit(size).toList();
     this.traps = traps;
     this.postgres = BenchPostgres.start(folder.resolve("postgres"));
     this.database = postgres.createDatabase("partitions");
+    // The pooler ends with the test's namespace, as the database does.
+    int port =
+        options.flag("pgbouncer")
+            ? PgBouncer.start(folder.resolve("pgbouncer"), database).database().port()
+            : database.port();
     this.proxy =
         new DatabaseFaultProxy(
             VirtualHost.DATABASE.inetAddress(),
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), database.port()),
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
             traps);
     this.client = new PartitionTestClient(KEY, addresses());
   }
@@ -114,11 +124,20 @@ final class FaultInjectionCluster {
     return builder;
   }
 
+  /** Only the earlier release must be told where its peers are. An upgrade keeps those settings. */
+  private String joinSettings() {
+    if (options.flag("discovery")) {
+      return "cluster.discovery { method = static, contacts = %s, min-nodes = %d }"
+          .formatted(hostsWith(DISCOVERY_PORT), hosts.size());
+    }
+    return options.flag("from") ? "cluster.seeds = " + hostsWith(CLUSTER_PORT) : "";
+  }
+
+  private List<String> hostsWith(int port) {
+    return hosts.stream().map(it -> '"' + it.address() + ':' + port + '"').toList();
+  }
+
   private String settings(VirtualHost host, NodeBuild build) {
-    String seeds =
-        hosts.stream()
-            .map(it -> '"' + it.address() + ':' + CLUSTER_PORT + '"')
-            .collect(Collectors.joining(", "));
     // An earlier release keeps its own timeout, because the test is not about its recoveries.
     String recovery =
         build.equals(NodeBuild.CURRENT)
@@ -129,7 +148,9 @@ final class FaultInjectionCluster {
       admin-key = "%1$s"
       http { host = "%2$s", port = %3$d }
       # A node that starts on a busy machine must not be given up for its late heartbeats.
-      cluster { host = "%2$s", port = %4$d, seeds = [%5$s], acceptable-pause = 8s }
+      cluster { host = "%2$s", port = %4$d, acceptable-pause = 8s }
+      cluster.discovery.secret = "the secret of the test cluster"
+      %5$s
       agents.tools.egress.networks = ["10.77.0.0/24"]
       runtime.erasure.key-file = "%6$s/content.key"
       runtime.audit.key-file = "%6$s/audit.key"
@@ -141,7 +162,7 @@ final class FaultInjectionCluster {
     kamon.metric.tick-interval = 5m
     %7$s
     """
-        .formatted(KEY, host.address(), HTTP_PORT, CLUSTER_PORT, seeds, folder, recovery);
+        .formatted(KEY, host.address(), HTTP_PORT, CLUSTER_PORT, joinSettings(), folder, recovery);
   }
 
   /** Returns whether, within this time, each node is ready and sees all nodes as members. */

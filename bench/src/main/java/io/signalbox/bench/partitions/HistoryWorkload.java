@@ -3,7 +3,6 @@ package io.signalbox.bench.partitions;
 import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.bench.partitions.TestRounds.Builds;
 import io.signalbox.bench.promise.ClusterAccess;
-import io.signalbox.bench.promise.EarlierReleaseFailures;
 import io.signalbox.bench.promise.Evidence;
 import io.signalbox.bench.promise.History;
 import io.signalbox.bench.promise.HistoryStory;
@@ -16,7 +15,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -24,6 +22,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Plays the simulator's random histories over HTTP, and judges them by the same four rules. */
 final class HistoryWorkload implements TestRounds.Workload {
@@ -63,23 +62,31 @@ final class HistoryWorkload implements TestRounds.Workload {
   }
 
   @Override
-  public void start() {
+  public void start(Builds builds) {
     isStopped.set(false);
     for (int i = 0; i < plan.callers(); i++) {
       clients.start(
           "A player",
           () -> {
             while (!isStopped.get()) {
-              play(plan.history().orElseGet(() -> seeds.nextLong(1_000_000_000_000L)));
+              play(plan.history().orElseGet(() -> drawSeed(builds)));
             }
           });
     }
   }
 
+  private long drawSeed(Builds builds) {
+    return seeds
+        .longs(0, 1_000_000_000_000L)
+        .filter(it -> builds == Builds.ONLY_CURRENT || History.of(it).suitsPreviousRelease())
+        .findFirst()
+        .orElseThrow();
+  }
+
   private void play(long seed) throws InterruptedException {
     LiveHistory history;
     try {
-      history = LiveHistory.setUp(access, standIns, History.of(seed, access.isFinalized()));
+      history = LiveHistory.setUp(access, standIns, History.of(seed));
     } catch (IOException e) {
       ProgressLog.print("History %d could not be set up: %s".formatted(seed, e.getMessage()));
       report.count("historiesNotSetUp", 1);
@@ -101,20 +108,42 @@ final class HistoryWorkload implements TestRounds.Workload {
   @Override
   public void judge(Countdown time, Builds builds) throws InterruptedException {
     clients.join();
+    if (builds == Builds.CURRENT_THEN_EARLIER) {
+      played.forEach(
+          it -> clients.start("The end of history " + it.seed(), () -> finish(it, time)));
+      clients.join();
+    } else {
+      judgeAll(time);
+    }
+    access.verify().forEach(it -> report.addViolation("verify", it));
+  }
+
+  /**
+   * After a rollback, release 0.5 must finish and read all work. Its audit log and its chats never
+   * show some outcomes, so the history is judged in the next round, through this build's readers.
+   */
+  private void finish(Played one, Countdown time) throws InterruptedException {
+    one.history().settle(time.remaining());
+    Evidence evidence = limited(() -> one.history().collect(Duration.ZERO));
+    Stream.concat(evidence.unfinished().stream(), evidence.reports().problems().stream())
+        .forEach(
+            it ->
+                report.addViolation(
+                    "a rollback finishes and reads all work",
+                    "%s [history %d]".formatted(it, one.seed())));
+  }
+
+  private void judgeAll(Countdown time) throws InterruptedException {
     InputCounts inputs = new InputCounts();
     for (Played one : played) {
-      clients.start("The check of history " + one.seed(), () -> judge(one, time, builds, inputs));
+      clients.start("The check of history " + one.seed(), () -> judge(one, time, inputs));
     }
     played.clear();
     clients.join();
     inputs.asMap().forEach((name, times) -> report.count("inputs", name, times));
-    // Release 0.4 rejects every log that has a stopped chat. The next round verifies all rows.
-    if (builds != Builds.CURRENT_THEN_EARLIER) {
-      access.verify().forEach(it -> report.addViolation("verify", it));
-    }
   }
 
-  private void judge(Played one, Countdown time, Builds builds, InputCounts inputs)
+  private void judge(Played one, Countdown time, InputCounts inputs)
       throws IOException, InterruptedException {
     try (LiveHistory history = one.history()) {
       // A limit on readers keeps the check from overloading the nodes. A history that has to wait
@@ -123,11 +152,11 @@ final class HistoryWorkload implements TestRounds.Workload {
         history.settle(time.remaining());
       }
       Evidence evidence = limited(() -> history.collect(Duration.ZERO));
-      if (!unexpected(evidence, builds).isEmpty()) {
+      if (!PromiseChecker.check(evidence).isEmpty()) {
         evidence = history.collect();
       }
       inputs.add(evidence);
-      record(one.seed(), evidence, builds);
+      record(one.seed(), evidence);
     }
   }
 
@@ -140,33 +169,17 @@ final class HistoryWorkload implements TestRounds.Workload {
     }
   }
 
-  private static List<Violation> unexpected(Evidence evidence, Builds builds) {
-    return PromiseChecker.check(evidence).stream()
-        .filter(it -> knownAs(it, evidence, builds).isEmpty())
-        .toList();
-  }
-
-  private static Optional<String> knownAs(Violation violation, Evidence evidence, Builds builds) {
-    return builds == Builds.ONLY_CURRENT
-        ? Optional.empty()
-        : EarlierReleaseFailures.find(violation, evidence);
-  }
-
-  private void record(long seed, Evidence evidence, Builds builds) throws IOException {
+  private void record(long seed, Evidence evidence) throws IOException {
     report.count("histories", 1);
     report.count("payments", evidence.deliveries().stream().filter(it -> it.paid()).count());
     report.count("modelCalls", evidence.modelCalls().size());
-    PromiseChecker.check(evidence).stream()
-        .flatMap(it -> knownAs(it, evidence, builds).stream())
-        .distinct()
-        .forEach(it -> report.count("knownFailures", it, 1));
-    List<Violation> unknown = unexpected(evidence, builds);
-    if (!unknown.isEmpty()) {
+    List<Violation> violations = PromiseChecker.check(evidence);
+    if (!violations.isEmpty()) {
       String file =
           report.keep(
               "history-%d-%d".formatted(seed, keptHistories.incrementAndGet()),
               HistoryStory.tell(evidence) + "\n\n" + evidence);
-      for (Violation it : unknown) {
+      for (Violation it : violations) {
         report.addViolation(
             it.rule().name().toLowerCase(Locale.ROOT).replace('_', ' ') + " (" + it.name() + ")",
             "%s [history %d, %s]".formatted(it.story(), seed, file));

@@ -49,6 +49,10 @@ record PartitionTestPlan(
     require(
         !options.flag("rollback") || options.text("from").isPresent(),
         "--rollback needs --from with the earlier release.");
+    require(!options.flag("discovery") || options.flag("from"), "--discovery needs --from.");
+    require(
+        !options.flag("pgbouncer") || !(options.flag("from") || options.flag("url")),
+        "--pgbouncer excludes --from and --url.");
     require(
         plan.nodes > 1 || !plan.only.orElse(Set.of()).contains(FaultKind.SPLIT),
         "The fault split needs three nodes.");

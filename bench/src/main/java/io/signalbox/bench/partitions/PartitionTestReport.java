@@ -39,7 +39,7 @@ final class PartitionTestReport {
           "effectsTwiceAfterUnknownOutcome",
           "broken");
   private static final List<String> TABLES =
-      List.of("faultsByKind", "inputs", "askedAgainAfter", "knownFailures", "brokenByRule");
+      List.of("faultsByKind", "inputs", "askedAgainAfter", "brokenByRule");
 
   private final Path folder;
   private final Countdown time = Countdown.of(Duration.ZERO);
@@ -172,9 +172,8 @@ final class PartitionTestReport {
       }
     }
     if (result.path("passed").asBoolean()) {
-      text.append("Nothing was lost, done twice unnoticed, done without permission or unexplained")
-          .append(
-              result.path("knownFailures").isEmpty() ? "." : ", apart from the known failures.");
+      text.append(
+          "Nothing was lost, done twice unnoticed, done without permission or unexplained.");
     }
     return text.toString().stripTrailing();
   }

@@ -56,7 +56,7 @@ public final class PartitionTestRunner {
     VirtualNetwork.create();
     Optional<String> from = options.text("from");
     NodeBuild first = from.isPresent() ? NodeBuild.in(Path.of(from.get())) : NodeBuild.CURRENT;
-    FaultInjectionCluster cluster = new FaultInjectionCluster(folder, plan.nodes(), traps);
+    FaultInjectionCluster cluster = new FaultInjectionCluster(folder, plan.nodes(), traps, options);
     ProgressLog.print("starting the nodes from " + first.name());
     cluster.start(first);
     if (!cluster.awaitWhole(START_TIMEOUT)) {

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * create its network, unless {@code --url} names a running cluster, which gets no faults.
  */
 public final class PartitionsBench implements Benchmark {
+  private static final Set<String> FLAGS = Set.of("rollback", "discovery", "pgbouncer");
   private static final Set<String> OF_OWN_CLUSTER = Set.of("nodes", "kills", "only", "from");
   private static final Set<String> OF_RUNNING_CLUSTER = Set.of("url", "listen", "advertise");
 
@@ -40,7 +41,7 @@ public final class PartitionsBench implements Benchmark {
 
   @Override
   public Set<String> flags() {
-    return Set.of("rollback");
+    return FLAGS;
   }
 
   @Override
@@ -119,7 +120,7 @@ public final class PartitionsBench implements Benchmark {
     values.forEach(
         (name, value) ->
             command.addAll(
-                name.equals("rollback") ? List.of("--rollback") : List.of("--" + name, value)));
+                FLAGS.contains(name) ? List.of("--" + name) : List.of("--" + name, value)));
     command.addAll(options.quick() ? List.of("--quick") : List.of());
     command.addAll(options.json() ? List.of("--json") : List.of());
     Process process = new ProcessBuilder(command).start();

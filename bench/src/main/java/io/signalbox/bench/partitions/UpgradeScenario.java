@@ -9,8 +9,7 @@ import java.time.Duration;
 /**
  * Takes a cluster of an earlier release to this build under traffic, one node at a time, and
  * finalizes the upgrade. Each stage is a round of its own. After a rollback, the earlier release
- * must therefore finish and explain the work that this build began, and a later upgrade cannot hide
- * its failures.
+ * must therefore finish and read the work that this build began.
  */
 final class UpgradeScenario {
   /** Traffic runs for this long on each mixture of builds. */

@@ -105,12 +105,6 @@ public final class ClusterAccess {
     require("PUT /v1/access-settings", Map.of("separation", "teams"));
   }
 
-  /** Returns whether the cluster offers what format level 8 brings. Only an operator can ask. */
-  public boolean isFinalized() {
-    Response answer = send(Persistence.BRIEF, adminKey, "GET /v1/cluster/upgrade", Map.of());
-    return answer.code() == 403 || answer.json().path("level").asInt() >= 8;
-  }
-
   String adminKey() {
     return adminKey;
   }

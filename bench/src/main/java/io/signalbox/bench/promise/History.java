@@ -1,6 +1,8 @@
 package io.signalbox.bench.promise;
 
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** A set-up and the steps that are played in it. Any selection of the steps is a history too. */
 public record History(long seed, HistorySetup setup, List<Step> steps) {
@@ -10,12 +12,22 @@ public record History(long seed, HistorySetup setup, List<Step> steps) {
 
   /** Returns the history of a seed, which is always the same. */
   public static History of(long seed) {
-    return of(seed, true);
+    return new HistoryGenerator(seed).generate();
   }
 
-  /** Before an upgrade is finalized, a history uses only what the earlier release has too. */
-  public static History of(long seed, boolean isFinalized) {
-    return new HistoryGenerator(seed, isFinalized).generate();
+  /**
+   * Returns whether release 0.5 keeps the promise in this history when it runs alone. It pays twice
+   * if an MCP client repeats a call whose answer was lost. With a tool that has an identity, its
+   * notices refuse unrelated calls, and an erasure forgets the identity.
+   */
+  public boolean suitsPreviousRelease() {
+    List<Order> mcpAsks =
+        asked().filter(it -> setup.entrance(it) == HistorySetup.Entrance.MCP).toList();
+    boolean keepsIdentities =
+        setup.callers().stream().allMatch(HistorySetup.Entrance::isWorkflow)
+            && steps.stream().noneMatch(Step.Erase.class::isInstance);
+    return Set.copyOf(mcpAsks).size() == mcpAsks.size()
+        && (keepsIdentities || setup.tools().stream().noneMatch(HistorySetup.Tool::hasIdentity));
   }
 
   public History withSteps(List<Step> others) {
@@ -24,11 +36,13 @@ public record History(long seed, HistorySetup setup, List<Step> steps) {
 
   /** Returns every order that the steps ask for, once. */
   public List<Order> orders() {
+    return asked().distinct().toList();
+  }
+
+  private Stream<Order> asked() {
     return steps.stream()
         .flatMap(Step::parts)
         .filter(Step.Ask.class::isInstance)
-        .map(it -> ((Step.Ask) it).order())
-        .distinct()
-        .toList();
+        .map(it -> ((Step.Ask) it).order());
   }
 }

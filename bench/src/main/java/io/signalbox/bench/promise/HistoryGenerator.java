@@ -21,7 +21,6 @@ final class HistoryGenerator {
   private static final Step BRIEF_PAUSE = new Step.Pause(1000);
 
   private final long seed;
-  private final boolean isFinalized;
   private final SplittableRandom random;
   private final HistorySetup setup;
   private final List<Order> orders = new ArrayList<>();
@@ -29,8 +28,7 @@ final class HistoryGenerator {
 
   private record Choice(int weight, boolean isAlwaysUsed, Supplier<List<Step>> steps) {}
 
-  HistoryGenerator(long seed, boolean isFinalized) {
-    this.isFinalized = isFinalized;
+  HistoryGenerator(long seed) {
     this.seed = seed;
     this.random = new SplittableRandom(seed);
     this.setup =
@@ -70,7 +68,7 @@ final class HistoryGenerator {
         new Choice(3, true, () -> List.of(confirm())),
         optional(4, () -> new Step.Stop(order().caller())),
         new Choice(1, false, this::rewind),
-        optional(isFinalized ? 3 : 0, this::revise),
+        optional(3, this::revise),
         optional(4, () -> new Step.Withdraw(random.nextInt(8))),
         optional(
             2, () -> new Step.Resolve(random.nextInt(8), pick(Step.Resolve.Resolution.values()))),
@@ -83,8 +81,8 @@ final class HistoryGenerator {
         optional(2, Step.Thaw::new),
         optional(1, () -> new Step.Revoke(caller())),
         new Choice(1, false, this::move),
-        new Choice(isFinalized ? 1 : 0, false, this::demote),
-        optional(isFinalized ? 1 : 0, () -> new Step.Publish(++messages)),
+        new Choice(1, false, this::demote),
+        optional(1, () -> new Step.Publish(++messages)),
         new Choice(2, false, this::abandonPayment),
         optional(2, this::rush),
         optional(1, () -> new Step.Erase(order().caller())),
@@ -115,15 +113,13 @@ final class HistoryGenerator {
         random.nextInt(5) == 0,
         transport,
         limit(6, 1, 4),
-        isFinalized && random.nextInt(3) == 0,
-        isFinalized && random.nextInt(3) == 0 ? dailyLimit() : DailyLimit.NONE);
+        random.nextInt(3) == 0,
+        random.nextInt(3) == 0 ? dailyLimit() : DailyLimit.NONE);
   }
 
   private Review review() {
     Review review = pick(new Review[] {Review.NEVER, Review.ALWAYS, Review.ABOVE_LIMIT});
-    return review == Review.ABOVE_LIMIT && isFinalized && random.nextBoolean()
-        ? Review.BY_LEAD
-        : review;
+    return review == Review.ABOVE_LIMIT && random.nextBoolean() ? Review.BY_LEAD : review;
   }
 
   private DailyLimit dailyLimit() {
@@ -134,7 +130,7 @@ final class HistoryGenerator {
   /** The caller leaves, the team writes something new, and the caller looks for it. */
   private List<Step> move() {
     int caller = caller();
-    Step writing = isFinalized && random.nextInt(3) > 0 ? new Step.Publish(++messages) : ask();
+    Step writing = random.nextInt(3) > 0 ? new Step.Publish(++messages) : ask();
     return List.of(new Step.Move(caller), writing, BRIEF_PAUSE, new Step.Peek(caller, order()));
   }
 

@@ -31,7 +31,6 @@ final class LiveAccounts {
   private final Instant began = Instant.now();
 
   private boolean isSeparated;
-  private boolean isFinalized;
   private Optional<Key> serviceKey = Optional.empty();
 
   /** An API key. */
@@ -43,7 +42,6 @@ final class LiveAccounts {
   }
 
   void create(boolean hasNotes) throws IOException {
-    isFinalized = cluster.isFinalized();
     String id = resources.id();
     isSeparated =
         cluster
@@ -153,11 +151,6 @@ final class LiveAccounts {
   /** Returns the key of the service of team 0, if the history has notes and teams are separated. */
   Optional<Key> serviceKey() {
     return serviceKey;
-  }
-
-  /** See {@link ClusterAccess#isFinalized}. */
-  boolean isFinalized() {
-    return isFinalized;
   }
 
   /** Returns whether the tenant keeps the runs of one person from the others. */

@@ -49,7 +49,7 @@ final class LiveReaders {
             new HashSet<>(),
             Set.copyOf(readable),
             Optional.empty(),
-            accounts.isFinalized() ? Optional.of(new ArrayList<>()) : Optional.empty(),
+            Optional.of(new ArrayList<>()),
             List.of(),
             new HashSet<>(),
             List.of());
@@ -94,7 +94,7 @@ final class LiveReaders {
 
   private void readRuns(int caller, Reports found) throws IOException {
     String key = accounts.key(caller);
-    List<JsonNode> actions = accounts.isFinalized() ? readActions(key) : List.of();
+    List<JsonNode> actions = readActions(key);
     for (String run : runs.get(caller).ids()) {
       String path = "/v1/runs/" + encode(run);
       if (!exists(caller, path)) {

@@ -190,12 +190,11 @@ final class LiveRuns {
     }
   }
 
-  /** Release 0.4 never settles the calls of a cancelled run, and an erased run has none. */
+  /** A cancelled run still settles its calls, but an erased run has none. */
   private boolean followsWrite(String run) {
-    return accounts.isFinalized()
-        && history(run).map(ReaderViews::history).stream()
-            .flatMap(List::stream)
-            .anyMatch(it -> it.verdict() == Evidence.Verdict.OPEN);
+    return history(run).map(ReaderViews::history).stream()
+        .flatMap(List::stream)
+        .anyMatch(it -> it.verdict() == Evidence.Verdict.OPEN);
   }
 
   /** A job lasts until its client ends it, so it counts as ended when its calls have. */

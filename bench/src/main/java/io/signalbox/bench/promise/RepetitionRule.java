@@ -36,18 +36,6 @@ final class RepetitionRule {
     return Optional.empty();
   }
 
-  /** Returns whether each repeated payment follows a request of its own, even an uninformed one. */
-  static boolean hasRequestForEachEffect(BookingEvidence booking) {
-    List<Delivery> effects = booking.effects();
-    for (int earlier = 1; earlier < effects.size(); earlier++) {
-      long time = effects.get(earlier).at();
-      if (earlier >= countBefore(booking.asks(), time) + countDeliberate(booking, time)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   /**
    * Counts the requests of which the manual says that they can repeat an effect: a fork, a
    * resolution, the retry of a run whose call is shown as unknown, and making a chat forget.

@@ -30,9 +30,8 @@ class PartitionTestReportTest {
   }
 
   @Test
-  void aViolationFailsTheTestAndAKnownFailureDoesNot() {
+  void aViolationFailsTheTest() {
     report.count("histories", 1);
-    report.count("knownFailures", "a known one", 1);
     assertThat(hasPassed()).isTrue();
     report.addViolation("chain", "Row 7 lacks the hash of row 6.");
     assertThat(hasPassed()).isFalse();

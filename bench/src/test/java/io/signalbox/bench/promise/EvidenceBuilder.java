@@ -141,15 +141,6 @@ final class EvidenceBuilder {
     return PromiseChecker.check(build()).stream().map(Violation::name).toList();
   }
 
-  /** Returns the violations that remain if nodes of the earlier release have served. */
-  List<String> checkWithEarlierRelease() {
-    Evidence evidence = build();
-    return PromiseChecker.check(evidence).stream()
-        .filter(it -> EarlierReleaseFailures.find(it, evidence).isEmpty())
-        .map(Violation::name)
-        .toList();
-  }
-
   private Evidence build() {
     List<Step> steps =
         new ArrayList<>(List.of(new Step.Ask(ORDER, 1, false), new Step.Ask(OTHER, 99, false)));

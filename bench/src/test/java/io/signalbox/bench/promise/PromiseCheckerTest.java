@@ -83,15 +83,6 @@ class PromiseCheckerTest {
   }
 
   @Test
-  void theEarlierReleaseExcusesOnlyItsOwnFailures() {
-    assertThat(askedTwice(Entrance.CREW, "abandoned").checkWithEarlierRelease())
-        .contains("paid-twice");
-    assertThat(doubtedInChat(Entrance.AGENT).checkWithEarlierRelease()).isEmpty();
-    assertThat(doubtedInChat(Entrance.CREW).checkWithEarlierRelease())
-        .containsExactly("chat-doubts-answer");
-  }
-
-  @Test
   void aReceiptThatReachedTheGatewayIsNeverShownAsUnknown() {
     EvidenceBuilder unknown = workflow().ask().pay("k").show(Reader.HISTORY, Verdict.UNKNOWN);
     check(unknown);
@@ -126,20 +117,6 @@ class PromiseCheckerTest {
     check(
         unpaid(chat().ask().send(new Step.Stop(0), Status.ACCEPTED).ask().ask()),
         "permitted-but-not-made");
-  }
-
-  @Test
-  void theEarlierReleaseExcusesOnlyAPaymentThatHadARequestOfItsOwn() {
-    var again = new Step.Ask(EvidenceBuilder.ORDER, 2, false);
-    assertThat(mcp().ask().pay("").ask().pay("").checkWithEarlierRelease())
-        .doesNotContain("paid-twice");
-    for (EvidenceBuilder unasked :
-        List.of(
-            mcp().ask().pay("").pay("").ask(),
-            mcp().ask().pay("").send(again, REFUSED).pay(""),
-            mcp().ask().pay("").ask().pay("").pay(""))) {
-      assertThat(unasked.checkWithEarlierRelease()).contains("paid-twice");
-    }
   }
 
   @Test
