@@ -17,6 +17,7 @@ import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
  * use the old names in {@link SettingAliases}; the result contains only current names.
  */
 public final class ConfigLoader {
+  private static final String DATA = "signalbox.data";
   private static final Pattern LOCAL_DATABASE =
       Pattern.compile("^[^/]*$|(//|@)(localhost|127\\.[0-9.]+|\\[::1])?[:/]");
   private static final int DEFAULT_CONNECTOR_PORT = 7443;
@@ -104,18 +106,40 @@ public final class ConfigLoader {
       throws InvalidConfigurationException {
     try {
       Config parsedFile = parseFile(file);
+      Map<String, String> variables = new HashMap<>(environment);
+      // The launcher of a distribution sets this variable if the user has not, so it ranks last.
+      String defaultData =
+          Boolean.getBoolean("io.signalbox.default-data")
+              ? variables.remove("SIGNALBOX_DATA")
+              : null;
+      Config defaults =
+          ConfigFactory.parseMap(defaultData == null ? Map.of() : Map.of(DATA, defaultData));
       ConfigSources sources =
-          ConfigSources.of(ConfigFactory.systemProperties(), environment, parsedFile);
+          ConfigSources.of(
+              ConfigFactory.systemProperties(), variables, parsedFile.withFallback(defaults));
       Config given = commandLine.apply(sources.merged()).withFallback(sources.merged());
       validate(given, sources, builtIn, validator);
       Set<String> allWarnings = new TreeSet<>(sources.warnings());
       Config config = fullConfig(given, sources, builtIn, allWarnings::add);
       allWarnings.addAll(UnknownVariableFinder.find(environment, parsedFile, config));
+      findIgnoredData(parsedFile, config.getString(DATA)).ifPresent(allWarnings::add);
       allWarnings.forEach(warnings);
       return config;
     } catch (ConfigException e) {
       throw new InvalidConfigurationException(String.valueOf(e.getMessage()));
     }
+  }
+
+  /** The launcher, the image and the systemd unit choose a folder without the user's doing. */
+  private static Optional<String> findIgnoredData(Config file, String used) {
+    return ConfigTree.find(file, DATA)
+        .filter(it -> it.atKey("value").isResolved())
+        .map(it -> Path.of(String.valueOf(it.unwrapped())).toAbsolutePath().normalize())
+        .filter(it -> !it.equals(Path.of(used).toAbsolutePath().normalize()))
+        .map(
+            it ->
+                "The data folder is %s, not the configuration file's %s, because `start`, --data and SIGNALBOX_DATA override signalbox.data. Pass the folder with --data."
+                    .formatted(used, it));
   }
 
   private static void validate(

@@ -9,6 +9,7 @@ import io.signalbox.boot.GatewayNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -176,6 +177,30 @@ class ConfigLoaderTest {
             secret + "database.url = \"jdbc:postgresql://127.0.0.1:5432/signalbox\"",
             secret + remote + "cluster.host = \"127.0.0.1\"",
             secret + remote + "cluster.seeds = [\"127.0.0.1:1\"]");
+  }
+
+  @Test
+  void aFileOverridesOnlyTheLaunchersDataFolderAndIsNeverIgnoredSilently() throws Exception {
+    Path file = Files.writeString(folder.resolve("data.conf"), "signalbox.data = /of/file");
+    ServerArguments withFile = ServerArguments.parse(List.of("--config", file.toString()));
+    Map<String, String> variables = Map.of("SIGNALBOX_DATA", "/of/variable");
+    List<String> warnings = new ArrayList<>();
+    System.setProperty("io.signalbox.default-data", "true");
+    try {
+      assertThat(load(List.of(), variables).getString("signalbox.data")).isEqualTo("/of/variable");
+      assertThat(
+              ConfigLoader.load(withFile, variables, _ -> {}, warnings::add)
+                  .getString("signalbox.data"))
+          .isEqualTo("/of/file");
+    } finally {
+      System.clearProperty("io.signalbox.default-data");
+    }
+    assertThat(warnings).isEmpty();
+    assertThat(
+            ConfigLoader.load(withFile, variables, _ -> {}, warnings::add)
+                .getString("signalbox.data"))
+        .isEqualTo("/of/variable");
+    assertThat(warnings).singleElement().asString().contains("/of/file", "--data");
   }
 
   @Test
