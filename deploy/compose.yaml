@@ -37,7 +37,6 @@ x-environment: &environment
   SIGNALBOX_RUNTIME_ERASURE_KEY_FILE: /keys/content.key
   SIGNALBOX_CLUSTER_PORT: "25520"
   SIGNALBOX_CLUSTER_BIND_HOST: 0.0.0.0
-  SIGNALBOX_CLUSTER_SEEDS: node1:25520,node2:25520,node3:25520
   # A variable without a value is passed on from your shell or from --env-file. If it is not set there, it stays unset.
   OPENAI_API_KEY:
   OPENAI_BASE_URL:

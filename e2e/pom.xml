@@ -14,8 +14,6 @@
     <dependency><groupId>io.signalbox</groupId><artifactId>bench</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.signalbox</groupId><artifactId>cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.signalbox</groupId><artifactId>sandbox</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-server-mock</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>openshift-model-monitoring</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.icegreen</groupId><artifactId>greenmail</artifactId><scope>test</scope></dependency>

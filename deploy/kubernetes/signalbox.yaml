@@ -29,7 +29,7 @@ spec:
               app.kubernetes.io/instance: signalbox
 ---
 # Source: signalbox/templates/nodes.yaml
-# Evicts one node at a time, so that the cluster always keeps a majority.
+# Evicts one node at a time, so that the others can take over its work.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -59,7 +59,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
 ---
 # Source: signalbox/templates/access.yaml
-# Nodes discover each other by listing pods, and resolve a network partition by acquiring a lease.
+# Only nodes of release 0.5 use the Kubernetes API: they list pods, and acquire a lease in a network partition.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

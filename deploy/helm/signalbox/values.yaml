@@ -53,8 +53,7 @@ config: ""
 nodes: {}
 
 defaults:
-  # One replica forms a single-node cluster. Change the number here instead of using "kubectl scale", because it also
-  # determines how many nodes wait for each other when the whole cluster starts.
+  # Any number of replicas forms a cluster. Two or more survive the loss of a node.
   replicas: 3
   # Any of runtime, agents and api. An empty list means all roles.
   roles: []
@@ -148,7 +147,7 @@ connectors:
     port: 7443
     annotations: {}
 
-# Creates a Role that lets nodes discover each other and acquire the split-brain lease.
+# Creates the Role that nodes of release 0.5 need. Turn it off unless you run that release or may roll back to it.
 rbac:
   create: true
 serviceAccount:
@@ -165,7 +164,7 @@ networkPolicy:
   # The NetworkPolicy peers that may call the API. Include Prometheus. An empty list allows any peer.
   clients: []
   # NetworkPolicy egress rules in addition to other nodes and DNS. An empty list allows all egress. Nodes need the
-  # database, and the Kubernetes API server for discovery and split-brain resolution.
+  # database, and those of release 0.5 also need the Kubernetes API server.
   egress: []
 
 # Custom resources for the Prometheus Operator, and a dashboard for Grafana's sidecar.

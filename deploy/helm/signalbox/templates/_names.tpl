@@ -67,7 +67,7 @@ securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true
 {{- .root.Release.Name }}{{ if .root.Values.nodes }}-{{ .name }}{{ end }}
 {{- end }}
 
-{{- /* The number of nodes required to form a cluster: two, so that no node forms its own, or one in a single-node release. */ -}}
+{{- /* The number of nodes that release 0.5 requires to form a cluster: two, so that no node forms its own, or one in a single-node release. */ -}}
 {{- define "signalbox.minNodes" -}}
 {{- $count := 0 }}
 {{- range $own := .Values.nodes | default (dict "node" dict) }}
@@ -77,7 +77,7 @@ securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true
 {{- min 2 $count }}
 {{- end }}
 
-{{- /* The environment of each node. docs/reference/configuration.md describes the settings. */ -}}
+{{- /* The environment of each node. docs/reference/configuration.md describes the settings. Those of discovery, Kubernetes and the split brain let an image of release 0.5 run beside newer ones. */ -}}
 {{- define "signalbox.environment" -}}
 - name: POD_IP
   valueFrom: { fieldRef: { fieldPath: status.podIP } }

@@ -10,7 +10,7 @@ metadata:
   {{- end }}
 {{- if .Values.rbac.create }}
 ---
-# Nodes discover each other by listing pods, and resolve a network partition by acquiring a lease.
+# Only nodes of release 0.5 use the Kubernetes API: they list pods, and acquire a lease in a network partition.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

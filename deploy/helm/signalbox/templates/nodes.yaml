@@ -26,7 +26,7 @@ spec:
       app.kubernetes.io/component: {{ $name }}
   {{- if $node.persistence.enabled }}
   serviceName: {{ $.Release.Name }}-nodes
-  # The first node becomes ready only once it has found a second, so pods must not wait for each other.
+  # Any node can found the cluster, so pods need not wait for each other.
   podManagementPolicy: Parallel
   # Nodes are replaced one at a time, and each old node leaves before its successor starts.
   updateStrategy: { type: RollingUpdate }
@@ -254,7 +254,7 @@ spec:
 {{- end }}
 {{- if $.Values.disruptionBudget.enabled }}
 ---
-# Evicts one node at a time, so that the cluster always keeps a majority.
+# Evicts one node at a time, so that the others can take over its work.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.signalbox.boot.deploy.Manifests;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,21 +23,16 @@ import java.util.stream.Collectors;
  * @param objects the objects that the chart renders
  * @param secrets the entries of each secret, by the secret's name
  */
-record Kubelet(
-    StubKubernetesApi server,
-    List<JsonNode> objects,
-    Path folder,
-    Map<String, Map<String, String>> secrets) {
-  static final String NAMESPACE = "plant";
+record Kubelet(List<JsonNode> objects, Path folder, Map<String, Map<String, String>> secrets) {
   private static final Pattern REFERENCE = Pattern.compile("\\$\\(([A-Z_]+)\\)");
-  private static final String ACCOUNT = "-Dpekko.%1$s.%2$s=%3$s";
 
   ServerProcess start(String address) throws IOException {
     Path own = Files.createDirectory(folder.resolve(address));
-    JsonNode pod = register(address, "running");
+    ObjectNode pod = Manifests.only(objects, "Deployment").at("/spec/template").deepCopy();
+    pod.withObject("/status").put("podIP", address);
     JsonNode container = pod.at("/spec/containers/0");
     Map<String, String> mounted = mount(pod, container, own);
-    Map<String, String> environment = new LinkedHashMap<>(server.environment());
+    Map<String, String> environment = new LinkedHashMap<>();
     for (JsonNode source : container.path("envFrom")) {
       environment.putAll(secret(source.at("/secretRef/name")));
     }
@@ -46,35 +40,9 @@ record Kubelet(
       String value = value(variable, pod, environment);
       environment.put(variable.path("name").asText(), there(value, mounted));
     }
-    environment.put("JAVA_TOOL_OPTIONS", account(own));
     List<String> arguments = new ArrayList<>(List.of("--host", address, "--port", "0"));
     container.path("args").forEach(word -> arguments.add(there(word.asText(), mounted)));
     return ServerProcess.start(own, environment, arguments.toArray(String[]::new));
-  }
-
-  /** A pod whose container ends again and again: Kubernetes calls it running nevertheless. */
-  void crash(String address) {
-    register(address, "waiting");
-  }
-
-  private JsonNode register(String address, String state) {
-    ObjectNode pod = Manifests.only(objects, "Deployment").at("/spec/template").deepCopy();
-    pod.put("apiVersion", "v1").put("kind", "Pod");
-    pod.withObject("/metadata")
-        .put("name", "pod-" + address.replace('.', '-'))
-        .put("namespace", NAMESPACE);
-    pod.withObject("/status")
-        .put("phase", "Running")
-        .put("podIP", address)
-        .withArray("containerStatuses")
-        .addObject()
-        .put("name", pod.at("/spec/containers/0/name").asText())
-        .putObject("state")
-        .putObject(state);
-    try (KubernetesClient client = server.administrator()) {
-      client.resource(pod.toString()).create();
-    }
-    return pod;
   }
 
   private String value(JsonNode variable, JsonNode pod, Map<String, String> known) {
@@ -126,22 +94,6 @@ record Kubelet(
       }
     }
     return text;
-  }
-
-  /** Where a pod has its service account, nobody else may write. */
-  private String account(Path own) throws IOException {
-    Path token = Files.writeString(own.resolve("token"), StubKubernetesApi.TOKEN);
-    Path namespace = Files.writeString(own.resolve("namespace"), NAMESPACE);
-    String discovery = "discovery.kubernetes-api";
-    String lease = "coordination.lease.kubernetes";
-    return String.join(
-        " ",
-        ACCOUNT.formatted(discovery, "api-ca-path", server.authority()),
-        ACCOUNT.formatted(discovery, "api-token-path", token),
-        ACCOUNT.formatted(discovery, "pod-namespace-path", namespace),
-        ACCOUNT.formatted(lease, "api-ca-path", server.authority()),
-        ACCOUNT.formatted(lease, "api-token-path", token),
-        ACCOUNT.formatted(lease, "namespace-path", namespace));
   }
 
   private Map<String, String> secret(JsonNode name) {

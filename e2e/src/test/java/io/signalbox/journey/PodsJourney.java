@@ -3,7 +3,6 @@ package io.signalbox.journey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.signalbox.boot.TestDatabase;
 import io.signalbox.boot.deploy.HelmChart;
 import io.signalbox.boot.deploy.Manifests;
@@ -20,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests nodes that have the chart's pod configuration and find each other through Kubernetes. */
+/** Tests nodes that have the chart's pod configuration and no Kubernetes API. */
 @Tag("long")
 class PodsJourney {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
@@ -28,56 +27,50 @@ class PodsJourney {
   private static final int CONTACT_PORT = 7626;
 
   @Test
-  void aClusterOfThreePodsContinuesWithTheRemainingOnes() throws Exception {
+  void theLastOfThreePodsServesAndSoDoesTheLastOfTwo() throws Exception {
     Path data = TestDataFolders.make("pods");
     List<JsonNode> objects =
         Manifests.read(
             HelmChart.render(
                 "--set=secrets.tls=nodes,secrets.content=content,secrets.environment=more",
                 "--set=config=signalbox.log.level=WARNING"));
-    try (StubKubernetesApi server = new StubKubernetesApi(Manifests.only(objects, "Role"));
-        KubernetesClient kubernetes = server.administrator()) {
-      Kubelet kubelet = new Kubelet(server, objects, data, secrets(data));
-      kubelet.crash("127.0.0.5");
-      try (ServerProcess first = kubelet.start("127.0.0.2");
-          ServerProcess second = kubelet.start("127.0.0.3");
-          ServerProcess third = kubelet.start("127.0.0.4")) {
-        Client one = new Client(first.address(), ADMIN_KEY);
-        Client two = new Client(second.address(), ADMIN_KEY);
-        Client three = new Client(third.address(), ADMIN_KEY);
-        one.as("").get("/metrics").expect(200);
-        Eventually.get("three members", () -> members(one), count -> count == 3);
-        assertThat(strangerAsksWhoIsThere()).isEqualTo(404);
-        one.deploy("rests", "do: [{rest: {wait: {seconds: 5}}}]");
-        one.deploy(
-            "asks",
-            "do: [{sign: {call: approval, with: {title: Go on, approvers: ['role:officer']}}}]");
-        Map<String, String> approvals = new HashMap<>(); // some of them on the node that dies
-        for (int i = 0; i < 9; i++) {
-          String asks = one.startInCluster("asks", "");
-          approvals.put(asks, one.waiting(asks, "approval").at("/waitingFor/0/id").asText());
-        }
-        String run = one.startInCluster("rests", "");
-        first.kill();
-        two.completed(run);
-        Client officer = two.keyFor("user:olga", "officer");
-        for (String approval : approvals.values()) {
-          officer
-              .post("/v1/approvals/" + approval + "/decisions", "{decision: approve}")
-              .expect(200);
-        }
-        for (String asks : approvals.keySet()) {
-          two.completed(asks);
-        }
-        Eventually.get("two members", () -> members(two), count -> count == 2);
-        // a majority needs no lease; of two, the one that is left goes on by it alone
-        String next = two.startInCluster("rests", "");
-        second.kill();
-        three.completed(next);
-        Eventually.get("one member", () -> members(three), count -> count == 1);
-        assertThat(kubernetes.leases().inNamespace(Kubelet.NAMESPACE).list().getItems())
-            .singleElement()
-            .satisfies(lease -> assertThat(lease.getMetadata().getName()).isEqualTo("signalbox"));
+    Kubelet kubelet = new Kubelet(objects, data, secrets(data));
+    try (ServerProcess first = kubelet.start("127.0.0.2");
+        ServerProcess second = kubelet.start("127.0.0.3");
+        ServerProcess third = kubelet.start("127.0.0.4")) {
+      Client one = new Client(first.address(), ADMIN_KEY);
+      var _ = second.address();
+      Client three = new Client(third.address(), ADMIN_KEY);
+      one.as("").get("/metrics").expect(200);
+      Eventually.get("three members", () -> members(one), count -> count == 3);
+      assertThat(strangerAsksWhoIsThere()).isEqualTo(404);
+      one.deploy("rests", "do: [{rest: {wait: {seconds: 5}}}]");
+      one.deploy(
+          "asks",
+          "do: [{sign: {call: approval, with: {title: Go on, approvers: ['role:officer']}}}]");
+      Map<String, String> approvals = new HashMap<>(); // some of them on the node that dies
+      for (int i = 0; i < 9; i++) {
+        String asks = one.startInCluster("asks", "");
+        approvals.put(asks, one.waiting(asks, "approval").at("/waitingFor/0/id").asText());
+      }
+      String run = one.startInCluster("rests", "");
+      first.kill();
+      second.kill();
+      three.completed(run);
+      Client officer = three.keyFor("user:olga", "officer");
+      for (String approval : approvals.values()) {
+        officer.post("/v1/approvals/" + approval + "/decisions", "{decision: approve}").expect(200);
+      }
+      for (String asks : approvals.keySet()) {
+        three.completed(asks);
+      }
+      Eventually.get("one member", () -> members(three), count -> count == 1);
+      try (ServerProcess fourth = kubelet.start("127.0.0.5")) {
+        Client four = new Client(fourth.address(), ADMIN_KEY);
+        String next = three.startInCluster("rests", "");
+        third.kill();
+        four.completed(next);
+        Eventually.get("one member", () -> members(four), count -> count == 1);
       }
     }
     TestDataFolders.delete(data);
@@ -87,16 +80,14 @@ class PodsJourney {
   void aSinglePodWaitsForNoOtherAndIsReplacedInAnUpgrade() throws Exception {
     Path data = TestDataFolders.make("pod");
     List<JsonNode> objects = Manifests.read(HelmChart.render("--set=defaults.replicas=1"));
-    try (StubKubernetesApi server = new StubKubernetesApi(Manifests.only(objects, "Role"))) {
-      Kubelet kubelet = new Kubelet(server, objects, data, secrets(data));
-      try (ServerProcess old = kubelet.start("127.0.0.2")) {
-        assertThat(members(new Client(old.address(), ADMIN_KEY))).isEqualTo(1);
-        try (ServerProcess next = kubelet.start("127.0.0.3")) {
-          Client client = new Client(next.address(), ADMIN_KEY);
-          assertThat(members(client)).isEqualTo(2);
-          old.signal("TERM");
-          Eventually.get("the new one alone", () -> members(client), count -> count == 1);
-        }
+    Kubelet kubelet = new Kubelet(objects, data, secrets(data));
+    try (ServerProcess old = kubelet.start("127.0.0.2")) {
+      assertThat(members(new Client(old.address(), ADMIN_KEY))).isEqualTo(1);
+      try (ServerProcess next = kubelet.start("127.0.0.3")) {
+        Client client = new Client(next.address(), ADMIN_KEY);
+        assertThat(members(client)).isEqualTo(2);
+        old.signal("TERM");
+        Eventually.get("the new one alone", () -> members(client), count -> count == 1);
       }
     }
     TestDataFolders.delete(data);

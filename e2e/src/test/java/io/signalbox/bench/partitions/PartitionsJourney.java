@@ -40,7 +40,8 @@ class PartitionsJourney {
           .isZero();
     }
     JsonNode stages =
-        run("--rollback --minutes 0 --callers 4 --seed 7 --from", release).path("faultsByKind");
+        run("--rollback --discovery --minutes 0 --callers 4 --seed 7 --from", release)
+            .path("faultsByKind");
     assertThat(stages.path("upgrade").asInt()).isEqualTo(6);
     assertThat(stages.path("rollback").asInt()).isEqualTo(3);
     assertThat(stages.path("finalize").asInt()).isEqualTo(1);

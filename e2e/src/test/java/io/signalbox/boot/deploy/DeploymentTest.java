@@ -61,7 +61,7 @@ class DeploymentTest {
           configured(environment, "--config", DEPLOY.resolve("config/signalbox.conf").toString());
       BootSettings settings = BootSettings.from(config);
       assertThat(settings.cluster().host()).isEqualTo(name);
-      assertThat(settings.cluster().seeds()).hasSize(3).contains(name + ":25520");
+      assertThat(settings.cluster().port()).isEqualTo(25_520);
       assertThat(settings.database().url()).startsWith("jdbc:postgresql://postgres:5432/");
       assertThat(settings.adminKey()).isPresent();
       assertThat(HttpSettings.from(config).port()).isEqualTo(8080);
