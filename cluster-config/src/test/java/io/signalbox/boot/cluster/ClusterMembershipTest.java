@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import io.signalbox.boot.TestDatabase;
+import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.transport.UndeliverableMessages;
 import io.signalbox.runtime.storage.Sql;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +20,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.apache.pekko.actor.Dropped;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.eventstream.EventStream;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.sharding.typed.HashCodeMessageExtractor;
+import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
@@ -139,6 +149,34 @@ class ClusterMembershipTest {
     startAtOnce(1);
     nodes.getFirst().kill(nodes);
     awaitCluster(List.of(add(SECRET).join()));
+  }
+
+  @Test
+  void aRequestThatAMovingShardDropsIsSentAgainAndANoticeIsNot() throws Exception {
+    LightNode node = add(SECRET);
+    UndeliverableMessages.watch(node.system);
+    TestProbe<RunCommand> entity = TestProbe.create(node.system);
+    TestProbe<Dropped> drops = TestProbe.create(node.system);
+    node.system.eventStream().tell(new EventStream.Subscribe<>(Dropped.class, drops.ref()));
+    var region =
+        ClusterSharding.get(node.system)
+            .init(
+                Entity.of(
+                    RunCommand.KEY,
+                    _ -> Behaviors.monitor(RunCommand.class, entity.ref(), Behaviors.ignore())));
+    RunCommand request = new RunCommand.Get(node.system.ignoreRef());
+    // The region buffers both messages, because its node has not joined.
+    region.tell(new ShardingEnvelope<>("a", new RunCommand.Wake(1)));
+    region.tell(new ShardingEnvelope<>("a", request));
+    region
+        .unsafeUpcast()
+        .tell(
+            Class.forName("org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$HandOff")
+                .getConstructor(String.class)
+                .newInstance(new HashCodeMessageExtractor<>(100).shardId("a")));
+    drops.receiveSeveralMessages(2, OUTAGE);
+    node.join();
+    entity.expectMessage(OUTAGE, request);
   }
 
   private LightNode add(String secret) throws Exception {

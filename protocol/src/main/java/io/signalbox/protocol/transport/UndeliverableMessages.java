@@ -5,13 +5,16 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.agent.SessionCommand;
+import io.signalbox.protocol.audit.GateCommand;
 import io.signalbox.protocol.connector.ConnectorCommand;
 import io.signalbox.protocol.connector.ConnectorReply;
 import io.signalbox.protocol.mcp.McpSessionCommand;
 import io.signalbox.protocol.mcp.McpSessionCommand.Frame;
+import io.signalbox.protocol.quota.QuotaCommand;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunCommand;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.Dropped;
 import org.apache.pekko.actor.Status;
 import org.apache.pekko.actor.WrappedMessage;
@@ -23,11 +26,13 @@ import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 
 /**
  * Fails the request of a message that can never reach another node, with the code {@code
- * message_undeliverable}. A message that is merely lost is repeated or times out instead.
+ * message_undeliverable}. A request that a moving shard has dropped is sent again. Any other lost
+ * message is repeated by its sender or times out.
  */
 public final class UndeliverableMessages {
   private static final int JSON_RPC_INTERNAL_ERROR = -32603;
@@ -42,6 +47,9 @@ public final class UndeliverableMessages {
               // Pekko gives the reason only as text. Its other reasons are temporary.
               if (dropped.reason().startsWith("Discarding oversized payload")) {
                 failRequest(dropped, ClusterSharding.get(system));
+              } else if (dropped.reason().startsWith("Avoiding reordering")
+                  && dropped.message() instanceof ShardingEnvelope<?> envelope) {
+                resendRequest(envelope.entityId(), envelope.message(), ClusterSharding.get(system));
               }
               return Behaviors.same();
             });
@@ -95,6 +103,25 @@ public final class UndeliverableMessages {
         }
       }
       default -> {} // Pekko has logged its own message.
+    }
+  }
+
+  /**
+   * A region drops what it has buffered for a shard that leaves, to keep each sender's order. No
+   * entity has seen such a message, and the sender of a request orders its messages by the replies.
+   */
+  private static void resendRequest(String entity, Object message, ClusterSharding sharding) {
+    if (message instanceof Record
+        && Stream.of(message.getClass().getRecordComponents())
+            .anyMatch(it -> it.getType() == ActorRef.class)) {
+      switch (message) {
+        case RunCommand it -> sharding.entityRefFor(RunCommand.KEY, entity).tell(it);
+        case SessionCommand it -> sharding.entityRefFor(SessionCommand.KEY, entity).tell(it);
+        case McpSessionCommand it -> sharding.entityRefFor(McpSessionCommand.KEY, entity).tell(it);
+        case QuotaCommand it -> sharding.entityRefFor(QuotaCommand.KEY, entity).tell(it);
+        case GateCommand it -> sharding.entityRefFor(GateCommand.KEY, entity).tell(it);
+        default -> {}
+      }
     }
   }
 
