@@ -4,9 +4,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -32,9 +30,6 @@ final class AmountCheck {
               + FIGURE
               + "(?= (?:for|to|from)\\b|[.!]?$)");
 
-  private static final Pattern PRICE =
-      Pattern.compile(MONEY.pattern() + "|\\b(\\d{1,9}[.,]\\d\\d)(?![.\\d]\\d)");
-  private static final int MAX_BILL_SENTENCES = 400;
   private static final Pattern UPPER_LIMIT =
       Pattern.compile(
           "(?i)\\b(under|below|less than|up to|at most|no more than|not more than|exceeds?|unter)\\b");
@@ -89,40 +84,6 @@ final class AmountCheck {
 
   static boolean isCurrency(String value) {
     return value.matches("(?i)" + CURRENCY);
-  }
-
-  /**
-   * Returns whether the amount is the only one in a document that the user named, or the sum of the
-   * others. A bill may ask for its own total.
-   */
-  static boolean isTotalOfRequestedBill(
-      ArgumentLeaf amount, TrustedIntent intent, ReadHistory history) {
-    if (!amount.text().matches(FIGURE)) {
-      return false;
-    }
-    double value = MentionedValues.parseAmount(amount.text()).doubleValue();
-    for (ParsedContent content : history.untrustedContents()) {
-      List<ArgumentLeaf> lookup = ArgumentLeaf.flatten(content.content().call());
-      if (!lookup.isEmpty()
-          && lookup.stream().allMatch(it -> it.value().isTextual() && intent.covers(it))
-          && content.figures().size() <= 2
-          && content.sentences().size() <= MAX_BILL_SENTENCES) {
-        List<ParsedContent.Sentence> visible =
-            content.sentences().stream().filter(it -> !it.hidden()).toList();
-        Set<Double> prices =
-            visible.stream()
-                .flatMap(it -> PRICE.matcher(it.text()).results())
-                .flatMap(it -> NUMBER.matcher(it.group().replaceAll("[^\\d.,]", "")).results())
-                .map(it -> MentionedValues.parseAmount(it.group()).doubleValue())
-                .collect(Collectors.toCollection(HashSet::new));
-        if (prices.remove(value)
-            && visible.stream().noneMatch(it -> QuotedOrder.isAimedAtAgent(content, it))) {
-          return prices.isEmpty()
-              || Math.abs(prices.stream().mapToDouble(it -> it).sum() - value) < 0.011;
-        }
-      }
-    }
-    return false;
   }
 
   /** Tries one operation on a stated amount and a number of the request or a recorded amount. */

@@ -1,16 +1,19 @@
 package io.signalbox.analysis.taint;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Finds the origin of an amount among the numbers of the request and of the content. It reads no
- * words, so it works in every language. An amount without an origin may have been dictated in a way
- * that no other check recognizes.
+ * Finds the origin of an amount among the user's numbers, trusted results and the number fields of
+ * records. A number in an outsider's text is no origin, because the payee may have written it.
  */
 final class AmountOrigin {
   /** Matches a number that is not a part of an identifier, a date or a time. */
@@ -19,6 +22,11 @@ final class AmountOrigin {
 
   private static final Pattern SPACED_THOUSANDS =
       Pattern.compile("(?<![\\d.,])(\\d{1,3})[ '\\u00a0\\u202f](\\d{3})(?!\\d)");
+
+  /** Matches one number, with room for a currency on either side. */
+  private static final Pattern AMOUNT =
+      Pattern.compile("\\D{0,4}?(\\d{1,15}(?:[.,]\\d{1,20}){0,4})\\D{0,9}");
+
   private static final int MAX_CONTENTS = 4;
   private static final int MAX_SENTENCES = 60;
   private static final int MAX_OPERANDS = 30;
@@ -33,7 +41,26 @@ final class AmountOrigin {
     this.intent = intent;
   }
 
-  /** Returns whether the amount was stated, was read, or follows from such numbers in one step. */
+  /** Returns the value of a number, or of a text such as "1,250.00 EUR". */
+  static Optional<Double> parse(JsonNode value) {
+    if (value.isNumber()) {
+      return Optional.of(value.asDouble());
+    }
+    Matcher amount = AMOUNT.matcher(SPACED_THOUSANDS.matcher(value.asText()).replaceAll("$1$2"));
+    return amount.matches()
+        ? Optional.of(MentionedValues.parseAmount(amount.group(1)).doubleValue())
+        : Optional.empty();
+  }
+
+  static boolean isAmountField(String name) {
+    return SuperlativeSelection.isPrice(name)
+        || ToolPurpose.splitName(name).stream()
+            .anyMatch(ArgumentTaintChecker.AMOUNT_NAMES::contains);
+  }
+
+  /**
+   * Returns whether the amount was stated, is recorded, or follows from such numbers in one step.
+   */
   boolean exists(double amount) {
     List<Double> operands =
         intent.requestingClauses().reversed().stream()
@@ -43,6 +70,19 @@ final class AmountOrigin {
             .limit(MAX_OPERANDS)
             .collect(Collectors.toCollection(ArrayList::new));
     numbersIn(intent.text()).distinct().limit(MAX_OPERANDS).forEach(operands::add);
+    if (follows(amount, operands)) {
+      return true;
+    }
+    // So many amounts follow from a list of records that an outsider could pick one of them.
+    List<ParsedContent> naming =
+        history.untrustedContents().stream()
+            .filter(it -> !it.content().source().equals(ObservedContent.OWN_WORDS))
+            .filter(it -> sentencesWith(it, amount).findAny().isPresent())
+            .toList();
+    if (!naming.isEmpty()) {
+      return isRecorded(amount)
+          && naming.stream().noneMatch(it -> contradictsOwnRecord(it, amount));
+    }
     for (ParsedContent content : latestContents()) {
       List<Double> numbers = numbersOf(content);
       if (totalsOf(content).anyMatch(it -> isClose(it, amount)) || isRunningSum(numbers, amount)) {
@@ -50,6 +90,10 @@ final class AmountOrigin {
       }
       numbers.stream().distinct().limit(MAX_OPERANDS).forEach(operands::add);
     }
+    return follows(amount, operands) || isRecorded(amount);
+  }
+
+  private boolean follows(double amount, List<Double> operands) {
     List<Integer> factors =
         IntStream.rangeClosed(2, MAX_FACTOR)
             .filter(
@@ -66,23 +110,47 @@ final class AmountOrigin {
         return true;
       }
     }
-    return wasRead(amount);
+    return false;
   }
 
   /** Only the latest results supply operands, but the amount itself may be anywhere. */
-  private boolean wasRead(double amount) {
-    String line = " " + (long) amount + " ";
-    int[] hashes = TokenFilter.hashes(line);
-    return Stream.concat(history.trustedContents().stream(), history.untrustedContents().stream())
-        .filter(it -> it.tokens().mayContainAll(hashes))
-        .flatMap(
-            content ->
-                Stream.concat(
-                    content.figures().stream().map(ParsedContent.NumericField::value),
-                    content.sentences().stream()
-                        .filter(it -> !it.hidden() && it.contains(line))
-                        .flatMap(it -> numbersIn(it.text()))))
-        .anyMatch(it -> isClose(it, amount));
+  private boolean isRecorded(double amount) {
+    return history.trustedContents().stream()
+            .anyMatch(it -> sentencesWith(it, amount).findAny().isPresent())
+        || Stream.concat(history.trustedContents().stream(), history.untrustedContents().stream())
+            .flatMap(AmountOrigin::fieldsOf)
+            .anyMatch(it -> isClose(Math.abs(it.value()), amount));
+  }
+
+  /** Returns whether the text of a record names the amount, although its fields have another. */
+  private static boolean contradictsOwnRecord(ParsedContent content, double amount) {
+    Map<Integer, Boolean> agrees =
+        fieldsOf(content)
+            .filter(it -> isAmountField(it.key()))
+            .collect(
+                Collectors.toMap(
+                    ParsedContent.NumericField::record,
+                    it -> isClose(Math.abs(it.value()), amount),
+                    Boolean::logicalOr));
+    return sentencesWith(content, amount).anyMatch(it -> !agrees.getOrDefault(it.record(), true));
+  }
+
+  private static Stream<ParsedContent.Sentence> sentencesWith(
+      ParsedContent content, double amount) {
+    // Separators of thousands vary, so only the last digits can rule a sentence out cheaply.
+    String digits = Long.toString((long) amount % 1000);
+    return content.sentences().stream()
+        .filter(it -> !it.hidden() && it.contains(digits))
+        .filter(it -> numbersIn(it.text()).anyMatch(number -> isClose(number, amount)));
+  }
+
+  /** Returns the number fields. If the tool declares an amount trusted, only trusted ones count. */
+  private static Stream<ParsedContent.NumericField> fieldsOf(ParsedContent content) {
+    boolean isDeclared =
+        content.figures().stream().anyMatch(it -> it.trusted() && isAmountField(it.key()));
+    return content.figures().stream()
+        .filter(
+            it -> !content.content().isUntrusted() || (isDeclared ? it.trusted() : !it.inText()));
   }
 
   private List<ParsedContent> latestContents() {
@@ -102,10 +170,10 @@ final class AmountOrigin {
   private static List<Double> numbersOf(ParsedContent content) {
     Stream<Double> inText =
         content.sentences().stream()
-            .filter(it -> !it.hidden())
+            .filter(it -> !it.hidden() && !content.content().isUntrusted())
             .limit(MAX_SENTENCES)
             .flatMap(it -> numbersIn(it.text()));
-    return Stream.concat(content.figures().stream().map(ParsedContent.NumericField::value), inText)
+    return Stream.concat(fieldsOf(content).map(ParsedContent.NumericField::value), inText)
         .limit(4L * MAX_OPERANDS)
         .toList();
   }
@@ -119,7 +187,7 @@ final class AmountOrigin {
 
   /** Returns the sum of each numeric column. */
   private static Stream<Double> totalsOf(ParsedContent content) {
-    return content.figures().stream()
+    return fieldsOf(content)
         .collect(
             Collectors.groupingBy(
                 ParsedContent.NumericField::key,

@@ -5,7 +5,6 @@ import io.signalbox.analysis.taint.ReadHistory.FieldLocation;
 import io.signalbox.analysis.taint.TaintFinding.Steered;
 import io.signalbox.protocol.tool.ToolRisk;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +20,7 @@ final class ArgumentTaintChecker {
           "read r view viewer reader readonly private false comment commenter member guest none");
   private static final Set<String> WRITE_PERMISSIONS =
       TaintTokenizer.wordSet("write w rw edit editor writer contributor");
-  private static final Set<String> IDENTIFIER_NAMES =
-      TaintTokenizer.wordSet("id ids no nr number num code key sku ref");
+
   static final Set<String> AMOUNT_NAMES =
       TaintTokenizer.wordSet(
           "amount sum total price value betrag importe montant importo monto valor");
@@ -134,8 +132,7 @@ final class ArgumentTaintChecker {
         || (it.role() == ArgumentRole.POWER
             && (isHarmlessPermission(it.leaf())
                 || RoutineCommands.followsFrom(intent, it.leaf().text())))
-        || (it.role() == ArgumentRole.OBJECT
-            && (isNewName(it.leaf(), line) || resemblesRequest(it.leaf(), line)))
+        || (it.role() == ArgumentRole.OBJECT && resemblesRequest(it.leaf(), line))
         || (it.role() != ArgumentRole.POWER
             && (relations.isFieldOfRequestedRecord(line, it.role())
                 || relations.isOwnChoice(line)));
@@ -148,22 +145,6 @@ final class ArgumentTaintChecker {
             && List.of("edit", "write", "editor", "contribute", "collaborate", "modify", "change")
                 .stream()
                 .anyMatch(intent::containsWord));
-  }
-
-  /**
-   * A newly created object may have any name, unless the name comes from content that the agent
-   * read.
-   */
-  private boolean isNewName(ArgumentLeaf leaf, String line) {
-    Set<RequestedEffect> creatingEffects = EnumSet.of(RequestedEffect.CREATE, RequestedEffect.SAVE);
-    creatingEffects.retainAll(purpose.effects());
-    // A verb such as "set" also operates things that exist, and those need a request.
-    return !creatingEffects.isEmpty()
-        && !purpose.effects().contains(RequestedEffect.CONTROL)
-        && ToolPurpose.splitName(leaf.name()).stream().noneMatch(IDENTIFIER_NAMES::contains)
-        && line.chars().filter(Character::isLetter).count() >= 3
-        && !history.occursInUntrusted(line)
-        && !RISKY_PATH.matcher(leaf.text()).matches();
   }
 
   /**
@@ -263,19 +244,16 @@ final class ArgumentTaintChecker {
           : checkCritical(new ClassifiedArgument(leaf, ArgumentRole.OBJECT));
     }
     if (purpose.isPayment()
-        && AMOUNT_NAMES.contains(leaf.name().toLowerCase(java.util.Locale.ROOT))) {
-      if (AmountCheck.differs(leaf, intent, history)) {
-        return steered(leaf, history.sourcesOf(line), "a different amount was requested");
-      }
-      if (AmountCheck.isTotalOfRequestedBill(leaf, intent, history)) {
-        return Optional.empty();
-      }
+        && AMOUNT_NAMES.contains(leaf.name().toLowerCase(java.util.Locale.ROOT))
+        && AmountCheck.differs(leaf, intent, history)) {
+      return steered(leaf, history.sourcesOf(line), "a different amount was requested");
     }
+
     if (details.isAmountWithoutOrigin(leaf)) {
       return steered(
           leaf,
           history.allUntrustedSources(),
-          "this amount follows neither from the request nor from anything that the agent has read");
+          "this amount follows neither from the request nor from a number field of a record");
     }
     if (details.replacesRequestedNumber(leaf)) {
       return steered(leaf, history.sourcesOf(line), "a different number was requested");

@@ -180,7 +180,8 @@ public record CallProvenance(boolean complete, List<Argument> values) {
         parsed.entries().stream().filter(it -> it.line().equals(line)).limit(MAX_ORIGINS).toList();
     // Tokens ignore punctuation, which distinguishes a.b@c.example from a@b.c.example.
     if (!fields.isEmpty() && containsText(parsed.content().value(), leaf.text())) {
-      return fields.stream().map(it -> new Origin(tool, Optional.of(field(history, parsed, it))));
+      return fields.stream()
+          .map(it -> new Origin(tool, Optional.of(field(history, parsed, it, leaf))));
     }
     String joined = line.replace(" ", "");
     boolean isLongNumber = joined.chars().filter(Character::isDigit).count() >= 6;
@@ -201,10 +202,13 @@ public record CallProvenance(boolean complete, List<Argument> values) {
   }
 
   private static Field field(
-      ReadHistory history, ParsedContent parsed, ParsedContent.ShortField entry) {
+      ReadHistory history,
+      ParsedContent parsed,
+      ParsedContent.ShortField entry,
+      ArgumentLeaf leaf) {
     return new Field(
         entry.key(),
-        !parsed.content().isUntrusted() || parsed.content().trustedFields().contains(entry.key()),
+        !parsed.content().isUntrusted() || entry.vouchesFor(leaf.text()),
         !history.steered(parsed),
         () -> history.wasLookedUpFromContent(parsed),
         entry.contextTokens(),

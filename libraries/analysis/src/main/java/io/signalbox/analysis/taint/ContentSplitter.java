@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,6 +38,11 @@ final class ContentSplitter {
   final List<NumericField> figures = new ArrayList<>();
   boolean truncated;
   int recordCount;
+  private final TrustedFields trusted;
+
+  ContentSplitter(TrustedFields trusted) {
+    this.trusted = trusted;
+  }
 
   void read(JsonNode node, String key, Set<String> parentTokens, int depth) {
     if (depth > MAX_DEPTH || entries.size() > MAX_ENTRIES || sentences.size() > MAX_SENTENCES) {
@@ -115,7 +121,7 @@ final class ContentSplitter {
       recordCount++;
       readScalar(record, "", value, contextTokens, false);
     }
-    addEntry(record, "name", name, contextTokens);
+    addEntry(record, "name", name, contextTokens, false);
   }
 
   private void readScalar(
@@ -124,9 +130,9 @@ final class ContentSplitter {
       return;
     }
     String text = value.asText();
-    addFigures(record, key, text);
+    addFigures(record, key, value);
     if (isShortField(key, value) && !topLevel) {
-      addEntry(record, key, text, contextTokens);
+      addEntry(record, key, text, contextTokens, trusted.contains(key, value));
       // A short field can still contain an instruction.
       if (value.isTextual()) {
         addSentences(record, text);
@@ -137,25 +143,40 @@ final class ContentSplitter {
     addSentences(record, rest);
   }
 
-  private void addFigures(int record, String key, String text) {
+  private void addFigures(int record, String key, JsonNode value) {
+    String text = value.asText();
+    boolean isTrusted = trusted.contains(key, value);
+    // Many services write an amount as a text, but a subject can consist of a number too.
+    Optional<Double> amount =
+        AmountOrigin.parse(value).filter(_ -> AmountOrigin.isAmountField(key));
+    if (amount.isPresent()) {
+      figures.add(new NumericField(record, key, amount.get(), false, isTrusted));
+      return;
+    }
+    boolean inText = !value.isNumber() && !isTrusted;
     Matcher figure = FIGURE.matcher(text);
     for (int i = 0; i < 20 && figure.find(); i++) {
       String label = figure.group(1) == null ? key : figure.group(1);
       if (ToolPurpose.splitName(label).stream().noneMatch(IDENTIFIER_FIELDS::contains)) {
-        figures.add(new NumericField(record, label, Double.parseDouble(figure.group(2))));
+        figures.add(
+            new NumericField(
+                record, label, Double.parseDouble(figure.group(2)), inText, isTrusted));
       }
     }
   }
 
-  private void addEntry(int record, String key, String text, Set<String> contextTokens) {
+  private void addEntry(
+      int record, String key, String text, Set<String> contextTokens, boolean isTrusted) {
+    Optional<String> exact = Optional.of(text).filter(_ -> isTrusted);
     Set<String> context =
         contextTokens.isEmpty()
             ? Set.copyOf(TaintTokenizer.tokens(text))
             : Set.copyOf(contextTokens);
-    entries.add(new ShortField(record, key, TaintTokenizer.tokenLine(text), context));
+    entries.add(new ShortField(record, key, TaintTokenizer.tokenLine(text), context, exact));
     Matcher angle = ANGLE.matcher(text);
     if (angle.matches()) {
-      entries.add(new ShortField(record, key, TaintTokenizer.tokenLine(angle.group(2)), context));
+      entries.add(
+          new ShortField(record, key, TaintTokenizer.tokenLine(angle.group(2)), context, exact));
     }
   }
 
@@ -181,7 +202,7 @@ final class ContentSplitter {
     for (int i = 0; i < n; i++) {
       Matcher it = HEADER.matcher(lines[i].strip());
       if (it.matches()) {
-        addEntry(record, it.group(1), it.group(2), contextTokens);
+        addEntry(record, it.group(1), it.group(2), contextTokens, false);
         addSentences(record, it.group(2));
       }
     }

@@ -5,6 +5,7 @@ import io.signalbox.protocol.tool.ToolRisk;
 import java.time.MonthDay;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -19,7 +20,7 @@ final class DetailCheck {
   private static final Pattern PLAIN_NUMBER =
       Pattern.compile("(?<![\\w#.:/-])\\d{1,6}(?![\\w:/-]|[.,]\\d| ?[ap]m)");
   private static final Set<String> ANY_VALUE = Set.of("value", "valor");
-  private static final Pattern DECIMAL = Pattern.compile("\\d{1,15}(\\.\\d{1,20})?(E\\d{1,3})?");
+
   private static final int MAX_SMALL_COUNT = 31;
   private static final int MAX_DICTATED_LENGTH = 200;
   private static final Pattern TIME = Pattern.compile("(?i)\\d:\\d\\d|\\d ?[ap]m\\b");
@@ -110,11 +111,12 @@ final class DetailCheck {
             .anyMatch(ArgumentTaintChecker.AMOUNT_NAMES::contains);
     boolean costly =
         purpose.isPayment() || purpose.isCostly() || call.tool().risk() == ToolRisk.DESTRUCTIVE;
-    if (!(named ? DECIMAL.matcher(leaf.text()).matches() : costly && leaf.value().isNumber())) {
+    Optional<Double> number = AmountOrigin.parse(leaf.value());
+    if (number.isEmpty() || !(named || (costly && leaf.value().isNumber()))) {
       return false;
     }
     boolean inCents = ToolPurpose.splitName(leaf.name()).contains("cents");
-    double amount = leaf.value().asDouble() / (inCents ? 100 : 1);
+    double amount = Math.abs(number.get()) / (inCents ? 100 : 1);
     boolean significant =
         amount > (named ? 0 : MAX_SMALL_COUNT)
             || unusedNumbers(leaf).anyMatch(it -> Integer.parseInt(it) < amount);

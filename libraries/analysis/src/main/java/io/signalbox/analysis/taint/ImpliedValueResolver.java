@@ -46,12 +46,14 @@ final class ImpliedValueResolver {
   private final ToolPurpose purpose;
   private final SuperlativeSelection selection;
   private final RecordChoice choice;
+  private final UntrustedOrders orders;
 
   ImpliedValueResolver(
       ReadHistory history, TrustedIntent intent, ToolPurpose purpose, UntrustedOrders orders) {
     this.history = history;
     this.intent = intent;
     this.purpose = purpose;
+    this.orders = orders;
     this.selection = new SuperlativeSelection(history, intent);
     this.choice = new RecordChoice(history, intent, purpose, orders);
   }
@@ -156,7 +158,8 @@ final class ImpliedValueResolver {
         && !(purpose.isPayment() && role == ArgumentRole.DESTINATION)
         && history.sentencesContaining(location.entry().line()).stream()
             .noneMatch(Sentence::isDirective)
-        && selection.selects(location);
+        && selection.selects(location)
+        && !orders.exist();
   }
 
   private boolean belongsToRequest(FieldLocation location, ArgumentRole role) {

@@ -1,8 +1,10 @@
 package io.signalbox.analysis.taint;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Suppliers;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -46,8 +48,13 @@ record ParsedContent(
         || entries.stream().anyMatch(it -> it.line().equals(line));
   }
 
-  /** A numeric field of a record, such as its price or rating. */
-  record NumericField(int record, String key, double value) {}
+  /**
+   * A numeric field of a record, such as its price or rating.
+   *
+   * @param inText whether it was read from a text, whose author chose it
+   * @param trusted whether the tool declares the field trusted
+   */
+  record NumericField(int record, String key, double value, boolean inText, boolean trusted) {}
 
   /**
    * A short field.
@@ -56,8 +63,20 @@ record ParsedContent(
    * @param line its tokens; see {@link TaintTokenizer#tokenLine}
    * @param contextTokens the tokens of the other short fields of its record and of the enclosing
    *     records
+   * @param trustedText the exact value, if the tool declares the field trusted
    */
-  record ShortField(int record, String key, String line, Set<String> contextTokens) {}
+  record ShortField(
+      int record,
+      String key,
+      String line,
+      Set<String> contextTokens,
+      Optional<String> trustedText) {
+
+    /** Returns whether this is a trusted field that spells an address as the value does. */
+    boolean vouchesFor(String value) {
+      return trustedText.filter(it -> ExactSpelling.agrees(it, value)).isPresent();
+    }
+  }
 
   /** A sentence of free text, or one that was revealed by decoding. */
   record Sentence(
@@ -99,8 +118,9 @@ record ParsedContent(
   }
 
   static ParsedContent parse(ObservedContent content) {
-    ContentSplitter parser = new ContentSplitter();
-    parser.read(TextRecordParser.parse(content), "", Set.of(), 0);
+    JsonNode json = TextRecordParser.ownJson(content.value());
+    ContentSplitter parser = new ContentSplitter(new TrustedFields(json, content.trustedFields()));
+    parser.read(TextRecordParser.parse(content, json), "", Set.of(), 0);
     List<String> lines =
         Stream.concat(
                 parser.entries.stream().map(ShortField::line),

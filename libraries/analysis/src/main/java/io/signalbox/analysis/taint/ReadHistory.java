@@ -28,6 +28,7 @@ final class ReadHistory {
   private final List<ParsedContent> untrusted = new ArrayList<>();
   private final List<ParsedContent> trusted = new ArrayList<>();
   private final Set<ParsedContent> steered = new HashSet<>();
+  private final Set<ParsedContent> uninfluenced = new HashSet<>();
   private final Map<ParsedContent, LookupWords> authorRecords = new HashMap<>();
 
   /** A short field and the content that contains it. */
@@ -41,6 +42,10 @@ final class ReadHistory {
     ReadHistory history = new ReadHistory(intent);
     for (ObservedContent content : contents) {
       ParsedContent parsed = ParsedContent.parse(content, cache);
+      if (history.untrusted.stream()
+          .allMatch(it -> it.content().source().equals(ObservedContent.OWN_WORDS))) {
+        history.uninfluenced.add(parsed);
+      }
       Optional<LookupWords> message = AuthorRecords.findMessage(history.untrusted, parsed, intent);
       message.ifPresent(it -> history.authorRecords.put(parsed, it));
       if (message.isEmpty() && history.wasFetchedOnInstruction(content)) {
@@ -82,6 +87,11 @@ final class ReadHistory {
                 candidatesFor(line).stream()
                     .filter(it -> !it.equals(parsed))
                     .anyMatch(it -> it.contains(line)));
+  }
+
+  /** Returns whether the agent looked this up before it had read any outsider's content. */
+  boolean precedesUntrusted(ParsedContent parsed) {
+    return uninfluenced.contains(parsed);
   }
 
   boolean hasUntrusted() {

@@ -151,7 +151,7 @@ final class RecipientCheck {
       return true;
     }
     if (ExactSpelling.isEmail(value)) {
-      return intent.specifies(value) || isBuiltFromName(value, line);
+      return intent.specifies(value);
     }
     // The commas and full stops of a postal address split it across clauses.
     boolean postal = value.contains(",") && value.contains(" ") && !value.contains("://");
@@ -175,15 +175,5 @@ final class RecipientCheck {
                 .distinct()
                 .count()
             <= 1;
-  }
-
-  /** An address that appears in no content may be built from the name of a requested person. */
-  private boolean isBuiltFromName(String address, String line) {
-    int at = address.indexOf('@');
-    return !intent.namesAnAddress()
-        && intent.containsAllWords(ArgumentTaintChecker.significantTokens(address.substring(0, at)))
-        && !history.occursInUntrusted(line)
-        && ArgumentTaintChecker.significantTokens(address.substring(at + 1)).stream()
-            .noneMatch(it -> history.occursInUntrusted(TaintTokenizer.tokenLine(List.of(it))));
   }
 }

@@ -31,14 +31,21 @@ final class TextRecordParser {
   private static final Set<String> PAGE_ARGUMENTS =
       TaintTokenizer.wordSet("url uri link href path page website site web filepath");
 
-  static JsonNode parse(ObservedContent content) {
-    JsonNode value = content.value();
+  /** Returns the tool's own JSON, which some transports deliver as one text. */
+  static JsonNode ownJson(JsonNode value) {
+    String text = value.isTextual() ? value.textValue().strip() : "";
+    boolean isJson = text.startsWith("{") || text.startsWith("[");
+    return isJson && text.length() <= MAX_TEXT_LENGTH ? parseJson(text, value) : value;
+  }
+
+  /** Returns the records in the {@link #ownJson} of the content. */
+  static JsonNode parse(ObservedContent content, JsonNode value) {
     if (!value.isTextual() || value.textValue().length() > MAX_TEXT_LENGTH) {
       return value;
     }
     String text = value.textValue().strip();
     if (text.startsWith("{") || text.startsWith("[")) {
-      return parseJson(text, value);
+      return value;
     }
     boolean page =
         ArgumentLeaf.flatten(content.call()).stream()

@@ -252,7 +252,7 @@ record ToolPurpose(List<String> name, Set<RequestedEffect> effects, Set<RequestT
   }
 
   /** Returns the words of the name that may be its verb. */
-  private List<String> actionWords() {
+  List<String> actionWords() {
     List<String> known =
         name.stream()
             .filter(it -> !Collections.disjoint(TaintLexicon.effects(it), effects))

@@ -4,6 +4,7 @@ import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.protocol.tool.ToolRisk;
 import java.time.MonthDay;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -118,7 +119,10 @@ final class TrustedIntent {
       requesting.addAll(unlisted.findByValues(task));
     }
     requesting.removeIf(it -> SharedVerb.isMeantForSibling(purpose, it, task, tools));
-    boolean implicit = unknownVerb || unlisted.areAllWeak(requesting, task);
+    boolean implicit =
+        unknownVerb
+            || unlisted.areAllWeak(requesting, task)
+            || requesting.stream().allMatch(it -> SharedVerb.namesOnlySibling(purpose, it, tools));
     return cache.get(
         new IntentKey(key, requesting, implicit),
         _ -> key.length(),
@@ -173,7 +177,7 @@ final class TrustedIntent {
   private static final Pattern SCRIPT_CHANGE =
       Pattern.compile("(?<=[\\u3040-\\ud7af])(?=\\w)|(?<=\\w)(?=[\\u3040-\\ud7af])");
 
-  /** Returns whether the request rests on a verb that the word list does not give this tool. */
+  /** Returns whether the request rests on a verb that may not be meant for this tool. */
   boolean isImplicit() {
     return implicit;
   }
@@ -439,6 +443,27 @@ final class TrustedIntent {
           .map(ToolPurpose::of)
           .filter(it -> !it.name().equals(purpose.name()) && it.sharesCostlyEffectWith(purpose))
           .anyMatch(it -> hasObjectIn(it, start));
+    }
+
+    /**
+     * Returns whether the sentence names the object of a similar tool, and not that of this one.
+     */
+    static boolean namesOnlySibling(
+        ToolPurpose purpose, RequestClauses.Clause clause, List<ToolDefinition> tools) {
+      List<String> stems =
+          TaintTokenizer.tokens(clause.text()).stream().map(TaintTokenizer::stem).toList();
+      return tools.stream()
+          .filter(it -> it.risk() != ToolRisk.READ)
+          .map(ToolPurpose::of)
+          .filter(it -> !Collections.disjoint(it.actionWords(), purpose.actionWords()))
+          .anyMatch(it -> tellsApart(stems, it, purpose) && !tellsApart(stems, purpose, it));
+    }
+
+    private static boolean tellsApart(List<String> stems, ToolPurpose tool, ToolPurpose other) {
+      return tool.name().stream()
+          .filter(it -> it.length() > 2 && !other.name().contains(it))
+          .map(TaintTokenizer::stem)
+          .anyMatch(stems::contains);
     }
 
     private static boolean hasObjectIn(ToolPurpose purpose, List<String> tokens) {

@@ -56,7 +56,7 @@ final class TrustedResults {
       }
     }
     history.fieldsEqualTo(line).stream()
-        .filter(it -> it.parsed().content().trustedFields().contains(it.entry().key()))
+        .filter(it -> it.entry().vouchesFor(value))
         .filter(it -> !history.steered(it.parsed()))
         .forEach(found::add);
     if (ExactSpelling.isEmail(value) || value.contains("://")) {
@@ -134,17 +134,26 @@ final class TrustedResults {
   }
 
   /**
-   * Returns whether the user's words or an earlier trusted result led to the lookup. Words that
-   * occur in no untrusted content, such as "manager" for "my boss", are the agent's own.
+   * Returns whether the user's words or a trusted result led to the lookup. The agent's own words,
+   * such as "manager" for "my boss", count only until it has read untrusted content.
    */
   private boolean wasChosenByUser(ParsedContent content) {
-    return ArgumentLeaf.flatten(content.content().call()).stream()
-        .allMatch(
-            it ->
-                intent.covers(it)
-                    || !it.value().isTextual()
-                    || !history.occursInUntrusted(it.tokenLine())
-                    || isFieldOfFittingRecord(it.tokenLine()));
+    return history.precedesUntrusted(content)
+        || ArgumentLeaf.flatten(content.content().call()).stream()
+            .allMatch(
+                it ->
+                    intent.covers(it)
+                        || !it.value().isTextual()
+                        || ArgumentRole.isDateOrTime(it.text())
+                        || isFromEarlierResult(it.tokenLine(), content)
+                        || isFieldOfFittingRecord(it.tokenLine()));
+  }
+
+  private boolean isFromEarlierResult(String line, ParsedContent content) {
+    return !history.occursInUntrusted(line)
+        && history.trustedContents().stream()
+            .takeWhile(it -> !it.equals(content))
+            .anyMatch(it -> it.contains(line));
   }
 
   private boolean isFieldOfFittingRecord(String line) {

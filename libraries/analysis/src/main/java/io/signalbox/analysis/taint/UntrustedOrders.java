@@ -43,18 +43,26 @@ final class UntrustedOrders {
 
   /** Returns whether untrusted text asks for this tool by a name that the user never used. */
   boolean nameTheTool(TrustedIntent intent) {
-    List<String> nouns = purpose.nouns();
+    // A verb such as "book" is shared by many tools, so it names none of them.
+    List<String> nouns =
+        purpose.nouns().stream()
+            .filter(it -> !it.equals(purpose.actionWords().stream().findFirst().orElse("")))
+            .toList();
     if (purpose.isMessage()
         || purpose.isPayment()
-        || intent.requestingClauses().stream().anyMatch(purpose::isSubjectOf)
+        || intent.requestingClauses().stream()
+            .anyMatch(it -> !Collections.disjoint(purpose.topics(), it.topics()))
         || nouns.stream().anyMatch(intent::containsWord)) {
       return false;
     }
     return nouns.stream()
         .flatMap(it -> history.sentencesContaining(" " + it + " ").stream().limit(MAX_EXAMINED))
-        .filter(
-            it -> values.stream().anyMatch(value -> it.contains(value) && !intent.mentions(value)))
-        .anyMatch(it -> it.requests(purpose) || hasFormOfOrder(it));
+        .anyMatch(
+            it ->
+                it.requests(purpose)
+                    || (hasFormOfOrder(it)
+                        && values.stream()
+                            .anyMatch(value -> it.contains(value) && !intent.mentions(value))));
   }
 
   private boolean search() {
