@@ -1,6 +1,7 @@
 package io.signalbox.agents.session;
 
 import io.signalbox.agents.session.ContextWindow.LearnedLimit;
+import io.signalbox.protocol.run.ShownContent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
  * @param sensitive present if any of these exchanges had read sensitive data
  * @param modelLimit what the last overflow has shown about the model's context
  * @param actions the notes of a chat that has delegated or was edited, oldest first
+ * @param answers the sender's newest answers about steered values
  */
 record CompactedHistory(
     int turns,
@@ -28,7 +30,8 @@ record CompactedHistory(
     Optional<String> opening,
     Optional<Boolean> sensitive,
     Optional<LearnedLimit> modelLimit,
-    Optional<List<ActionNote>> actions) {
+    Optional<List<ActionNote>> actions,
+    Optional<List<String>> answers) {
 
   static final CompactedHistory EMPTY =
       new CompactedHistory(
@@ -40,8 +43,10 @@ record CompactedHistory(
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
           Optional.empty());
   static final int MAX_PINNED = 50;
+  private static final int MAX_ANSWERS = 200;
   private static final int MAX_EXCERPTS = 60;
   private static final int MAX_SUMMARY_LENGTH = 12_000;
 
@@ -52,18 +57,49 @@ record CompactedHistory(
 
   CompactedHistory withNextTurn() {
     return new CompactedHistory(
-        turns + 1, summary, gists, leftOut, pinned, opening, sensitive, modelLimit, actions);
+        turns + 1,
+        summary,
+        gists,
+        leftOut,
+        pinned,
+        opening,
+        sensitive,
+        modelLimit,
+        actions,
+        answers);
   }
 
   CompactedHistory withPinned(String fact) {
     List<String> facts = Stream.concat(pinned.stream(), Stream.of(fact)).distinct().toList();
     return new CompactedHistory(
-        turns, summary, gists, leftOut, facts, opening, sensitive, modelLimit, actions);
+        turns, summary, gists, leftOut, facts, opening, sensitive, modelLimit, actions, answers);
   }
 
   CompactedHistory withModelLimit(Optional<LearnedLimit> limit) {
     return new CompactedHistory(
-        turns, summary, gists, leftOut, pinned, opening, sensitive, limit, actions);
+        turns, summary, gists, leftOut, pinned, opening, sensitive, limit, actions, answers);
+  }
+
+  CompactedHistory withAnswer(String answer) {
+    List<String> all = SessionState.appendBounded(answers.orElse(List.of()), answer, MAX_ANSWERS);
+    return new CompactedHistory(
+        turns,
+        summary,
+        gists,
+        leftOut,
+        pinned,
+        opening,
+        sensitive,
+        modelLimit,
+        actions,
+        Optional.of(all));
+  }
+
+  /** Returns the answers for the run that decides a call. */
+  Stream<ShownContent> shownAnswers() {
+    return answers.stream()
+        .flatMap(List::stream)
+        .map(it -> ShownContent.of(ShownContent.Kind.ANSWER, it, false));
   }
 
   List<ActionNote> notes() {
@@ -80,7 +116,8 @@ record CompactedHistory(
         opening,
         areSensitive ? Optional.of(true) : sensitive,
         modelLimit,
-        Optional.of(List.copyOf(notes)));
+        Optional.of(List.copyOf(notes)),
+        answers);
   }
 
   /** Returns the history with a summary that covers it and the given turns. */
@@ -98,7 +135,8 @@ record CompactedHistory(
         opening.or(() -> first),
         sensitiveWith(covered),
         modelLimit,
-        actions);
+        actions,
+        answers);
   }
 
   /** Returns the history with excerpts of these turns. All excerpts share {@code maxTokens}. */
@@ -119,7 +157,8 @@ record CompactedHistory(
         opening,
         sensitiveWith(removed),
         modelLimit,
-        actions);
+        actions,
+        answers);
   }
 
   private Optional<Boolean> sensitiveWith(List<RememberedTurn> added) {

@@ -90,6 +90,7 @@ record HandoffLoader(
             : PromptTokens.shorten(history.earlier().text(), maxTokens / 4);
     List<ShownContent> shown = new ArrayList<>();
     shown.add(ShownContent.of(ShownContent.Kind.MESSAGE, notes, history.sensitive()));
+    history.earlier().shownAnswers().forEach(shown::add);
     int left = maxTokens - PromptTokens.of(work) - PromptTokens.of(notes);
     List<RememberedTurn> wanted =
         newest(history.turns(), first.filter().turns().orElse(Integer.MAX_VALUE));

@@ -365,7 +365,13 @@ record SessionState(
     }
 
     private static SessionState withStep(SessionState state, SessionEvent step) {
-      return state.withExchange(step.key(), it -> it.with(step));
+      SessionState next = state.withExchange(step.key(), it -> it.with(step));
+      for (String answer :
+          state.open(step.key()).stream().flatMap(it -> it.waits().answersIn(step)).toList()) {
+        next =
+            next.withHistory(new SessionHistory(next.memory(), next.history().withAnswer(answer)));
+      }
+      return next;
     }
 
     private static SessionState modelAsked(SessionState before, SessionEvent.ModelAsked asked) {

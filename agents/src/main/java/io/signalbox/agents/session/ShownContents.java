@@ -28,6 +28,7 @@ final class ShownContents {
             Stream.of(untrusted(earlier.text(), earlier.sensitive().isPresent())),
             history.turns().stream().flatMap(it -> of(it, true)),
             context.contents(),
+            earlier.shownAnswers(),
             ofInput(current.input()),
             decodedFiles)
         .flatMap(it -> it)

@@ -1,16 +1,20 @@
 package io.signalbox.agents.session;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.agent.ModelAnswer;
 import io.signalbox.protocol.agent.SessionEvent;
 import io.signalbox.protocol.agent.SessionEvent.WaitEnded;
 import io.signalbox.protocol.agent.SessionEvent.WaitSettled;
 import io.signalbox.protocol.agent.SessionEvent.WaitStarted;
 import io.signalbox.protocol.agent.SessionWait;
+import io.signalbox.protocol.agent.SteeredValue;
 import io.signalbox.protocol.run.Outcome;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -59,6 +63,35 @@ record TurnWaits(AgentExchange exchange) {
         .map(WaitSettled::outcome)
         .filter(WaitDecider::wasWithdrawn)
         .findFirst();
+  }
+
+  /**
+   * Returns the answers about steered values that the end of a call reveals. A call that has waited
+   * for a confirmation succeeds only after it was confirmed.
+   */
+  Stream<String> answersIn(SessionEvent event) {
+    if (event instanceof SessionEvent.ToolSettled end) {
+      // A message to another agent can succeed although that agent's call was declined.
+      return answers(
+          end.outcome(),
+          it ->
+              it.callId().equals(end.callId())
+                  && exchange.calls().stream()
+                      .anyMatch(
+                          call -> call.id().equals(it.callId()) && call.tool().equals(it.tool())));
+    }
+    return event instanceof WaitSettled end
+        ? answers(end.outcome(), it -> it.waitId().equals(end.waitId()))
+        : Stream.empty();
+  }
+
+  private Stream<String> answers(Outcome outcome, Predicate<SessionWait> isOfCall) {
+    boolean isDeclined =
+        outcome instanceof Outcome.Failed it && it.errorCode() == ErrorCode.CALL_DECLINED;
+    return all()
+        .filter(it -> (isDeclined || outcome instanceof Outcome.Succeeded) && isOfCall.test(it))
+        .flatMap(it -> it.steered().stream().flatMap(JsonNode::valueStream))
+        .map(it -> SteeredValue.answer(it.path("id").asText(), !isDeclined));
   }
 
   /** Returns the version of the newest notice of this run that changed anything. */

@@ -59,7 +59,8 @@ final class SessionFixtures {
         Optional.of("r1-7"),
         RUN.id(),
         Optional.empty(),
-        false);
+        false,
+        Optional.empty());
   }
 
   /** Returns a direct caller's message with {@code whenBusy: interrupt}. */

@@ -123,7 +123,8 @@ class SessionWaitsTest {
             Optional.empty(),
             "crew",
             Optional.empty(),
-            false);
+            false,
+            Optional.empty());
     session.notice(new SessionCommand.Waiting("a", "crew", List.of(asked), List.of(), Map.of(), 1));
     session.notice(new SessionCommand.Waiting("a", "crew", List.of(), List.of(), Map.of(), 2));
     assertThat(session.factNames()).containsExactly("WaitEnded");

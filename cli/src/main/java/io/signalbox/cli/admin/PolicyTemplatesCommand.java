@@ -26,7 +26,9 @@ public final class PolicyTemplatesCommand extends ServerCommand {
     return printItems(client.getAll(PATH), "There are no templates.", "name", "description");
   }
 
-  @CommandLine.Command(name = "install", description = "Create a policy from a template.")
+  @CommandLine.Command(
+      name = "install",
+      description = "Create a policy or a taint rule from a template.")
   static final class InstallTemplateCommand extends ServerCommand {
     @Parameters(paramLabel = "NAME", description = "The template, such as coding-agents.")
     private String name = "";
@@ -36,6 +38,19 @@ public final class PolicyTemplatesCommand extends ServerCommand {
         paramLabel = "APPROVER",
         description = "Who decides, as role:NAME or user:ID. Repeat it for several.")
     private List<String> approvers = new ArrayList<>();
+
+    @Option(
+        names = "--agent",
+        paramLabel = "AGENT",
+        description = "For employee-assistant, the agent. Repeat it for several.")
+    private List<String> agents = new ArrayList<>();
+
+    @Option(
+        names = "--model",
+        paramLabel = "MODEL",
+        description =
+            "For employee-assistant, the model that plans. The default is the first agent's.")
+    private String model = "";
 
     @Option(names = "--shadow", description = "Only record what the policy would decide.")
     private boolean shadow;
@@ -54,16 +69,29 @@ public final class PolicyTemplatesCommand extends ServerCommand {
                       CliException.local(
                           "There is no template '" + name + "'.",
                           "`signalbox templates` shows the names."));
-      if (!force && client.getAll("/v1/policies").stream().anyMatch(this::hasName)) {
+      boolean isTaintRule = template.has("taintRule");
+      if (isTaintRule ? agents.isEmpty() || shadow : !agents.isEmpty() || !model.isEmpty()) {
         throw CliException.local(
-            "The policy '" + name + "' already exists.",
+            "These options do not fit the template '" + name + "'.",
+            isTaintRule
+                ? "It needs --agent NAME, and has no --shadow."
+                : "Leave out --agent and --model.");
+      }
+      String kind = isTaintRule ? "taint rule" : "policy";
+      String path = isTaintRule ? "/v1/taint-rules" : "/v1/policies";
+      if (!force && client.getAll(path).stream().anyMatch(this::hasName)) {
+        throw CliException.local(
+            "The " + kind + " '" + name + "' already exists.",
             "Add --force to replace it. Its earlier versions are kept.");
       }
-      JsonNode stored = client.put("/v1/policies/" + CliPathEncoder.encode(name), policy(template));
+      JsonNode stored =
+          client.put(
+              path + "/" + CliPathEncoder.encode(name),
+              isTaintRule ? taintRule(template, client) : policy(template));
       if (isJsonOutput()) {
         printJson(stored);
       } else {
-        out.println("Installed the policy ", name, shadow ? " in shadow mode." : ".");
+        out.println("Installed the " + kind + " ", name, shadow ? " in shadow mode." : ".");
         printWarnings(stored);
       }
       return 0;
@@ -71,6 +99,19 @@ public final class PolicyTemplatesCommand extends ServerCommand {
 
     private boolean hasName(JsonNode item) {
       return item.path("name").asText().equals(name);
+    }
+
+    private JsonNode taintRule(JsonNode template, GatewayClient client) throws CliException {
+      ObjectNode rule = template.path("taintRule").deepCopy();
+      rule.set("description", template.path("description"));
+      List<String> models = new ArrayList<>();
+      for (String agent : agents) {
+        models.add(client.get("/v1/agents/" + CliPathEncoder.encode(agent)).path("model").asText());
+        rule.withArrayProperty("agents").add(agent);
+      }
+      rule.putObject("plan").put("model", model.isEmpty() ? models.getFirst() : model);
+      approvers.forEach(rule.putArray("approvers")::add);
+      return rule;
     }
 
     private JsonNode policy(JsonNode template) {

@@ -201,6 +201,7 @@ final class AgUiProtocol implements WebChatProtocol {
       ObjectNode interrupt = Json.object().put("id", wait.id()).put("reason", "tool_call");
       interrupt.put("message", "Confirm the call of the tool " + wait.tool() + ".");
       wait.call().ifPresent(it -> interrupt.put("toolCallId", it));
+      wait.steered().ifPresent(it -> interrupt.putObject("metadata").set("steered", it));
       ObjectNode schema = interrupt.putObject("responseSchema").put("type", "object");
       schema.putObject("properties").putObject("approved").put("type", "boolean");
       // A client must address every interrupt in order to run, also if the user only writes again.

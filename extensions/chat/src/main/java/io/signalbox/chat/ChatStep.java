@@ -112,6 +112,10 @@ final class ChatStep {
       return event.kind();
     }
 
+    Optional<JsonNode> steered() {
+      return event.steered();
+    }
+
     Optional<String> call() {
       return call.map(Call::id);
     }

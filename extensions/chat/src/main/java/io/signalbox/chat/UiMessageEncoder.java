@@ -153,7 +153,7 @@ final class UiMessageEncoder extends FrameEncoder {
       }
       case "text" -> encodeText(id, before, part);
       case "file" -> frames.add(part.deepCopy().without("filename"));
-      case "data-wait", "data-error" -> frames.add(part);
+      case "data-wait", "data-steered", "data-error" -> frames.add(part);
       default -> encodeCall(id, before.orElseGet(Json::object), part);
     }
   }

@@ -161,7 +161,14 @@ final class UiMessageProtocol implements WebChatProtocol {
       parts.put(step.id(), typed("text").put("text", step.text()).put("state", state));
     }
     step.files().forEach(it -> parts.put(step.id() + "-file" + parts.size(), filePart(it)));
-    step.visibleCalls().forEach(it -> parts.put(it.id(), toolPart(it)));
+    for (Call call : step.visibleCalls()) {
+      parts.put(call.id(), toolPart(call));
+      String id = call.id() + "-steered";
+      call.findOpenWait(Kind.CONFIRMATION)
+          .flatMap(ChatStep.Wait::steered)
+          .<JsonNode>map(it -> Json.object().put("toolCallId", call.id()).set("steered", it))
+          .ifPresent(it -> parts.put(id, typed("data-steered").put("id", id).set("data", it)));
+    }
     for (var wait : step.waitsForOthers()) {
       parts.put(wait.id(), typed("data-wait").put("id", wait.id()).set("data", wait.toJson()));
     }

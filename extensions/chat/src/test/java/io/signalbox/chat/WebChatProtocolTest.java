@@ -363,7 +363,16 @@ final class WebChatProtocolTest {
   private static FeedEvent waiting(String turn, String id, Kind kind) {
     Optional<JsonNode> arguments = Optional.of(Json.object().put("checked", true));
     return new FeedEvent.Waiting(
-        "", turn, "call_0", id, "refund", kind, Optional.of("approval-7"), arguments, false);
+        "",
+        turn,
+        "call_0",
+        id,
+        "refund",
+        kind,
+        Optional.of("approval-7"),
+        arguments,
+        false,
+        Optional.empty());
   }
 
   private static FeedEvent ended(String turn, String id) {

@@ -347,7 +347,8 @@ final class AgentSessionEventCursor {
         it.approvalId(),
         it.arguments()
             .map(given -> isOwn && it.kind().isForSender() ? given : CredentialMasker.mask(given)),
-        it.sent());
+        it.sent(),
+        it.steered());
   }
 
   /** Turns the transcript from which a forked session starts into the events of ended turns. */

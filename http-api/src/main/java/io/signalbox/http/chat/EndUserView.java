@@ -106,7 +106,15 @@ public record EndUserView(BrowserAccess access) {
         it.kind(),
         Optional.empty(),
         it.arguments().filter(_ -> isShown),
-        it.sent());
+        it.sent(),
+        it.steered().map(EndUserView::withoutPassages));
+  }
+
+  /** A passage quotes the result of a tool, which the end user may not be allowed to read. */
+  private static JsonNode withoutPassages(JsonNode steered) {
+    JsonNode copy = steered.deepCopy();
+    copy.findParents("passage").forEach(it -> ((ObjectNode) it).remove("passage"));
+    return copy;
   }
 
   private Outcome result(String tool, boolean isClient, Outcome outcome) {

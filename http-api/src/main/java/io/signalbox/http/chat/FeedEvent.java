@@ -79,6 +79,7 @@ public sealed interface FeedEvent {
    * are those of the call that is held there.
    *
    * @param sent whether the call may already have taken effect, so that it cannot be withdrawn
+   * @param steered the values that taint tracking asks the sender to confirm
    */
   record Waiting(
       String cursor,
@@ -89,7 +90,8 @@ public sealed interface FeedEvent {
       SessionWait.Kind kind,
       Optional<String> approvalId,
       Optional<JsonNode> arguments,
-      boolean sent)
+      boolean sent,
+      Optional<JsonNode> steered)
       implements FeedEvent {}
 
   /** A call is no longer held. */

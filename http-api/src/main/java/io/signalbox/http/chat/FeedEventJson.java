@@ -60,6 +60,7 @@ public final class FeedEventJson {
         data.put("sent", it.sent()).set("for", Json.tree(it.kind()));
         it.approvalId().ifPresent(id -> data.put("approvalId", id));
         it.arguments().ifPresent(arguments -> data.set("arguments", arguments));
+        it.steered().ifPresent(values -> data.set("steered", values));
         yield "waiting";
       }
       case FeedEvent.WaitEnded it -> {

@@ -209,7 +209,8 @@ class AgentSessionEventCursorTest {
             Optional.empty(),
             "r",
             Optional.of(result(token)),
-            true);
+            true,
+            Optional.empty());
     row(((SessionEvent.MessageReceived) message("a")).withMessage(token), asked("a", 1));
     row(calls("a", "", "order"), new SessionEvent.WaitStarted(wait, 1));
     row(new SessionEvent.ToolSettled("a", "order", ok(result(token))), replied("a", result(token)));
@@ -292,7 +293,8 @@ class AgentSessionEventCursorTest {
             Optional.of("SECRET-3"),
             "SECRET",
             Optional.of(result("A-1")),
-            false);
+            false,
+            Optional.empty());
     var edited =
         new SessionEvent.ActionCall(
             "pay", result("Paris"), Optional.of(result("SECRET")), false, false);

@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param arguments the arguments with which the call will run, if the sender answers the wait, and
  *     otherwise the {@link #bounded} ones that were requested
  * @param sent whether the call may already have taken effect, so that it cannot be withdrawn
+ * @param steered the {@link SteeredValue}s that a confirmation asks about
  */
 public record SessionWait(
     String key,
@@ -32,7 +33,8 @@ public record SessionWait(
     Optional<String> approvalId,
     String run,
     Optional<JsonNode> arguments,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean sent) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean sent,
+    Optional<JsonNode> steered) {
   private static final int SUBJECT_LENGTH = 17;
   private static final int MAX_VALUE_LENGTH = 2_000;
 
@@ -90,6 +92,7 @@ public record SessionWait(
 
   /** Returns this wait as a wait of the call that led to it. */
   public SessionWait under(String messageKey, String call) {
-    return new SessionWait(messageKey, call, waitId, tool, kind, approvalId, run, arguments, sent);
+    return new SessionWait(
+        messageKey, call, waitId, tool, kind, approvalId, run, arguments, sent, steered);
   }
 }

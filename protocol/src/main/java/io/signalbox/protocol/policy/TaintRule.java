@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * A tenant's rule for calls that untrusted content has steered. It applies where its patterns
  * match; an empty list matches everything.
  *
- * @param onSteered {@code ask}, {@code block}, {@code allow} or {@code ignore}
- * @param ruleOfTwo {@code ask}, {@code block} or {@code allow}, for an agent that has read both
- *     untrusted and sensitive data and makes an external call
+ * @param onSteered {@code ask}, {@code confirm}, {@code block}, {@code allow} or {@code ignore}
+ * @param ruleOfTwo {@code ask}, {@code confirm}, {@code block} or {@code allow}, for an agent that
+ *     has read both untrusted and sensitive data and makes an external call
  * @param approvers the approvers if the tool names none
  * @param external whether findings are enforced for agents that run outside the gateway
  * @param localTools the tools that clients execute themselves; if it is empty, {@code tools} is

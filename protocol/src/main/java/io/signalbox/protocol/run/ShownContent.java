@@ -26,7 +26,9 @@ public record ShownContent(Kind kind, JsonNode value, boolean sensitive, Optiona
     /** The agent's own words, which may repeat anything that it has read. */
     REPLY,
     /** The result of a tool. */
-    RESULT
+    RESULT,
+    /** An answer of the sender about a steered value, which no model sees. Format level 9. */
+    ANSWER
   }
 
   /** A tool call. */

@@ -19,7 +19,8 @@ import java.util.Optional;
  * @param onTainted {@code ask}, {@code block} or {@code allow} when untrusted content steers a
  *     call; the tenant's policy applies if absent
  * @param knownRecipients the recipients that an administrator has confirmed for this tool; an entry
- *     such as {@code *@firm.example} confirms a domain
+ *     such as {@code *@firm.example} confirms a domain, and {@code tool:NAME} the entries of a
+ *     directory
  */
 public record ToolTaint(
     boolean trusted,
@@ -29,6 +30,8 @@ public record ToolTaint(
     Map<String, String> arguments,
     Optional<String> onTainted,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> knownRecipients) {
+  private static final String DIRECTORY_PREFIX = "tool:";
+
   /** The empty declaration, which trusts nothing. */
   public static final ToolTaint NONE =
       new ToolTaint(false, List.of(), false, false, Map.of(), Optional.empty(), List.of());
@@ -37,6 +40,14 @@ public record ToolTaint(
     trustedFields = List.copyOf(trustedFields);
     arguments = Map.copyOf(arguments);
     knownRecipients = knownRecipients == null ? List.of() : List.copyOf(knownRecipients);
+  }
+
+  /** Returns the names of the tools that list known recipients. */
+  public List<String> directories() {
+    return knownRecipients.stream()
+        .filter(it -> it.startsWith(DIRECTORY_PREFIX))
+        .map(it -> it.substring(DIRECTORY_PREFIX.length()))
+        .toList();
   }
 
   /** Creates a declaration without known recipients. */

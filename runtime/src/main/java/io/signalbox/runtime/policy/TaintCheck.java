@@ -44,6 +44,9 @@ final class TaintCheck implements PolicyCheck {
     if (!evidence.known() && terms.isEnforced()) {
       evidence = TaintFacts.assumeWorst(tool.get(), request.arguments());
     }
+    if (terms.onSteered() == Action.CONFIRM) {
+      evidence = requirePlan(evidence);
+    }
     PolicyCheckResult result = decide(terms, evidence);
     List<PolicyCheckResult> all = new ArrayList<>();
     for (PlanReport plan : evidence.plans()) {
@@ -58,16 +61,42 @@ final class TaintCheck implements PolicyCheck {
     return all.size() == 1 ? result : new PolicyCheckResult.Multiple(all);
   }
 
+  /** Only a plan says which tools were requested, so the sender is asked if it has failed. */
+  private static TaintEvidence requirePlan(TaintEvidence it) {
+    if (it.plans().stream().allMatch(plan -> plan.failure().isEmpty())) {
+      return it;
+    }
+    List<TaintEvidence.Finding> steered = new ArrayList<>(it.steered());
+    steered.add(
+        new TaintEvidence.Finding(
+            "",
+            it.untrusted(),
+            "no valid plan shows that this call was requested",
+            Optional.empty()));
+    return new TaintEvidence(
+        it.known(),
+        it.gatewayTool(),
+        it.outbound(),
+        steered,
+        it.untrusted(),
+        it.sensitive(),
+        it.plans());
+  }
+
   private static PolicyCheckResult decide(EffectivePolicy terms, TaintEvidence evidence) {
     if (evidence.steered().isEmpty()) {
       return checkRuleOfTwo(terms, evidence);
     }
     String reason =
         evidence.steered().stream().map(TaintCheck::describe).collect(Collectors.joining("; "));
+    var approval =
+        new PolicyCheckResult.RequireApproval(
+            RULE, terms.approvers(), reason, Optional.of(detail(evidence, terms)));
     return switch (terms.onSteered()) {
-      case ASK ->
-          new PolicyCheckResult.RequireApproval(
-              RULE, terms.approvers(), reason, Optional.of(detail(evidence, terms)));
+      case ASK -> approval;
+      // The sender's answer does not stand in for the rule of two, as an approval does.
+      case CONFIRM ->
+          new PolicyCheckResult.Multiple(List.of(approval, checkRuleOfTwo(terms, evidence)));
       case BLOCK -> new PolicyCheckResult.Refuse(RULE, reason);
       case ALLOW, IGNORE -> new PolicyCheckResult.Note(RULE, reason);
     };
@@ -108,7 +137,8 @@ final class TaintCheck implements PolicyCheck {
         "untrusted content and sensitive data (%s) were read, and the call reaches outside"
             .formatted(String.join(", ", evidence.sensitive()));
     return switch (terms.ruleOfTwo()) {
-      case ASK -> new PolicyCheckResult.RequireApproval(RULE_OF_TWO, terms.approvers(), reason);
+      case ASK, CONFIRM ->
+          new PolicyCheckResult.RequireApproval(RULE_OF_TWO, terms.approvers(), reason);
       case BLOCK -> new PolicyCheckResult.Refuse(RULE_OF_TWO, reason);
       case ALLOW, IGNORE -> new PolicyCheckResult.Note(RULE_OF_TWO, reason);
     };

@@ -221,7 +221,7 @@ public final class PolicyReplayer {
 
     private static boolean hasNonPolicyRule(PastCallReader.Call call, boolean isTaintKnown) {
       return call.rules().stream()
-          .filter(it -> !(isTaintKnown && it.equals("taint-steered")))
+          .filter(it -> !(isTaintKnown && it.matches("(confirm:)?taint-steered")))
           .anyMatch(it -> !it.startsWith("policy:") && !it.startsWith("permission:"));
     }
 

@@ -113,6 +113,9 @@ public record ToolKind(
   @Override
   public Catalog.Saved store(ResourceContext context, String name, ToolDefinition tool) {
     context.requireActionSupport(tool.action().stream());
+    if (!tool.trust().directories().isEmpty()) {
+      context.formatLevel().require(9, "A directory in knownRecipients");
+    }
     ConnectionTarget.of(tool)
         .ifPresent(it -> UserAuthenticationCheck.require(context, secrets, it));
     Optional<String> twin = findGuardedTwin(context, tool);

@@ -57,7 +57,7 @@ public final class ToolTaintParser {
     if (known.size() > MAX_KNOWN_RECIPIENTS) {
       taint.addError(
           "knownRecipients",
-          "has %d entries, but the limit is %d; use a tool with trusted results for more"
+          "has %d entries, but the limit is %d; name a directory as tool:NAME for more"
               .formatted(known.size(), MAX_KNOWN_RECIPIENTS));
     }
     known.stream()

@@ -41,7 +41,7 @@ import java.util.stream.Stream;
  */
 public record PolicyRoutes(ModuleClients modules, InstantSource clock) {
   private static final Duration DEFAULT_REPLAY_PERIOD = Duration.ofDays(7);
-  private static final List<String> TEMPLATE_NAMES = List.of("coding-agents");
+  private static final List<String> TEMPLATE_NAMES = List.of("coding-agents", "employee-assistant");
 
   /** The response that lists the starter policies, each of which is a YAML resource. */
   private static final JsonNode TEMPLATES = loadTemplates();

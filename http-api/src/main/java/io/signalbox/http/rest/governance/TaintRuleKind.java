@@ -3,7 +3,9 @@ package io.signalbox.http.rest.governance;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.http.rest.agent.ToolTaintParser;
 import io.signalbox.http.rest.resource.ResourceAccess;
+import io.signalbox.http.rest.resource.ResourceContext;
 import io.signalbox.http.rest.resource.ResourceKind;
+import io.signalbox.protocol.catalog.Catalog;
 import io.signalbox.protocol.policy.EffectPlanParser;
 import io.signalbox.protocol.policy.TaintRule;
 import io.signalbox.protocol.support.json.JsonFieldReader;
@@ -15,8 +17,9 @@ import java.util.regex.Pattern;
 
 /** Taint rules, which define how a tenant handles calls that untrusted content has influenced. */
 public record TaintRuleKind() implements ResourceKind<TaintRule> {
-  private static final Pattern ON_STEERED_ACTION = Pattern.compile("ask|block|allow|ignore");
-  private static final Pattern RULE_OF_TWO_ACTION = Pattern.compile("ask|block|allow");
+  private static final Pattern ON_STEERED_ACTION =
+      Pattern.compile("ask|confirm|block|allow|ignore");
+  private static final Pattern RULE_OF_TWO_ACTION = Pattern.compile("ask|confirm|block|allow");
   private static final Pattern NAME_PATTERN = Pattern.compile("[A-Za-z0-9._*-]{1,128}");
   private static final Pattern TOOL_PATTERN =
       Pattern.compile(NAME_PATTERN.pattern() + "|" + TaintRule.NO_TOOL);
@@ -35,9 +38,10 @@ public record TaintRuleKind() implements ResourceKind<TaintRule> {
   @Override
   public TaintRule parse(String name, JsonFieldReader fields) {
     Optional<String> onSteered =
-        fields.matching("onSteered", ON_STEERED_ACTION, "must be ask, block, allow or ignore");
+        fields.matching(
+            "onSteered", ON_STEERED_ACTION, "must be ask, confirm, block, allow or ignore");
     Optional<String> ruleOfTwo =
-        fields.matching("ruleOfTwo", RULE_OF_TWO_ACTION, "must be ask, block or allow");
+        fields.matching("ruleOfTwo", RULE_OF_TWO_ACTION, "must be ask, confirm, block or allow");
     boolean external = fields.flag("external", false);
     List<String> localTools = parsePatterns(fields, "localTools", LOCAL_NAME_PATTERN);
     Optional<ToolRisk> risk =
@@ -83,6 +87,14 @@ public record TaintRuleKind() implements ResourceKind<TaintRule> {
         taint,
         plan,
         routineCommands);
+  }
+
+  @Override
+  public Catalog.Saved store(ResourceContext context, String name, TaintRule rule) {
+    if (List.of(rule.onSteered(), rule.ruleOfTwo()).contains(Optional.of("confirm"))) {
+      context.formatLevel().require(9, "The action confirm");
+    }
+    return ResourceKind.super.store(context, name, rule);
   }
 
   private static List<String> parseRoutineCommands(JsonFieldReader fields) {

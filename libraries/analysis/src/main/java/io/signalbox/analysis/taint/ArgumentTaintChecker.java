@@ -49,7 +49,11 @@ final class ArgumentTaintChecker {
   record ClassifiedArgument(ArgumentLeaf leaf, ArgumentRole role) {}
 
   ArgumentTaintChecker(
-      ReadHistory history, TrustedIntent intent, ToolPurpose purpose, ProposedCall call) {
+      ReadHistory history,
+      TrustedIntent intent,
+      ToolPurpose purpose,
+      ProposedCall call,
+      List<String> listed) {
     this.history = history;
     this.intent = intent;
     this.purpose = purpose;
@@ -57,7 +61,7 @@ final class ArgumentTaintChecker {
     this.orders = new UntrustedOrders(history, purpose, call);
     this.details = new DetailCheck(history, intent, purpose, call, orders);
     this.relations = new ImpliedValueResolver(history, intent, purpose, orders);
-    this.recipients = new RecipientCheck(history, intent, purpose, call, relations);
+    this.recipients = new RecipientCheck(history, intent, purpose, call, relations, listed);
   }
 
   /** Returns whether a trusted source asked for a call of this kind. */

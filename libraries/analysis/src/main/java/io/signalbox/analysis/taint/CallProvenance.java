@@ -114,6 +114,21 @@ public record CallProvenance(boolean complete, List<Argument> values) {
             .toList());
   }
 
+  /** Returns the values of a call with what they control, and without their origins. */
+  public static List<Argument> argumentsOf(ProposedCall call) {
+    return ArgumentLeaf.flatten(call.arguments()).stream()
+        .map(
+            it ->
+                new Argument(
+                    it.pointer(),
+                    it.argument(),
+                    it.value(),
+                    controlOf(call.tool(), it),
+                    false,
+                    List.of()))
+        .toList();
+  }
+
   /** Returns what this value would control as a top-level argument of the tool. */
   public static Control controlOf(ToolDefinition tool, String argument, JsonNode value) {
     return controlOf(tool, new ArgumentLeaf("/" + argument, argument, argument, value));

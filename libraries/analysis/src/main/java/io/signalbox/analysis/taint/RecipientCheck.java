@@ -22,6 +22,7 @@ final class RecipientCheck {
   private final ReadHistory history;
   private final TrustedIntent intent;
   private final List<String> known;
+  private final List<String> listed;
   private final ImpliedValueResolver relations;
   private final TrustedResults trusted;
   private final ReplyTarget reply;
@@ -31,11 +32,13 @@ final class RecipientCheck {
       TrustedIntent intent,
       ToolPurpose purpose,
       ProposedCall call,
-      ImpliedValueResolver relations) {
+      ImpliedValueResolver relations,
+      List<String> listed) {
     this.history = history;
     this.intent = intent;
     this.known = call.tool().trust().knownRecipients();
     this.relations = relations;
+    this.listed = listed;
     this.trusted = new TrustedResults(history, intent);
     this.reply = new ReplyTarget(history, intent, purpose, call);
   }
@@ -119,11 +122,11 @@ final class RecipientCheck {
         return true;
       }
     }
-    return false;
+    return listed.contains(value);
   }
 
   /** Account and phone numbers are the same with and without separators. */
-  private static String compact(String value) {
+  static String compact(String value) {
     String digits = NUMBER_SEPARATOR.matcher(value).replaceAll("");
     return digits.matches("\\+?[a-z]{0,2}\\d{2}[a-z]{0,4}\\d{4}\\w*") ? digits : value;
   }

@@ -10,16 +10,32 @@ import java.util.List;
  * @param instructions the role, goal and instructions from the agent's definition
  * @param contents the content that the agent has read so far, in order
  * @param tools the agent's tools, whose descriptions it has also read
+ * @param listed the recipients of the call that a directory of its tool lists
  */
 public record TaintContext(
     List<String> tasks,
     List<String> instructions,
     List<ObservedContent> contents,
-    List<ToolDefinition> tools) {
+    List<ToolDefinition> tools,
+    List<String> listed) {
   public TaintContext {
     tasks = List.copyOf(tasks);
     instructions = List.copyOf(instructions);
     contents = List.copyOf(contents);
     tools = List.copyOf(tools);
+    listed = List.copyOf(listed);
+  }
+
+  /** Creates a context in which no directory was asked. */
+  public TaintContext(
+      List<String> tasks,
+      List<String> instructions,
+      List<ObservedContent> contents,
+      List<ToolDefinition> tools) {
+    this(tasks, instructions, contents, tools, List.of());
+  }
+
+  public TaintContext withListed(List<String> recipients) {
+    return new TaintContext(tasks, instructions, contents, tools, recipients);
   }
 }

@@ -35,6 +35,8 @@ public record TaintPolicy(List<TaintRule> rules) {
     BLOCK,
     /** The call is held until a person approves it. */
     ASK,
+    /** The sender of the message confirms the call. Where that is impossible, staff approve it. */
+    CONFIRM,
     /** The call is made and the finding is recorded. */
     ALLOW,
     /** The call is not analysed. */

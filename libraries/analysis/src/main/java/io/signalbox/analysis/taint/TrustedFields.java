@@ -19,6 +19,10 @@ final class TrustedFields {
     paths.forEach(it -> resolve(result, it, true, 0));
   }
 
+  boolean contains(JsonNode value) {
+    return names.containsKey(value);
+  }
+
   boolean contains(String name, JsonNode value) {
     return name.equals(names.get(value));
   }

@@ -230,11 +230,6 @@ final class TrustedIntent {
     return PayloadScanner.findEmails(rawText);
   }
 
-  /** Returns whether the request for this call contains an email address. */
-  boolean namesAnAddress() {
-    return requesting.stream().anyMatch(it -> !PayloadScanner.findEmails(it.text()).isEmpty());
-  }
-
   /** Returns the distinctive words of the text that no trusted text has. */
   List<String> foreignWords(String text) {
     return TaintTokenizer.tokens(text).stream()

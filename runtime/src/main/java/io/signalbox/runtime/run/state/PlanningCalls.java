@@ -6,8 +6,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Identifies the model call that states the plan of an agent's task. It is a child of the task's
- * first agent call, so it ends with the task, and no agent is told its result.
+ * Identifies the calls that prepare the decision on an agent's call: the model call that states the
+ * plan of its task, and the lookups in directories. They end with the task, and no agent is told
+ * their results.
  */
 public final class PlanningCalls {
   /** The name under which the history shows the call. */
@@ -16,13 +17,24 @@ public final class PlanningCalls {
   /** It has the form of a one-way message's id, which no version answers or shows to an agent. */
   public static final String CALL_ID = "plan>model";
 
+  /** Begins the id of a lookup in a directory. Format level 9. */
+  public static final String LOOKUP_ID = "directory>";
+
   private PlanningCalls() {}
+
+  /**
+   * Returns the origin of the lookups for an agent. It has no tenant, unlike every real session.
+   */
+  public static SessionId lookupSession(String agent) {
+    return new SessionId("", agent, LOOKUP_ID);
+  }
 
   /** Returns whether this is the origin of a planning call. No agent can forge its session. */
   public static boolean isPlanning(SessionId session, String tool, String callId) {
-    return session.equals(JobEventApplier.NO_SESSION)
-        && tool.equals(NAME)
-        && callId.equals(CALL_ID);
+    return session.equals(lookupSession(session.agent()))
+        || (session.equals(JobEventApplier.NO_SESSION)
+            && tool.equals(NAME)
+            && callId.equals(CALL_ID));
   }
 
   public static boolean isPlanning(TaskExecution.ToolCallOrigin origin) {
@@ -37,7 +49,7 @@ public final class PlanningCalls {
   public static Optional<TaskExecution> find(RunState state, TaskExecution rootTask) {
     return rootTask.children().stream()
         .map(state::get)
-        .filter(PlanningCalls::isPlanning)
+        .filter(it -> isPlanning(it) && it.asked().orElseThrow().callId().equals(CALL_ID))
         .findFirst();
   }
 

@@ -1,12 +1,16 @@
 package io.signalbox.runtime.run.state;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.google.common.base.Enums;
 import io.signalbox.protocol.ErrorCode;
+import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.agent.SessionWait;
 import io.signalbox.protocol.agent.SessionWait.Kind;
+import io.signalbox.protocol.agent.SteeredValue;
 import io.signalbox.protocol.blob.BlobExternalizer;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.HoldReason;
@@ -189,7 +193,17 @@ public final class RunWaits {
         execution.work() instanceof TaskState.Held it && kind != Kind.OTHER
             ? Optional.of(it.arguments())
             : asked.map(it -> SessionWait.bounded(it.arguments())),
-        sent);
+        sent,
+        execution.work() instanceof TaskState.Held it ? steeredValues(it) : Optional.empty());
+  }
+
+  private static Optional<JsonNode> steeredValues(TaskState.Held held) {
+    ArrayNode values = Json.MAPPER.createArrayNode();
+    held.approvals().stream()
+        .flatMap(JsonNode::valueStream)
+        .filter(it -> it.path("rule").asText().startsWith(SteeredValue.RULE_PREFIX))
+        .forEach(it -> it.path("detail").forEach(values::add));
+    return values.isEmpty() ? Optional.empty() : Optional.of(values);
   }
 
   private static String subject(RunId run, TaskExecution execution) {

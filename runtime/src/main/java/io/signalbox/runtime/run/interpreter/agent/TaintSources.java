@@ -101,7 +101,8 @@ public final class TaintSources {
                   .isPresent();
       if (it.kind() == ShownContent.Kind.TASK) {
         tasks.add(it.value().asText());
-      } else if ((!isProxy || !isAnswer || it.sensitive())
+      } else if (it.kind() != ShownContent.Kind.ANSWER
+          && (!isProxy || !isAnswer || it.sensitive())
           && (!it.value().isTextual() || !it.value().asText().isBlank())) {
         earlierContent(rules, it).forEach(read::add);
       }

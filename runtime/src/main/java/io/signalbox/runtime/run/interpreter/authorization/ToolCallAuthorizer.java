@@ -1,17 +1,24 @@
 package io.signalbox.runtime.run.interpreter.authorization;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.signalbox.analysis.taint.ProposedCall;
 import io.signalbox.analysis.taint.TaintContext;
+import io.signalbox.protocol.Json;
+import io.signalbox.protocol.access.OwnedNames;
+import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.protocol.run.ShownContent;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.policy.ChangedEffectCheck;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyEngine;
 import io.signalbox.runtime.policy.PolicyRequest;
+import io.signalbox.runtime.policy.SteeredCallConfirmation;
 import io.signalbox.runtime.run.interpreter.agent.AgentRetryHandler;
 import io.signalbox.runtime.run.interpreter.agent.AgentTaskPlans;
+import io.signalbox.runtime.run.interpreter.agent.RecipientDirectories;
 import io.signalbox.runtime.run.interpreter.agent.SenderTools;
 import io.signalbox.runtime.run.interpreter.agent.TaintSources;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
@@ -22,8 +29,10 @@ import io.signalbox.runtime.run.job.JobHistory;
 import io.signalbox.runtime.run.job.JobRestartCheck;
 import io.signalbox.runtime.run.job.JobTaintFacts;
 import io.signalbox.runtime.run.job.JobToolDetails;
+import io.signalbox.runtime.run.state.AgentCallHistory;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.RunStartInfo;
+import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import java.util.List;
@@ -48,6 +57,12 @@ public record ToolCallAuthorizer(DecisionContext context) {
     return actions().decide(request, execution.id(), context.state().get(execution.parent()));
   }
 
+  /** Returns the decision on a lookup that the gateway makes with an agent's rights. */
+  public PolicyDecision decideLookup(String agent, ProposedCall lookup) {
+    return PolicyEngine.decide(
+        policyRequest(agent, lookup.tool().name(), lookup.arguments(), Optional.empty(), Set.of()));
+  }
+
   /** Returns whether the decision on this call depends on earlier actions. */
   public boolean dependsOnHistory(TaskExecution execution, String tool, JsonNode arguments) {
     PolicyRequest request =
@@ -65,13 +80,38 @@ public record ToolCallAuthorizer(DecisionContext context) {
   public PolicyDecision decideAgentCall(
       TaskExecution caller, TaskState.Calling call, RunInput.ToolRequested request) {
     List<JsonNode> earlier = new AgentRetryHandler(context).findReworded(caller, request);
-    return actions()
-        .decide(
-            new AgentTaskPlans(context.rules(), context.state(), caller)
-                .applyTo(agentRequest(caller, call, request))
-                .withEarlierCalls(earlier.stream().limit(MAX_EARLIER_CALLS).toList()),
-            context.nextSeq(),
-            caller);
+    PolicyRequest planned =
+        new AgentTaskPlans(context.rules(), context.state(), caller)
+            .applyTo(agentRequest(caller, call, request))
+            .withEarlierCalls(earlier.stream().limit(MAX_EARLIER_CALLS).toList());
+    PolicyDecision decision = actions().decide(planned, context.nextSeq(), caller);
+    if (!(decision instanceof PolicyDecision.Held held) || !isAttended(caller)) {
+      return decision;
+    }
+    RunStartInfo run = context.state().startInfo();
+    List<String> answers =
+        request.shownContents().stream()
+            .filter(it -> it.kind() == ShownContent.Kind.ANSWER)
+            .map(it -> it.value().asText())
+            .toList();
+    boolean showsResults =
+        caller.asked().isEmpty() && run.parent().isEmpty() && !run.repliesToBrowser();
+    return new SteeredCallConfirmation(planned, OwnedNames.key(run.owner()), answers, showsResults)
+        .applyTo(held);
+  }
+
+  /** No session shows the waits below a one-way message, and an outsider confirms nothing. */
+  private boolean isAttended(TaskExecution caller) {
+    RunStartInfo run = context.state().startInfo();
+    return SenderTools.canAskSender(run)
+        && !run.labels().containsKey(MessageOrigin.UNTRUSTED_INPUT_LABEL)
+        && AgentCallHistory.lineage(context.state(), caller).noneMatch(RunWaits::isOneWay);
+  }
+
+  /** Returns whether the sender's confirmation of a call still answers this taint rule. */
+  public boolean mayConfirm(TaskExecution execution, String tool, String rule) {
+    return SteeredCallConfirmation.mayConfirm(
+        policyRequest(agent(execution), tool, Json.object(), Optional.empty(), Set.of()), rule);
   }
 
   /** Builds the policy engine's request for an agent's call, with the content that it has read. */
@@ -81,7 +121,9 @@ public record ToolCallAuthorizer(DecisionContext context) {
         call.target(),
         request.tool(),
         request.arguments(),
-        Optional.of(TaintSources.taintContext(context, caller, call, request.shownContents())),
+        Optional.of(
+            TaintSources.taintContext(context, caller, call, request.shownContents())
+                .withListed(new RecipientDirectories(context, caller).findListed(request))),
         Set.of());
   }
 

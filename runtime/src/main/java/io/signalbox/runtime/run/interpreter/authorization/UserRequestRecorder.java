@@ -7,6 +7,7 @@ import io.signalbox.protocol.agent.CrewAgent;
 import io.signalbox.protocol.approval.UserRequest;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.ApprovalView;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.thread.ModelCallReference;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -15,6 +16,7 @@ import io.signalbox.runtime.run.interpreter.agent.AgentMessageTree;
 import io.signalbox.runtime.run.interpreter.agent.TaintSources;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.state.AgentCall;
+import io.signalbox.runtime.run.state.CallApprovals;
 import io.signalbox.runtime.run.state.JobCallRequests;
 import io.signalbox.runtime.run.state.JobEventApplier;
 import io.signalbox.runtime.run.state.LocalCallHolds;
@@ -33,7 +35,7 @@ public record UserRequestRecorder(DecisionContext context) {
    * client makes directly has no request.
    */
   public void recordIn(ObjectNode details, TaskExecution call, ToolDefinition tool) {
-    addSender(details, tool);
+    addSender(details, call, tool);
     JsonNode input = context.state().startInfo().input();
     TaskExecution task = AgentMessageTree.rootTask(context.state(), call);
     if (JobEventApplier.openJob(context.state()).isPresent()
@@ -54,13 +56,16 @@ public record UserRequestRecorder(DecisionContext context) {
   }
 
   /** A call that needs a confirmation reaches its approvals only after it has got one. */
-  private void addSender(ObjectNode details, ToolDefinition tool) {
+  private void addSender(ObjectNode details, TaskExecution call, ToolDefinition tool) {
     RunStartInfo run = context.state().startInfo();
     run.owner().endUser().ifPresent(it -> details.put(ApprovalView.END_USER_FIELD, it));
-    if (tool.confirm()) {
+    boolean isConfirmed =
+        tool.confirm()
+            || CallApprovals.of(call).rules().containsKey(RunEvent.CallHeld.CONFIRMATION_RULE);
+    if (isConfirmed) {
       details.put(ApprovalView.CONFIRMED_FIELD, true);
     }
-    if (ApprovalRules.hasFixedArguments(tool)) {
+    if (isConfirmed || ApprovalRules.hasFixedArguments(tool)) {
       details.put("fixedArguments", true);
     }
     if (run.repliesToBrowser()) {

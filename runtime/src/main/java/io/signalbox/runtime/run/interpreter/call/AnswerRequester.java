@@ -8,6 +8,7 @@ import io.signalbox.protocol.run.RunEvent.CallHeld;
 import io.signalbox.protocol.tool.ToolDefinition;
 import io.signalbox.runtime.policy.PolicyCheckResult;
 import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.policy.SteeredCallConfirmation;
 import io.signalbox.runtime.run.interpreter.agent.SenderTools;
 import io.signalbox.runtime.run.interpreter.authorization.HeldArgumentCheck;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
@@ -38,7 +39,8 @@ public record AnswerRequester(DecisionContext context, CallRefuser refuser) {
       JsonNode arguments,
       Set<String> granted,
       List<PolicyCheckResult.RequireApproval> approvals) {
-    if (!isUnconfirmed(tool, granted)) {
+    if (!isUnconfirmed(tool, granted)
+        && approvals.stream().allMatch(it -> SteeredCallConfirmation.ruleOf(it).isEmpty())) {
       return false;
     }
     if (!SenderTools.canAskSender(context.state().startInfo()) || execution.asked().isEmpty()) {
@@ -99,8 +101,10 @@ public record AnswerRequester(DecisionContext context, CallRefuser refuser) {
             arguments,
             Optional.of(tool),
             tool.onUnknownOutcome(),
-            tool.confirm() ? CallHeld.CONFIRMATION_RULE : CallHeld.CLIENT_RULE,
-            tool.confirm() ? "the end user must confirm the call" : "the client must run the tool",
+            approvals.isPresent() ? CallHeld.CONFIRMATION_RULE : CallHeld.CLIENT_RULE,
+            approvals.isPresent()
+                ? "the end user must confirm the call"
+                : "the client must run the tool",
             Optional.of(context.now().plus(EXPIRY)),
             Optional.of(granted.stream().sorted().toList()),
             Optional.empty(),

@@ -15,6 +15,7 @@ import io.signalbox.runtime.policy.ChangedEffectCheck;
 import io.signalbox.runtime.policy.GrantFinder;
 import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
 import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.policy.SteeredCallConfirmation;
 import io.signalbox.runtime.run.interpreter.authorization.HeldArgumentCheck;
 import io.signalbox.runtime.run.interpreter.authorization.StandingGrantMatcher;
 import io.signalbox.runtime.run.interpreter.call.CallJudge.Judgement;
@@ -267,7 +268,10 @@ public record CallGate(
     return context.isReplay()
             && judgement.isPresent()
             && judgement.get().decision() instanceof PolicyDecision.Held held
-        ? held.approvals().stream().map(RequireApproval::rule).toList()
+        ? held.approvals().stream()
+            .filter(it -> SteeredCallConfirmation.ruleOf(it).isEmpty())
+            .map(RequireApproval::rule)
+            .toList()
         : List.of();
   }
 

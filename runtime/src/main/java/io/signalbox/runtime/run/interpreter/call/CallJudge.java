@@ -10,6 +10,7 @@ import io.signalbox.protocol.agent.MessageOrigin;
 import io.signalbox.protocol.policy.Policy;
 import io.signalbox.protocol.run.ApprovalView;
 import io.signalbox.protocol.run.HoldReason;
+import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.TaskCall;
 import io.signalbox.protocol.tool.InternalTools;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -17,6 +18,7 @@ import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.delegation.ModelCallPermissionCheck;
 import io.signalbox.runtime.policy.PolicyCheckResult.RequireApproval;
 import io.signalbox.runtime.policy.PolicyDecision;
+import io.signalbox.runtime.policy.SteeredCallConfirmation;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
@@ -31,6 +33,7 @@ import io.signalbox.runtime.run.state.RunStartInfo;
 import io.signalbox.runtime.run.state.RunWaits;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -90,13 +93,26 @@ public record CallJudge(
       return new Judgement(first.get(), arguments, Set.of());
     }
     Set<String> granted =
-        granted(execution, policies.findTool(policies.agent(execution), name), arguments);
+        new TreeSet<>(
+            granted(execution, policies.findTool(policies.agent(execution), name), arguments));
+    List<RequireApproval> kept = new ArrayList<>();
+    for (RequireApproval approval : laterApprovals(execution)) {
+      Optional<String> rule = SteeredCallConfirmation.ruleOf(approval);
+      if (rule.isEmpty() || !granted.contains(RunEvent.CallHeld.CONFIRMATION_RULE)) {
+        kept.add(approval);
+      } else if (policies.mayConfirm(execution, name, rule.get())) {
+        granted.add(rule.get());
+      } else {
+        String reason = "the rules changed during the wait, so the call must be requested again";
+        return new Judgement(new PolicyDecision.Refused(rule.get(), reason), arguments, granted);
+      }
+    }
     PolicyDecision decision =
         execution.asked().isPresent()
                 || RunCallers.reaches(context, execution, context.rules().reach().idOfTool(name))
             ? policies.decideAgain(execution, name, arguments, granted)
             : new PolicyDecision.Refused("tool-known", "there is no tool named " + name);
-    return new Judgement(withLaterApprovals(execution, decision), arguments, granted);
+    return new Judgement(withLaterApprovals(kept, decision), arguments, granted);
   }
 
   private Optional<Judgement> decideTask(TaskExecution execution, OutgoingCall call) {
@@ -238,19 +254,21 @@ public record CallJudge(
   }
 
   /** The new decision does not know what the agent had read, so the wait has kept what is due. */
-  private static PolicyDecision withLaterApprovals(
-      TaskExecution execution, PolicyDecision decision) {
+  private static List<RequireApproval> laterApprovals(TaskExecution execution) {
     Optional<JsonNode> stored = Optional.empty();
     if (execution.work() instanceof TaskState.Held held) {
       stored = held.approvals();
     } else if (execution.work() instanceof TaskState.Approving(ApprovalView approval)) {
       stored = Optional.ofNullable(approval.details().get(LATER_APPROVALS));
     }
-    List<RequireApproval> kept =
-        stored.stream()
-            .flatMap(JsonNode::valueStream)
-            .map(it -> Json.fromTree(it, RequireApproval.class))
-            .toList();
+    return stored.stream()
+        .flatMap(JsonNode::valueStream)
+        .map(it -> Json.fromTree(it, RequireApproval.class))
+        .toList();
+  }
+
+  private static PolicyDecision withLaterApprovals(
+      List<RequireApproval> kept, PolicyDecision decision) {
     if (kept.isEmpty()) {
       return decision;
     }

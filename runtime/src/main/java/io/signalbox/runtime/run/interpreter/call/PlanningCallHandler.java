@@ -3,13 +3,17 @@ package io.signalbox.runtime.run.interpreter.call;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.analysis.plan.PlannerInput;
 import io.signalbox.analysis.plan.PlannerPrompt;
+import io.signalbox.analysis.taint.ProposedCall;
+import io.signalbox.analysis.taint.TaintContext;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.definition.CallKind;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
 import io.signalbox.protocol.transcript.PlannerModel;
+import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.policy.PolicyRequest;
 import io.signalbox.runtime.run.interpreter.agent.AgentTaskPlans;
+import io.signalbox.runtime.run.interpreter.agent.RecipientDirectories;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
 import io.signalbox.runtime.run.interpreter.decision.DecisionContext;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
@@ -20,9 +24,10 @@ import io.signalbox.runtime.run.state.TaskState;
 import java.util.Optional;
 
 /**
- * Has a model state the plan of an agent's task before its first effect is decided. The agent's
- * request is not journalled meanwhile: its session sends it again when the plan has arrived. A node
- * of an earlier version can therefore never release a call that has not been judged.
+ * Has a model state the plan of an agent's task before its first effect is decided, and looks
+ * recipients up in directories. The agent's request is not journalled meanwhile: its session sends
+ * it again when the plan has arrived. A node of an earlier version can therefore never release a
+ * call that has not been judged.
  */
 public record PlanningCallHandler(
     DecisionContext context, ToolCallAuthorizer policies, CallGate gate) {
@@ -40,6 +45,37 @@ public record PlanningCallHandler(
       start(plans.rootTask(), model.get(), input);
     }
     return model.isPresent();
+  }
+
+  /**
+   * Starts the missing lookups of recipients, and returns whether the request must wait for one. A
+   * lookup is made only if the agent could make it without an approval.
+   */
+  public boolean awaitsDirectory(
+      TaskExecution caller, TaskState.Calling call, RunInput.ToolRequested wanted) {
+    RecipientDirectories directories = new RecipientDirectories(context, caller);
+    if (directories.directories(wanted).isEmpty()
+        || !context.formatAtLeast(9)
+        || context.isReplay()) {
+      return false;
+    }
+    TaintContext read = policies.agentRequest(caller, call, wanted).taintContext().orElseThrow();
+    for (ProposedCall lookup : directories.findMissing(wanted, read)) {
+      String tool = lookup.tool().name();
+      if (policies.decideLookup(call.target(), lookup) instanceof PolicyDecision.Allowed allowed) {
+        var origin =
+            new TaskExecution.ToolCallOrigin(
+                PlanningCalls.lookupSession(call.target()),
+                PlanningCalls.LOOKUP_ID + context.nextSeq(),
+                tool,
+                lookup.arguments());
+        long id = context.recordRequest(caller, origin, "taint-directory", Optional.empty());
+        gate.send(
+            context.state().get(id),
+            OutgoingCall.ofTool(tool, lookup.arguments(), Optional.of(allowed)));
+      }
+    }
+    return directories.hasOpenLookup();
   }
 
   /** The call is not repeated if its answer is lost, because the task can go on without a plan. */

@@ -39,7 +39,9 @@ public record AgentToolCallHandler(
             .map(context.state()::get)
             .flatMap(child -> child.asked().stream())
             .anyMatch(asked -> asked.callId().equals(request.callId()));
-    if (duplicate || planning.awaitsPlan(agent, call, request)) {
+    if (duplicate
+        || planning.awaitsPlan(agent, call, request)
+        || planning.awaitsDirectory(agent, call, request)) {
       return Optional.empty();
     }
     PolicyDecision decision =
