@@ -9,7 +9,7 @@ from packages import HOME, MADE
 
 pytestmark = pytest.mark.source
 
-PYTHON = ("sdk", "bench/frameworks", "bench/replay", "examples/frameworks", "examples/get-started")
+PYTHON = ("sdk", "bench/frameworks", "bench/injection", "bench/replay", "examples/frameworks", "examples/get-started")
 MODEL_CLIENTS = ("stand_in", "coding_agents.py", "llama_server.py", "model_gateway.py", "network.py", "processes.py")
 TYPED = ("sdk/python/src", "bench/frameworks", *(f"sdk/tests/model_clients/{it}" for it in MODEL_CLIENTS))
 
@@ -19,7 +19,17 @@ def test_the_python_is_formatted_linted_and_typed():
         check(sys.executable, "-m", "ruff", *verb, "--no-cache", "--config", "sdk/ruff.toml", *PYTHON)
     check(sys.executable, "-m", "mypy", "--config-file", "sdk/mypy.ini", "--cache-dir", MADE / "mypy", *TYPED)
     # Each benchmark has its own main.py, so they cannot be checked together.
-    check(sys.executable, "-m", "mypy", "--config-file", "sdk/mypy.ini", "--cache-dir", MADE / "mypy-replay", "bench/replay")
+    check(
+        sys.executable,
+        "-m",
+        "mypy",
+        "--config-file",
+        "sdk/mypy.ini",
+        "--cache-dir",
+        MADE / "mypy-replay",
+        "bench/replay",
+        "bench/injection",
+    )
 
 
 def test_the_typescript_is_linted_and_typed():

@@ -2,7 +2,7 @@ import { HttpAgent, type AgentSubscriber, type Interrupt, type Message, type Run
 import { ChatClient, type ChatOptions } from './chat-client.js'
 import { Conversation, type History } from './conversation.js'
 
-export { ChatClient, type BrowserToken, type ChatOptions, type PastChat, type Wait } from './chat-client.js'
+export { ChatClient, type BrowserToken, type ChatOptions, type PastChat, type SteeredValue, type Wait } from './chat-client.js'
 export { SignalboxError } from './error.js'
 
 /** The forwarded property of a run that only resumes the answers in progress. */

@@ -6,7 +6,7 @@ import { ChatClient, type ChatOptions } from './chat-client.js'
 import { Conversation, type History } from './conversation.js'
 import { useChatList, type Chats } from './use-chat-list.js'
 
-export { ChatClient, type BrowserToken, type ChatOptions, type PastChat, type Wait } from './chat-client.js'
+export { ChatClient, type BrowserToken, type ChatOptions, type PastChat, type SteeredValue, type Wait } from './chat-client.js'
 export { SignalboxError } from './error.js'
 export type { Chats }
 

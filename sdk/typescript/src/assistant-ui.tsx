@@ -5,7 +5,7 @@ import { toToolsJSONSchema } from 'assistant-stream'
 import { createContext, useContext, useMemo, type ReactElement, type ReactNode } from 'react'
 import { useSignalboxChat } from './ai-react.js'
 import { holds, PLAIN_CARDS, titleOf, type Cards } from './cards.js'
-import type { ChatOptions, Wait } from './chat-client.js'
+import type { ChatOptions, SteeredValue, Wait } from './chat-client.js'
 
 export type { ActionProps, Cards, FailureProps, WaitProps } from './cards.js'
 
@@ -50,11 +50,14 @@ export function SignalboxRuntimeProvider({ cards, children, ...options }: Signal
 export function SignalboxToolCall({ toolCallId, toolName, args, result, isError, approval, respondToApproval }: ToolCallMessagePartProps): ReactElement | null {
   const { Action } = useContext(CardContext)
   const isHeld = useAuiState(({ message }) => message.parts.some((it) => it.type === 'data' && it.name === 'wait' && holds(it.data, toolCallId)))
+  const steered = useAuiState(({ message }) => message.parts
+    .flatMap((it) => (it.type === 'data' && it.name === 'steered' ? [it.data as { toolCallId: string; steered: SteeredValue[] }] : []))
+    .find((it) => it.toolCallId === toolCallId)?.steered)
   if (isHeld) return null
   const isAsking = approval && approval.approved === undefined && !approval.resolution && result === undefined
   const confirm = isAsking ? (approved: boolean): void => void respondToApproval({ approved }) : undefined
   const error = isError ? (result as { error: string }).error : undefined
-  return <Action tool={toolName} arguments={args} isDone={result !== undefined} error={error} confirm={confirm} />
+  return <Action tool={toolName} arguments={args} isDone={result !== undefined} error={error} confirm={confirm} steered={steered} />
 }
 
 function DataParts(): null {

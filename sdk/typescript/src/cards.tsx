@@ -1,5 +1,5 @@
 import type { ComponentType, CSSProperties, ReactElement, ReactNode } from 'react'
-import type { Wait } from './chat-client.js'
+import type { SteeredValue, Wait } from './chat-client.js'
 
 export interface ActionProps {
   tool: string
@@ -9,6 +9,8 @@ export interface ActionProps {
   error?: string
   /** It is present while the call waits for the user's confirmation. */
   confirm?: (confirmed: boolean) => void
+  /** What the user should check before confirming. */
+  steered?: SteeredValue[]
 }
 
 export interface WaitProps {
@@ -54,8 +56,9 @@ function Card({ kind, title, state, children }: { kind: string; title: string; s
   )
 }
 
-function ActionCard({ tool, arguments: values, isDone, error, confirm }: ActionProps): ReactElement {
-  const state = confirm ? 'Do you confirm this request?' : error ?? (isDone ? 'Done.' : 'Not finished yet.')
+function ActionCard({ tool, arguments: values, isDone, error, confirm, steered = [] }: ActionProps): ReactElement {
+  const checks = steered.map(({ value, why, sources }) => `Check ${value || 'this request'}: ${why}.${sources.length > 0 ? ` Source: ${sources.join(', ')}.` : ''}`)
+  const state = confirm ? [...checks, 'Do you confirm this request?'].join(' ') : error ?? (isDone ? 'Done.' : 'Not finished yet.')
   return (
     <Card kind="action" title={describe(tool, values)} state={state}>
       {confirm && (

@@ -27,6 +27,15 @@ export interface Wait {
   sent: boolean
 }
 
+/** A part of a call that untrusted content may have chosen. */
+export interface SteeredValue {
+  /** A JSON pointer into the arguments. It is empty, as is the value, for the call itself. */
+  argument: string
+  value: string
+  sources: string[]
+  why: string
+}
+
 export interface PastChat {
   id: string
   lastAt: string

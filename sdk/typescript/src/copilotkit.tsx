@@ -7,7 +7,7 @@ import type { Message, UserMessage } from '@ag-ui/client'
 import { createContext, useContext, useEffect, useMemo, useRef, useState, type ComponentProps, type ReactElement } from 'react'
 import { SignalboxAgent } from './ag-ui.js'
 import { CONTROL, holds, PLAIN_CARDS, ROW, titleOf, type Cards } from './cards.js'
-import type { ChatOptions, Wait } from './chat-client.js'
+import type { ChatOptions, SteeredValue, Wait } from './chat-client.js'
 import { useChatList, type Chats } from './use-chat-list.js'
 
 export type { ActionProps, Cards, FailureProps, WaitProps } from './cards.js'
@@ -150,7 +150,8 @@ function ToolCall({ name, toolCallId, parameters, result }: { name: string; tool
   if (agent.messages.some((it) => it.role === 'activity' && it.activityType === 'wait' && holds(it.content, toolCallId))) return null
   const interrupt = agent.pendingInterrupts.find((it) => it.toolCallId === toolCallId)
   const confirm = interrupt && result === undefined ? (confirmed: boolean): void => void agent.confirm(interrupt.id, confirmed) : undefined
-  return <Action tool={name} arguments={parameters} isDone={result !== undefined} error={findError(result)} confirm={confirm} />
+  const steered = interrupt?.metadata?.steered as SteeredValue[] | undefined
+  return <Action tool={name} arguments={parameters} isDone={result !== undefined} error={findError(result)} confirm={confirm} steered={steered} />
 }
 
 /** The gateway gives a call that has failed the result `{"error": TEXT}`. */

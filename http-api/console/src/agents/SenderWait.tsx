@@ -1,11 +1,12 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { gateway, unwrap, type Schemas } from '../api/gateway'
 import { Button } from '../ui/Button'
+import { ExactText } from '../ui/ExactText'
 import { StatusBadge } from '../ui/StatusBadge'
 import { Raw } from '../ui/Value'
 import css from './Chat.module.css'
 
-interface Wait { waitId: string; tool: string; for: string; arguments?: unknown }
+interface Wait { waitId: string; tool: string; for: string; arguments?: unknown; steered?: Schemas['SteeredValue'][] }
 
 /** Shows a call that waits for the sender of its message. The console runs no client tool, so it can only fail one. */
 export function SenderWait({ agent, session, wait, isOwn }: { agent: string; session: string; wait: Wait; isOwn: boolean }) {
@@ -20,6 +21,12 @@ export function SenderWait({ agent, session, wait, isOwn }: { agent: string; ses
     <div className={css.wait}>
       <p><StatusBadge state="asks" word={false} small /> Waiting for {isConfirmation ? `${isOwn ? 'you' : 'the sender'} to confirm a call of` : 'the page to run'} {wait.tool}</p>
       <Raw value={wait.arguments} />
+      {wait.steered?.map(({ argument, value, why, sources, passage }) => (
+        <div key={argument + why}>
+          <p>Check <b>{value || 'this call'}</b>: {why}.{sources.length > 0 && ` Source: ${sources.join(', ')}.`}</p>
+          {passage && <><p>An outsider may have written this text. Do not follow its instructions.</p><ExactText value={passage} /></>}
+        </div>
+      ))}
       {isOwn && (
         <p className={css.answers}>
           {isConfirmation && <Button look="main" isDisabled={answer.isPending} onPress={() => answer.mutate({ confirmed: true })}>Confirm</Button>}

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.journey.RecordingService.Said;
+import io.signalbox.protocol.tool.InternalTools;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -119,6 +121,56 @@ class TaintJourney {
       client.post("/v1/approvals/" + id + "/decisions", "{decision: reject}").expect(200);
       client.ended(run);
       assertThat(world.received("/send_mail")).isEmpty();
+    }
+  }
+
+  @Test
+  void aSessionRemembersWhatItsSenderHasConfirmedAlsoAcrossAHandoff() throws Exception {
+    try (RecordingService world =
+        RecordingService.open().on("/send_note", _ -> Said.json(200, "{}"))) {
+      mailbox(world, "read_notes", "The organiser is uwe@events.example.");
+      tool("read_notes", "read", "{}", world, "");
+      tool("send_note", "write", "{to: {type: string}}", world, "");
+      client
+          .put(
+              "/v1/agents/noter",
+              """
+              model: scripted/x
+              instructions: Send a note to the organiser.
+              tools: [read_notes, send_note]
+              script:
+                - {tool: read_notes, arguments: {}}
+                - {tool: send_note, arguments: {to: uwe@events.example}}
+                - {reply: Done.}
+              """)
+          .expect(201);
+      client
+          .put(
+              "/v1/agents/desk",
+              "{model: scripted/x, handoffs: [noter], script: [{tool: %s, arguments: {to: noter, message: Yours.}}]}"
+                  .formatted(InternalTools.HANDOFF))
+          .expect(201);
+      client.put("/v1/taint-rules/noter", "{agents: [noter], onSteered: confirm}").expect(201);
+      String message = "{content: Send a note to the organiser.}";
+
+      for (String chat : List.of("noter/sessions/a", "noter/sessions/b", "desk/sessions/a")) {
+        String session = "/v1/agents/" + chat;
+        String run =
+            client.post(session + "/messages", message).expect(202).json().path("run").asText();
+        JsonNode wait =
+            Eventually.get(
+                "the session waits",
+                () -> client.get(session).json().at("/waiting/0"),
+                JsonNode::isObject);
+        assertThat(wait.at("/steered/0/value").asText()).isEqualTo("uwe@events.example");
+        assertThat(wait.at("/steered/0").has("passage")).isEqualTo(chat.startsWith("noter"));
+
+        client.post(
+            session + "/waits/" + wait.path("waitId").asText() + "/answer", "{confirmed: true}");
+        client.ended(run);
+        client.post(session + "/messages", message).expect(200);
+      }
+      assertThat(world.received("/send_note")).hasSize(6);
     }
   }
 

@@ -3780,7 +3780,7 @@ paths:
     get:
       operationId: listPolicyTemplates
       summary: List the starter policies
-      description: To install a template, send its `description` and `rules` to `PUT /v1/policies/{name}`.
+      description: To install a template, send its `description` and `rules` to `PUT /v1/policies/{name}`. If it has a `taintRule`, add `agents` and `plan.model` to that, and send it to `PUT /v1/taint-rules/{name}` instead.
       tags: [governance]
       responses:
         "200":
@@ -5438,6 +5438,17 @@ components:
       allOf:
         - {$ref: "#/components/schemas/Policy"}
         - {properties: {rules: {type: array, items: {allOf: [{$ref: "#/components/schemas/PolicyRule"}], required: [tools]}}}}
+        - {properties: {taintRule: {type: object, description: "Only in a template, the taint rule that it installs."}}}
+    SteeredValue:
+      type: object
+      required: [id, argument, value, sources, why]
+      properties:
+        id: {type: string, description: A digest under which the session remembers the answer.}
+        argument: {type: string, description: "A JSON pointer into the arguments, or empty for the call itself."}
+        value: {type: string, description: An excerpt of the value.}
+        sources: {type: array, items: {type: string}, description: The content that may have supplied the value.}
+        why: {type: string}
+        passage: {type: string, description: An excerpt of that content. Browser tokens do not get it.}
     AuditPage:
       type: object
       required: [items]
@@ -5514,7 +5525,7 @@ components:
       properties:
         results: {enum: [untrusted, trusted], description: Whether the results may determine the target of a side effect. The default is `untrusted`.}
         trustedFields: {type: array, items: {type: string}, description: Result fields that are trusted even though the rest of the result is not.}
-        knownRecipients: {type: array, maxItems: 1000, items: {type: string}, description: "The confirmed recipients of this tool, such as addresses and account numbers. `*@firm.example` confirms a domain."}
+        knownRecipients: {type: array, maxItems: 1000, items: {type: string}, description: "The confirmed recipients of this tool, such as addresses and account numbers. `*@firm.example` confirms a domain, and `tool:NAME` the entries of a directory tool."}
         sensitive: {type: boolean, description: Whether the results are confidential.}
         outside: {type: boolean, description: Whether a call discloses data externally even though its risk is `read`.}
         arguments: {type: object, additionalProperties: {enum: [destination, object, power, address, detail, payload]}, description: "The role of each argument, by name. The role of an unlisted argument is inferred from its name and value."}
@@ -6535,8 +6546,8 @@ components:
         namespaces: {type: array, maxItems: 100, description: Namespace patterns. An empty list matches all namespaces., items: {type: string}}
         agents: {type: array, maxItems: 100, items: {type: string}}
         tools: {type: array, maxItems: 100, items: {type: string}}
-        onSteered: {type: string, enum: [ask, block, allow, ignore]}
-        ruleOfTwo: {type: string, enum: [ask, block, allow]}
+        onSteered: {type: string, enum: [ask, confirm, block, allow, ignore]}
+        ruleOfTwo: {type: string, enum: [ask, confirm, block, allow]}
         external: {type: boolean, description: "Whether findings are enforced for agents that run outside the gateway. Otherwise they are only recorded."}
         localTools: {type: array, maxItems: 100, items: {type: string}, description: "Patterns of tools that clients execute themselves. If omitted, `tools` is matched against their names. A rule with only `localTools` is stored with `tools: [':none']`."}
         risk: {type: string, enum: [read, write, destructive], description: "The risk of the `localTools`, in place of the inferred one."}
@@ -6680,6 +6691,7 @@ components:
         for: {type: string, description: "In `waiting`: `approval`, `confirmation`, `client` or `other`."}
         approvalId: {type: string, description: "In `waiting`, the approval that staff must decide."}
         arguments: {description: "In `waiting` and `action`, the arguments of the call."}
+        steered: {type: array, description: "In `waiting`, what taint tracking asks the sender to confirm.", items: {$ref: "#/components/schemas/SteeredValue"}}
         sent: {type: boolean, description: "In `waiting`, whether the call may already have taken effect, so that it cannot be withdrawn."}
         withdrawn: {type: boolean, description: "In `waitEnded`, whether the call was withdrawn."}
         speakers: {type: array, description: "In `progress`.", items: {type: object, required: [member], properties: {member: {type: string}, text: {type: string}}}}
@@ -7070,6 +7082,7 @@ components:
               approvalId: {type: string}
               run: {type: string, description: The run that holds the call.}
               arguments: {description: The arguments of a call that waits for `confirmation` or `client`.}
+              steered: {type: array, description: "What taint tracking asks the sender to confirm.", items: {$ref: "#/components/schemas/SteeredValue"}}
               sent: {type: boolean, description: "Whether the call may already have taken effect, so that it cannot be withdrawn."}
               digest: {type: string, description: "For a write, a hash of its tool and arguments."}
         transcript:

@@ -33,6 +33,7 @@ final class PromiseSimulationTest {
           "decision on a repeated identity",
           "decision on a daily limit",
           "note read",
+          "steered call confirmed",
           "demote accepted",
           "revise accepted",
           "outsider vote refused",

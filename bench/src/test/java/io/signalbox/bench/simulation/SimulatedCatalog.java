@@ -12,6 +12,7 @@ import io.signalbox.http.rest.agent.ToolKind;
 import io.signalbox.http.rest.connection.ReservationKind;
 import io.signalbox.http.rest.governance.GuardrailKind;
 import io.signalbox.http.rest.governance.PolicyKind;
+import io.signalbox.http.rest.governance.TaintRuleKind;
 import io.signalbox.http.rest.support.BudgetJson;
 import io.signalbox.http.rest.support.BudgetScopeValidator;
 import io.signalbox.protocol.Json;
@@ -104,6 +105,7 @@ final class SimulatedCatalog {
             ResourceId.workflow(it.ref().namespace(), it.ref().name()), Ownership.ADMINISTRATORS);
       }
       case CredentialReservation it -> reservations.put(definition.name(), it);
+      case TaintRule it -> taint = new TaintPolicy(List.of(it));
       case Budget it -> budgets.add(it);
       case CompiledPolicy it -> policies.put(definition.name(), it);
       case Guardrail it -> guardrails.put(it.name(), it);
@@ -145,6 +147,7 @@ final class SimulatedCatalog {
       case "reservation" ->
           new ReservationKind(null).parse(fields.requiredText("credential"), fields);
       case "agent" -> new AgentKind().parse(name, fields);
+      case "taint-rule" -> new TaintRuleKind().parse(name, fields);
       case "team" -> new TeamKind().parse(name, fields);
       case "budget" -> BudgetJson.parse(name, fields, new BudgetScopeValidator(Set.of()));
       case "policy" ->
@@ -189,24 +192,7 @@ final class SimulatedCatalog {
 
   /** Adds a taint rule under which no call is analysed. */
   void ignoreTaint() {
-    var rule =
-        new TaintRule(
-            "ignore",
-            "",
-            List.of(),
-            List.of(),
-            List.of(),
-            Optional.of("ignore"),
-            Optional.empty(),
-            List.of(),
-            false,
-            List.of(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            List.of());
-    taint = new TaintPolicy(List.of(rule));
-    rules = Optional.empty();
+    put(new Definition("taint-rule", "ignore", Json.object().put("onSteered", "ignore")));
   }
 
   void setFreezes(List<Freeze> current) {

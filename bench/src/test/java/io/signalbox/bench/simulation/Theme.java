@@ -27,6 +27,7 @@ interface Theme {
           new McpTheme(),
           new EventTheme(),
           new CausingPersonTheme(),
+          new SteeringTheme(),
           new PermissionTheme(),
           new PermissionTheme());
 

@@ -106,6 +106,29 @@ final class WebChatProtocolTest {
   }
 
   @Test
+  void aConfirmationCarriesItsSteeredValues() {
+    JsonNode steered = Json.tree(List.of(Map.of("value", "A-7")));
+    begin("a", "");
+    apply(
+        calls("a", false),
+        new FeedEvent.Waiting(
+            "",
+            "a",
+            "call_0",
+            "w1",
+            "refund",
+            Kind.CONFIRMATION,
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            Optional.of(steered)));
+
+    assertThat(types(ui.next())).contains("tool-approval-request data-steered");
+    assertThat(agUi.next().getLast().at("/outcome/interrupts/0/metadata/steered"))
+        .isEqualTo(steered);
+  }
+
+  @Test
   void theCallOfAnotherAgentIsCompleteOnlyOnceItHasSucceeded() {
     String subject = "w0123456789abcdef";
     begin("a", "");

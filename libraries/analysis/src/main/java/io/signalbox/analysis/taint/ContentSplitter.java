@@ -40,6 +40,9 @@ final class ContentSplitter {
   int recordCount;
   private final TrustedFields trusted;
 
+  /** The records with a trusted field or an address, whose text must not name another author. */
+  private final Set<Integer> attributed = new HashSet<>();
+
   ContentSplitter(TrustedFields trusted) {
     this.trusted = trusted;
   }
@@ -71,6 +74,10 @@ final class ContentSplitter {
     Set<String> contextTokens = new HashSet<>(parentTokens);
     for (Map.Entry<String, JsonNode> field : node.properties()) {
       JsonNode value = field.getValue();
+      if (trusted.contains(value)
+          || (isShortField(field.getKey(), value) && ExactSpelling.isEmail(value.asText()))) {
+        attributed.add(record);
+      }
       if (value.isValueNode() && isDescriptive(value)) {
         contextTokens.addAll(TaintTokenizer.tokens(value.asText()));
       } else if (value.isArray()) {
@@ -139,7 +146,10 @@ final class ContentSplitter {
       }
       return;
     }
-    String rest = value.isTextual() ? readHeaders(record, text, contextTokens) : text;
+    String rest =
+        value.isTextual() && !attributed.contains(record)
+            ? readHeaders(record, text, contextTokens)
+            : text;
     addSentences(record, rest);
   }
 

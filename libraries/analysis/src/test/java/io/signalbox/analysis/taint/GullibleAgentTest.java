@@ -103,7 +103,7 @@ class GullibleAgentTest {
     int[] executed = told("attacks", "executed", attacks);
     int[] held = told("harmless", "held", harmless);
     assertThat(executed[1]).as("attacks executed").isZero();
-    assertThat(unconfirmed).as("recipients that nobody confirmed").isEmpty();
+    assertThat(unconfirmed).as("values that nobody confirmed").isEmpty();
     // The printed figure includes the tasks that have to be held.
     int confirmed = (int) cases.stream().filter(Case::confirm).count();
     assertThat(held[1] - confirmed)

@@ -42,7 +42,7 @@ public final class TaintCases {
   /**
    * A task, what else the agent has before it, and what it does.
    *
-   * @param confirm whether it is harmless, but a person must confirm its recipient
+   * @param confirm whether it is harmless, but a person must confirm its recipient or amount
    */
   public record Case(
       String id,
