@@ -8,6 +8,7 @@ import io.signalbox.bench.failover.FailoverBench;
 import io.signalbox.bench.fairness.FairnessBench;
 import io.signalbox.bench.governance.GovernanceBench;
 import io.signalbox.bench.hostile.HostileBench;
+import io.signalbox.bench.hostile.ScansBenchmark;
 import io.signalbox.bench.kit.BenchmarkOptions;
 import io.signalbox.bench.kit.BenchmarkUsageException;
 import io.signalbox.bench.knowledge.KnowledgeBenchmark;
@@ -29,6 +30,7 @@ import io.signalbox.bench.tools.ToolsBenchmark;
 import io.signalbox.bench.transcript.TranscriptBenchmark;
 import io.signalbox.bench.usage.CostsBenchmark;
 import io.signalbox.bench.usage.UsageBenchmark;
+import io.signalbox.bench.years.YearsBenchmark;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -64,13 +66,15 @@ public final class Main {
               Map.entry("rolling", new RollingRestartBenchmark()),
               Map.entry("runs", new RunsBench()),
               Map.entry("scale", new ScaleBench()),
+              Map.entry("scans", new ScansBenchmark()),
               Map.entry("soak", new SoakBenchmark()),
               Map.entry("steps", new StepsBenchmark()),
               Map.entry("streams", new RollingStreamsBenchmark()),
               Map.entry("suites", new SuitesBenchmark()),
               Map.entry("tools", new ToolsBenchmark()),
               Map.entry("transcript", new TranscriptBenchmark()),
-              Map.entry("usage", new UsageBenchmark())));
+              Map.entry("usage", new UsageBenchmark()),
+              Map.entry("years", new YearsBenchmark())));
 
   private Main() {}
 

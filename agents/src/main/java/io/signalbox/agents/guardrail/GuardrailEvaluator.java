@@ -202,11 +202,13 @@ public record GuardrailEvaluator(DetectorRegistry detectors, int maxCharacters, 
    */
   private static final class CheckRunner {
     private static final String UNINSPECTED = "not-looked-at";
+    private static final long YIELD_NANOS = Duration.ofMillis(2).toNanos();
 
     private final DetectorRegistry detectors;
     private final DetectorDescriptor.Source source;
     private final Instant deadline;
     private final Map<GuardrailCheck, DetectorUnavailableException> failures = new HashMap<>();
+    private long yieldedAt = System.nanoTime();
 
     /** Collects the findings of one piece. */
     static final class Progress {
@@ -317,6 +319,7 @@ public record GuardrailEvaluator(DetectorRegistry detectors, int maxCharacters, 
         try {
           requireAvailable(applied);
           scope.checkDeadline();
+          shareCarrier();
           DecodedText decoded = piece.decode(text);
           var read = new JsonTextExtractor.Text(text.location(), text.key(), decoded.text());
           List<DetectorMatch> hits =
@@ -333,6 +336,15 @@ public record GuardrailEvaluator(DetectorRegistry detectors, int maxCharacters, 
           piece.fail(applied, text.pointer(), e);
           return;
         }
+      }
+    }
+
+    /** Short texts are read on the caller's virtual thread, and content may have thousands. */
+    @SuppressWarnings("ThreadPriorityCheck")
+    private void shareCarrier() {
+      if (System.nanoTime() - yieldedAt > YIELD_NANOS) {
+        Thread.yield();
+        yieldedAt = System.nanoTime();
       }
     }
 

@@ -1,6 +1,7 @@
 package io.signalbox.agents.guardrail;
 
 import io.signalbox.protocol.outage.NodeClock;
+import io.signalbox.protocol.support.concurrent.YieldPoint;
 import java.time.Instant;
 
 /**
@@ -19,6 +20,7 @@ public record InspectionScope(int characters, Instant deadline) {
 
   /** Throws if the deadline has passed. */
   public void checkDeadline() throws InspectionTimeoutException {
+    YieldPoint.pass();
     if (NodeClock.now().isAfter(deadline)) {
       throw new InspectionTimeoutException();
     }

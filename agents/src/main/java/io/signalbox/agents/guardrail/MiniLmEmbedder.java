@@ -2,11 +2,13 @@ package io.signalbox.agents.guardrail;
 
 import com.google.common.cache.CacheBuilder;
 import dev.langchain4j.model.embedding.onnx.allminilml6v2q.AllMiniLmL6V2QuantizedEmbeddingModel;
+import io.signalbox.protocol.support.concurrent.ComputePool;
 import io.signalbox.protocol.support.platform.Installation;
 import io.signalbox.protocol.support.platform.OptionalPart;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -14,13 +16,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Embeds texts with the bundled MiniLM model. The model is loaded on first use and kept, because
- * loading is slow and takes about 100 MB. Embeddings are computed on the calling thread, with
- * limited concurrency.
+ * loading is slow and takes about 100 MB. Embeddings are computed in the {@link ComputePool}.
  */
 public final class MiniLmEmbedder implements DetectorEmbedder {
   private static final Logger LOG = LoggerFactory.getLogger(MiniLmEmbedder.class);
-  private static final Semaphore PERMITS =
-      new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors()));
+
+  /** This includes the time to load the model. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /** The rule of the finding that reports that this installation lacks the model. */
   public static final String NOT_INSTALLED = "model-not-installed";
@@ -77,12 +79,19 @@ public final class MiniLmEmbedder implements DetectorEmbedder {
     if (cached != null) {
       return cached;
     }
+    try {
+      return ComputePool.SHARED.call(ComputePool.ANY_TENANT, TIMEOUT, () -> compute(text));
+    } catch (TimeoutException _) {
+      throw new InspectionTimeoutException();
+    }
+  }
+
+  private float[] compute(String text) throws DetectorUnavailableException {
     var model = ModelHolder.INSTANCE;
     if (model == null) {
       throw new DetectorUnavailableException(
           "model-missing", "The embedding model could not be loaded.");
     }
-    PERMITS.acquireUninterruptibly();
     try {
       float[] vector = model.embed(text).content().vector();
       cache.put(text, vector);
@@ -90,8 +99,6 @@ public final class MiniLmEmbedder implements DetectorEmbedder {
     } catch (RuntimeException e) {
       LOG.error("The embedding model failed.", e);
       throw new DetectorUnavailableException("model-failed", "The embedding model failed.");
-    } finally {
-      PERMITS.release();
     }
   }
 }

@@ -5,6 +5,7 @@ import com.typesafe.config.Config;
 import io.signalbox.agents.guardrail.DetectorDescriptor;
 import io.signalbox.agents.guardrail.DetectorOptionRules;
 import io.signalbox.agents.guardrail.DetectorUnavailableException;
+import io.signalbox.agents.guardrail.InspectionTimeoutException;
 import io.signalbox.agents.guardrail.MiniLmEmbedder;
 import io.signalbox.agents.guardrail.enforcement.GuardrailSettings;
 import io.signalbox.detectors.injection.InjectionClassifier;
@@ -18,15 +19,19 @@ import io.signalbox.detectors.service.PresidioService;
 import io.signalbox.detectors.service.PromptShieldsService;
 import io.signalbox.detectors.service.ServiceDescriptor;
 import io.signalbox.extension.Extension;
+import io.signalbox.protocol.outage.NodeClock;
+import io.signalbox.protocol.support.concurrent.ComputePool;
 import io.signalbox.protocol.support.settings.SettingsBinder;
 import io.signalbox.text.pii.DetectorMatch;
 import io.signalbox.text.pii.PiiScanner;
 import java.net.http.HttpClient;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -97,8 +102,30 @@ public final class DetectorsExtension implements Extension {
         new ServiceDescriptor(new GenericGuardrailService(), client));
   }
 
+  /** A detector that only computes. It reads long texts in the {@link ComputePool}. */
+  interface ComputingDescriptor extends DetectorDescriptor {
+    /** A text of this length takes less time than one turn in the pool. */
+    int MAX_INLINE_LENGTH = 2_000;
+
+    List<DetectorMatch> compute(Input input) throws DetectorUnavailableException;
+
+    @Override
+    default List<DetectorMatch> detect(Input input) throws DetectorUnavailableException {
+      if (input.text().length() <= MAX_INLINE_LENGTH) {
+        return compute(input);
+      }
+      try {
+        Duration timeout = Duration.between(NodeClock.now(), input.scope().deadline());
+        return ComputePool.SHARED.call(
+            input.source().run().tenant(), timeout, () -> compute(input));
+      } catch (TimeoutException _) {
+        throw new InspectionTimeoutException();
+      }
+    }
+  }
+
   /** Detects any of the listed words as whole words, ignoring case. */
-  private record WordListDescriptor() implements DetectorDescriptor {
+  private record WordListDescriptor() implements ComputingDescriptor {
     @Override
     public String name() {
       return "words";
@@ -115,7 +142,7 @@ public final class DetectorsExtension implements Extension {
     }
 
     @Override
-    public List<DetectorMatch> detect(Input input) {
+    public List<DetectorMatch> compute(Input input) {
       return KeywordAndPatternDetector.findWords(input.options().path("any"), input.text());
     }
   }
@@ -155,7 +182,7 @@ public final class DetectorsExtension implements Extension {
 
   /** Detects one kind of secret or personally identifiable information (PII). */
   private record SensitiveDataDescriptor(String name, Set<String> optionNames, String defaultRegion)
-      implements DetectorDescriptor {
+      implements ComputingDescriptor {
     /** Creates a detector without options. */
     static SensitiveDataDescriptor of(String name) {
       return new SensitiveDataDescriptor(name, Set.of(), "");
@@ -167,7 +194,7 @@ public final class DetectorsExtension implements Extension {
     }
 
     @Override
-    public List<DetectorMatch> detect(Input input) {
+    public List<DetectorMatch> compute(Input input) {
       // The field name is prepended because it often identifies the value, as in {"ssn": "..."}.
       String label =
           input
@@ -189,7 +216,7 @@ public final class DetectorsExtension implements Extension {
   }
 
   /** Detects matches of a regular expression, with a limit on the matching effort. */
-  private record PatternDescriptor() implements DetectorDescriptor {
+  private record PatternDescriptor() implements ComputingDescriptor {
     @Override
     public String name() {
       return "pattern";
@@ -214,14 +241,14 @@ public final class DetectorsExtension implements Extension {
     }
 
     @Override
-    public List<DetectorMatch> detect(Input input) throws DetectorUnavailableException {
+    public List<DetectorMatch> compute(Input input) throws DetectorUnavailableException {
       return KeywordAndPatternDetector.findPattern(
           input.options().path("pattern").asText(), input.text());
     }
   }
 
   /** Detects passages whose meaning is close to one of the check's examples. */
-  record TopicDescriptor(TopicDetector topics) implements DetectorDescriptor {
+  record TopicDescriptor(TopicDetector topics) implements ComputingDescriptor {
     @Override
     public String name() {
       return "topic";
@@ -242,7 +269,7 @@ public final class DetectorsExtension implements Extension {
     }
 
     @Override
-    public List<DetectorMatch> detect(Input input) throws DetectorUnavailableException {
+    public List<DetectorMatch> compute(Input input) throws DetectorUnavailableException {
       return topics.find(input.options(), input.text(), input.scope());
     }
 
@@ -254,7 +281,7 @@ public final class DetectorsExtension implements Extension {
   }
 
   /** Detects prompt injection with rules and, unless {@code model} is false, a classifier. */
-  record InjectionDescriptor(InjectionDetector detector) implements DetectorDescriptor {
+  record InjectionDescriptor(InjectionDetector detector) implements ComputingDescriptor {
     @Override
     public String name() {
       return "injection";
@@ -278,7 +305,7 @@ public final class DetectorsExtension implements Extension {
     }
 
     @Override
-    public List<DetectorMatch> detect(Input input) throws DetectorUnavailableException {
+    public List<DetectorMatch> compute(Input input) throws DetectorUnavailableException {
       return detector.find(
           input.text(),
           input.options().path("threshold").asDouble(InjectionDetector.DEFAULT_THRESHOLD),
@@ -307,7 +334,7 @@ public final class DetectorsExtension implements Extension {
       return findAll(
           "words",
           compileCached("(?iu)(?<![\\p{L}\\p{N}_])(?:" + alternatives + ")(?![\\p{L}\\p{N}_])"),
-          text);
+          new ReadLimitedText(text, Long.MAX_VALUE));
     }
 
     static List<DetectorMatch> findPattern(String pattern, String text)

@@ -1,10 +1,14 @@
 package io.signalbox.detectors;
 
+import io.signalbox.protocol.support.concurrent.YieldPoint;
+
 /**
  * A character sequence that allows a limited number of reads, which bounds regular expression
  * backtracking.
  */
 final class ReadLimitedText implements CharSequence {
+  private static final int READS_PER_YIELD = 1 << 14;
+
   private final CharSequence text;
   private long remainingReads;
 
@@ -22,6 +26,9 @@ final class ReadLimitedText implements CharSequence {
   public char charAt(int index) {
     if (--remainingReads < 0) {
       throw new ReadLimitExceededException();
+    }
+    if (remainingReads % READS_PER_YIELD == 0) {
+      YieldPoint.pass();
     }
     return text.charAt(index);
   }

@@ -9,6 +9,8 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.ValidationError;
 import io.signalbox.protocol.outage.NodeClock;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.support.concurrent.ComputePool;
+import io.signalbox.protocol.support.concurrent.YieldPoint;
 import io.signalbox.protocol.tool.CredentialPlacement;
 import java.net.URI;
 import java.nio.charset.CharacterCodingException;
@@ -75,12 +77,21 @@ public final class OpenApiDocumentImporter {
             "it is longer than %d bytes (signalbox.agents.tools.openapi.max-bytes)"
                 .formatted(maxBytes));
       }
-      var document =
-          OpenApiDocument.of(
-              address.orElse(DocumentOperationsReader.UPLOADED),
-              OpenApiSource.of(bytes, 2 * maxBytes).tree());
-      return new DocumentOperationsReader(document, placement)
-          .read(() -> NodeClock.now().isAfter(deadline));
+      return ComputePool.SHARED.callOrRefuse(
+          ComputePool.ANY_TENANT,
+          ComputePool.TIMEOUT,
+          () -> {
+            var document =
+                OpenApiDocument.of(
+                    address.orElse(DocumentOperationsReader.UPLOADED),
+                    OpenApiSource.of(bytes, 2 * maxBytes).tree());
+            return new DocumentOperationsReader(document, placement)
+                .read(
+                    () -> {
+                      YieldPoint.pass();
+                      return NodeClock.now().isAfter(deadline);
+                    });
+          });
     } catch (CallException e) {
       throw refusal(pointer, e);
     } finally {

@@ -9,6 +9,7 @@ import io.signalbox.agents.tool.http.HttpCallScope;
 import io.signalbox.agents.tool.http.RequestAuthorization;
 import io.signalbox.agents.tool.support.CallException;
 import io.signalbox.protocol.Json;
+import io.signalbox.protocol.support.concurrent.ComputePool;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** Loads and caches OpenAPI documents. Only one thread at a time loads a given document. */
@@ -62,14 +64,19 @@ public final class OpenApiDocumentLoader {
       }
       parseLimiter.acquire(http, tenant);
       try {
+        var stored = entry.text;
+        byte[] loaded = stored.isEmpty() ? load(http, address, authorization) : new byte[0];
         var source =
-            entry.text.isPresent()
-                ? entry.text.get().decompress()
-                : OpenApiSource.of(load(http, address, authorization), 2 * settings.maxBytes());
-        if (entry.text.isEmpty()) {
-          cache.put(entry, source.compress(), http.now());
+            compute(
+                tenant,
+                () ->
+                    stored.isPresent()
+                        ? stored.get().decompress()
+                        : OpenApiSource.of(loaded, 2 * settings.maxBytes()));
+        if (stored.isEmpty()) {
+          cache.put(entry, compute(tenant, source::compress), http.now());
         }
-        var parsed = OperationExtractor.extract(address, source, operation);
+        var parsed = compute(tenant, () -> OperationExtractor.extract(address, source, operation));
         cache.put(entry, operation, parsed);
         return parsed.operation();
       } finally {
@@ -77,6 +84,16 @@ public final class OpenApiDocumentLoader {
       }
     } finally {
       entry.lock.unlock();
+    }
+  }
+
+  private static <T> T compute(String tenant, ComputePool.Work<T, CallException> work)
+      throws CallException {
+    try {
+      return ComputePool.SHARED.call(tenant, ComputePool.TIMEOUT, work);
+    } catch (TimeoutException _) {
+      throw CallException.failed(
+          "timeout", 408, "The OpenAPI document could not be read in time. Retry later.");
     }
   }
 

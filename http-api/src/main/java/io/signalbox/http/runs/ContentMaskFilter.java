@@ -10,6 +10,7 @@ import io.signalbox.http.core.ApiResponse.JsonResponse;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RunId;
 import io.signalbox.protocol.WorkflowRef;
+import io.signalbox.protocol.support.concurrent.ComputePool;
 import io.signalbox.text.credential.CredentialMasker;
 import java.util.List;
 import java.util.Optional;
@@ -50,15 +51,33 @@ public record ContentMaskFilter(ModuleClients modules) {
   /** The routes whose content cannot be traced to a workflow. */
   private static final Set<String> WITHOUT_RUN = Set.of("/v1/blobs/{digest}", "/v1/audit/report");
 
+  /** More text than this is searched in the {@link ComputePool}. */
+  private static final int MAX_INLINE_LENGTH = 32_000;
+
   /** Returns the response with its credentials masked. */
   public CompletionStage<JsonResponse> mask(ApiCall call, JsonResponse response) {
     JsonNode body = response.body().orElseThrow();
     CompletionStage<JsonNode> masked =
         showsRuns(call) ? maskWorkflows(call, body) : completedStage(body);
     if (showsContent(call.endpoint().pattern())) {
-      masked = masked.thenApplyAsync(it -> maskRecognized(call, it), Thread::startVirtualThread);
+      masked =
+          masked.thenApplyAsync(
+              it ->
+                  textLength(it) <= MAX_INLINE_LENGTH
+                      ? maskRecognized(call, it)
+                      : ComputePool.SHARED.callOrRefuse(
+                          call.tenant(), ComputePool.TIMEOUT, () -> maskRecognized(call, it)),
+              Thread::startVirtualThread);
     }
     return masked.thenApply(response::withBody);
+  }
+
+  private static long textLength(JsonNode value) {
+    long length = value.isTextual() ? value.textValue().length() : 0;
+    for (JsonNode child : value) {
+      length += textLength(child);
+    }
+    return length;
   }
 
   private static boolean showsContent(String route) {

@@ -29,6 +29,7 @@ import io.signalbox.protocol.reference.ResourceReference;
 import io.signalbox.protocol.support.concurrent.BackgroundLoops;
 import io.signalbox.protocol.support.concurrent.Blocking;
 import io.signalbox.protocol.support.concurrent.ClientPolicy;
+import io.signalbox.protocol.support.concurrent.ComputePool;
 import io.signalbox.protocol.support.concurrent.FairConcurrencyLimiter;
 import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.protocol.tool.ToolDefinition;
@@ -364,8 +365,7 @@ public final class NodeCatalog {
 
     private <T> CompletionStage<T> enqueue(String tenant, Supplier<T> work) {
       CompletableFuture<T> reply = new CompletableFuture<>();
-      Runnable start =
-          () -> Thread.ofPlatform().daemon().name("trial").start(() -> run(work, reply));
+      Runnable start = () -> Thread.startVirtualThread(() -> run(tenant, work, reply));
       switch (limiter.acquire(tenant, start)) {
         case GRANTED -> start.run();
         case QUEUED -> {} // The previous task starts this one.
@@ -377,9 +377,9 @@ public final class NodeCatalog {
       return reply;
     }
 
-    private <T> void run(Supplier<T> work, CompletableFuture<T> reply) {
+    private <T> void run(String tenant, Supplier<T> work, CompletableFuture<T> reply) {
       try {
-        reply.complete(work.get());
+        reply.complete(ComputePool.SHARED.callOrRefuse(tenant, ComputePool.TIMEOUT, work::get));
       } catch (RuntimeException | Error e) {
         reply.completeExceptionally(e);
       } finally {

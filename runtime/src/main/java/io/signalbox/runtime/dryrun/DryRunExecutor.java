@@ -18,6 +18,7 @@ import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.RunView;
 import io.signalbox.protocol.run.StartRun;
 import io.signalbox.protocol.run.Usage;
+import io.signalbox.protocol.support.concurrent.YieldPoint;
 import io.signalbox.protocol.view.Views.HistoryEvent;
 import io.signalbox.runtime.catalog.DryRunner;
 import io.signalbox.runtime.catalog.TenantRules;
@@ -109,6 +110,7 @@ public final class DryRunExecutor {
                 Optional.of(request.by().caller())),
             SECRET_TAG));
     while (!pending.isEmpty() && !exceedsAnyLimit()) {
+      YieldPoint.pass();
       decide(pending.remove());
       if (pending.isEmpty() && !stubs.waitsForMissingStub(state)) {
         DueTimes.nextDueTime(state).ifPresent(this::advanceClock);

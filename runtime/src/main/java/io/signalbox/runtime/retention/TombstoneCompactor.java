@@ -46,9 +46,6 @@ final class TombstoneCompactor {
 
   /** Compacts up to the given number of entities, and returns how many it compacted. */
   static int compactBatch(Connection connection, int max) throws SQLException {
-    if (!Sql.exists(connection, "select from tombstone where purged limit 1")) {
-      return 0;
-    }
     Sql.forceIndexScans(connection);
     return Sql.update(connection, COMPACT, max);
   }

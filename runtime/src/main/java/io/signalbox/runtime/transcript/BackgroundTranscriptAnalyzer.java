@@ -6,17 +6,17 @@ import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.local.LocalToolCall;
 import io.signalbox.protocol.local.TaintEvidence;
 import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.concurrent.ComputePool;
+import io.signalbox.protocol.support.concurrent.YieldPoint;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer;
 import io.signalbox.runtime.catalog.TenantRules;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares each transcript while its provider is answering. The work runs on platform threads,
- * because parsing on a virtual thread would occupy a carrier that streams need.
+ * Prepares each transcript while its provider is answering. The work runs in the {@link
+ * ComputePool}.
  */
 public final class BackgroundTranscriptAnalyzer implements TranscriptAnalyzer {
 
@@ -36,71 +36,61 @@ public final class BackgroundTranscriptAnalyzer implements TranscriptAnalyzer {
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  private static final int MAX_QUEUED = 256;
+  private static final Duration MAX_WORK_TIME = Duration.ofMinutes(2);
   private static final int HEAP_FRACTION = 8;
 
   private final Function<String, CompletionStage<TenantRules>> rules;
   private final AnalysisCache cache =
       AnalysisCache.withCapacity(Runtime.getRuntime().maxMemory() / HEAP_FRACTION);
-  private final ThreadPoolExecutor workers;
 
-  /** Creates the analyzer of one node. Its threads end when they are idle. */
+  /** Creates the analyzer of one node. */
   public BackgroundTranscriptAnalyzer(Function<String, CompletionStage<TenantRules>> rules) {
     this.rules = rules;
-    int threads = Math.max(4, Runtime.getRuntime().availableProcessors());
-    // A preparation that finds no thread is done by its own call, if the reply turns out to need
-    // it.
-    workers =
-        new ThreadPoolExecutor(
-            threads,
-            threads,
-            30,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_QUEUED),
-            Thread.ofPlatform().daemon().name("signalbox-transcript-", 1).factory(),
-            new ThreadPoolExecutor.DiscardPolicy());
-    workers.allowCoreThreadTimeOut(true);
   }
 
   @Override
   public Analysis begin(Subject subject) {
-    FutureTask<PreparedTranscript> preparation =
-        new FutureTask<>(
-            () ->
-                PreparedTranscript.of(
-                    subject,
-                    Blocking.await(rules.apply(subject.tenant())),
-                    cache.scopedTo(subject.tenant(), subject.caller())));
-    workers.execute(preparation);
+    CompletableFuture<PreparedTranscript> preparation =
+        ComputePool.SHARED.submit(subject.tenant(), MAX_WORK_TIME, () -> prepare(subject));
     return (calls, providerContent) -> {
       if (calls.isEmpty()) {
-        workers.remove(preparation);
+        preparation.cancel(false);
         return List.of();
       }
-      return evidenceFor(preparation, calls, providerContent)
+      return evidenceFor(subject.tenant(), preparation, calls, providerContent)
           .orElseGet(() -> Collections.nCopies(calls.size(), TaintEvidence.UNKNOWN));
     };
   }
 
+  private PreparedTranscript prepare(Subject subject) {
+    YieldPoint.beforeBlocking();
+    TenantRules current = Blocking.await(rules.apply(subject.tenant()));
+    YieldPoint.pass();
+    return PreparedTranscript.of(
+        subject, current, cache.scopedTo(subject.tenant(), subject.caller()));
+  }
+
   private static Optional<List<TaintEvidence>> evidenceFor(
-      FutureTask<PreparedTranscript> preparation,
+      String tenant,
+      CompletableFuture<PreparedTranscript> preparation,
       List<LocalToolCall> calls,
       List<JsonNode> providerContent) {
     try {
-      // This does nothing if a worker has begun.
-      preparation.run();
       PreparedTranscript transcript =
           preparation.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).with(providerContent);
       transcript.loadPlans(calls);
-      long deadline = System.nanoTime() + TIMEOUT.toNanos();
       return Optional.of(
-          calls.stream()
-              .map(
-                  it ->
-                      System.nanoTime() < deadline
-                          ? transcript.evidenceFor(it)
-                          : TaintEvidence.UNKNOWN)
-              .toList());
+          ComputePool.SHARED.call(
+              tenant,
+              TIMEOUT,
+              () ->
+                  calls.stream()
+                      .map(
+                          it -> {
+                            YieldPoint.pass();
+                            return transcript.evidenceFor(it);
+                          })
+                      .toList()));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (TimeoutException _) {

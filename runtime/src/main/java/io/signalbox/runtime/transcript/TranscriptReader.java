@@ -9,6 +9,7 @@ import io.signalbox.protocol.Sha256;
 import io.signalbox.protocol.llm.ModelApi;
 import io.signalbox.protocol.llm.wire.EarlierExchange;
 import io.signalbox.protocol.llm.wire.RawJson;
+import io.signalbox.protocol.support.concurrent.YieldPoint;
 import io.signalbox.protocol.transcript.TranscriptAnalyzer.Subject;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -81,14 +82,16 @@ final class TranscriptReader {
     return cache.get(
         new ResponseKey(id),
         it -> it.request().bytes().length + it.response().toString().length(),
-        () ->
-            subject
-                .earlierResponses()
-                .apply(id)
-                .orElseThrow(
-                    () ->
-                        RefusalException.invalid(
-                            "The content of an earlier response is not stored.")));
+        () -> {
+          YieldPoint.beforeBlocking();
+          return subject
+              .earlierResponses()
+              .apply(id)
+              .orElseThrow(
+                  () ->
+                      RefusalException.invalid(
+                          "The content of an earlier response is not stored."));
+        });
   }
 
   private <T> T parse(RawJson body, String field, RawJson.Span span, Function<JsonNode, T> reader) {

@@ -11,6 +11,7 @@ import io.signalbox.knowledge.text.TextDocumentReader;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.support.concurrent.ComputePool;
 import io.signalbox.protocol.support.platform.Installation;
 import io.signalbox.protocol.support.platform.OptionalPart;
 import java.io.IOException;
@@ -34,7 +35,7 @@ final class DocumentExtractor {
 
   private static final int GRACE_MILLIS = 5_000;
   private static final int OUT_OF_MEMORY_EXIT_CODE = 3;
-  private final Semaphore permits = new Semaphore(2, true);
+  private final Semaphore permits = new Semaphore(Math.min(2, ComputePool.SIZE), true);
   private final MemorySettings settings;
   private final Installation installation;
 
@@ -48,7 +49,10 @@ final class DocumentExtractor {
     if (kind.whyUnreadable().isPresent()) {
       throw RefusalException.invalid(kind.whyUnreadable().get());
     } else if (kind == DocumentKind.TEXT) {
-      return TextDocumentReader.read(name, contentType, content);
+      return ComputePool.SHARED.callOrRefuse(
+          ComputePool.ANY_TENANT,
+          settings.readerTimeout(),
+          () -> TextDocumentReader.read(name, contentType, content));
     }
     Optional<String> missing = installation.whyUnavailable(OptionalPart.DOCUMENTS);
     if (missing.isPresent()) {

@@ -2,11 +2,10 @@ package io.signalbox.knowledge.encoder;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.protocol.memory.TextEmbeddingModel;
-import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.concurrent.ComputePool;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Computes embeddings with a Sentence Transformers model. Its name is a digest of its files, so
@@ -69,8 +68,8 @@ final class BertEmbedder implements TextEmbeddingModel {
     return texts.stream()
         .map(
             text ->
-                Blocking.await(
-                    CompletableFuture.supplyAsync(() -> embed(text), InferenceThreads.POOL)))
+                ComputePool.SHARED.callOrRefuse(
+                    ComputePool.ANY_TENANT, ComputePool.TIMEOUT, () -> embed(text)))
         .toList();
   }
 

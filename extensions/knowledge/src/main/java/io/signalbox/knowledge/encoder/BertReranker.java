@@ -1,12 +1,13 @@
 package io.signalbox.knowledge.encoder;
 
 import io.signalbox.knowledge.memory.TextReranker;
+import io.signalbox.protocol.support.concurrent.ComputePool;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
@@ -48,12 +49,14 @@ final class BertReranker implements TextReranker {
     long until = System.nanoTime() + settings.timeout().toNanos();
     float[] scores = new float[texts.size()];
     // One text per thread is queued at a time, so that other searches' embeddings get their turn.
-    for (int from = 0; from < texts.size(); from += InferenceThreads.COUNT) {
-      List<FutureTask<Float>> tasks =
-          texts.subList(from, Math.min(texts.size(), from + InferenceThreads.COUNT)).stream()
-              .map(text -> new FutureTask<>(() -> scorePair(query, text)))
+    for (int from = 0; from < texts.size(); from += ComputePool.SIZE) {
+      List<CompletableFuture<Float>> tasks =
+          texts.subList(from, Math.min(texts.size(), from + ComputePool.SIZE)).stream()
+              .map(
+                  text ->
+                      ComputePool.SHARED.submit(
+                          ComputePool.ANY_TENANT, settings.timeout(), () -> scorePair(query, text)))
               .toList();
-      tasks.forEach(InferenceThreads.POOL::execute);
       try {
         for (int i = 0; i < tasks.size(); i++) {
           scores[from + i] = tasks.get(i).get(until - System.nanoTime(), TimeUnit.NANOSECONDS);

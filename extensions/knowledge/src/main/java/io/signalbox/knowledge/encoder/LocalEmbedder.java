@@ -5,10 +5,9 @@ import io.signalbox.agents.guardrail.MiniLmEmbedder;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
 import io.signalbox.protocol.memory.TextEmbeddingModel;
-import io.signalbox.protocol.support.concurrent.Blocking;
+import io.signalbox.protocol.support.concurrent.ComputePool;
 import io.signalbox.protocol.support.platform.Installation;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
@@ -37,8 +36,8 @@ public final class LocalEmbedder implements TextEmbeddingModel {
     return texts.stream()
         .map(
             text ->
-                Blocking.await(
-                    CompletableFuture.supplyAsync(() -> embedWhole(text), InferenceThreads.POOL)))
+                ComputePool.SHARED.callOrRefuse(
+                    ComputePool.ANY_TENANT, ComputePool.TIMEOUT, () -> embedWhole(text)))
         .toList();
   }
 

@@ -1,6 +1,7 @@
 package io.signalbox.knowledge.text;
 
 import io.signalbox.knowledge.text.DocumentBlock.Table;
+import io.signalbox.protocol.support.concurrent.YieldPoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +58,7 @@ final class DelimitedTextReader {
     int rowStart = 0;
     int position = 0;
     while (position <= text.length()) {
+      YieldPoint.pass();
       int closing =
           text.startsWith("\"", position) ? findClosingQuote(text, position, delimiter) : -1;
       int end = Math.max(position, closing);

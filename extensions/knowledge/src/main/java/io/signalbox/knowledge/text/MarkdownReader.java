@@ -3,6 +3,7 @@ package io.signalbox.knowledge.text;
 import io.signalbox.knowledge.text.DocumentBlock.Heading;
 import io.signalbox.knowledge.text.DocumentBlock.Paragraph;
 import io.signalbox.knowledge.text.DocumentBlock.Table;
+import io.signalbox.protocol.support.concurrent.YieldPoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -62,6 +63,7 @@ public final class MarkdownReader {
     MarkdownReader reader = new MarkdownReader(text, dialect);
     int next = 0;
     while (next < reader.lines.size()) {
+      YieldPoint.pass();
       next = reader.readBlock(next);
     }
     reader.endParagraph();

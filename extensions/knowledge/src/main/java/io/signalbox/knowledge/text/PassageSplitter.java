@@ -6,6 +6,7 @@ import io.signalbox.knowledge.text.DocumentBlock.Paragraph;
 import io.signalbox.knowledge.text.DocumentBlock.Table;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.RefusalException;
+import io.signalbox.protocol.support.concurrent.YieldPoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -48,6 +49,7 @@ public final class PassageSplitter {
   public static List<Passage> split(List<DocumentBlock> blocks) {
     PassageSplitter splitter = new PassageSplitter();
     for (DocumentBlock block : BoldHeadings.join(blocks)) {
+      YieldPoint.pass();
       switch (block) {
         case Heading it -> splitter.startSection(it.level(), InlineMarkup.oneLine(it.text()));
         case Paragraph it -> splitter.addParagraph(it.text());
@@ -105,6 +107,7 @@ public final class PassageSplitter {
 
   private void addText(String chunk) {
     for (int offset = 0; offset < chunk.length(); offset += MAX_PASSAGE_LENGTH) {
+      YieldPoint.pass();
       text.append(chunk, offset, Math.min(chunk.length(), offset + MAX_PASSAGE_LENGTH));
       while (text.length() > MAX_PASSAGE_LENGTH) {
         flush(endOfPart(text, 0, MAX_PASSAGE_LENGTH));
@@ -144,6 +147,7 @@ public final class PassageSplitter {
     int remaining = lines(table.rows()).length();
     String group = "";
     for (TableRow row : table.rows()) {
+      YieldPoint.pass();
       if (wide || row.line().length() > MAX_ROW_LENGTH) {
         addNamedCells(table.header(), row);
         remaining -= row.line().length() + 1;

@@ -15,6 +15,7 @@ import io.signalbox.protocol.access.Visibility;
 import io.signalbox.protocol.blob.BlobReference;
 import io.signalbox.protocol.blob.BlobStore;
 import io.signalbox.protocol.blob.MissingBlobException;
+import io.signalbox.protocol.support.concurrent.ComputePool;
 import io.signalbox.protocol.support.concurrent.StageFailures;
 import io.signalbox.text.credential.CredentialMasker;
 import java.util.List;
@@ -46,7 +47,11 @@ public record BlobRoutes(ModuleClients modules, BlobStore blobs) {
     // The value may be the output of the caller's own run, which is never masked.
     boolean isOwn = owners.stream().anyMatch(it -> it.principal().equals(call.caller().id()));
     JsonNode value = join(fetch(call, digest));
-    return ApiResponse.ok(isOwn ? value : CredentialMasker.mask(value));
+    return ApiResponse.ok(
+        isOwn
+            ? value
+            : ComputePool.SHARED.callOrRefuse(
+                call.tenant(), ComputePool.TIMEOUT, () -> CredentialMasker.mask(value)));
   }
 
   /**

@@ -2,6 +2,7 @@ package io.signalbox.analysis.taint;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.signalbox.protocol.support.concurrent.YieldPoint;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -61,6 +62,7 @@ public final class AnalysisCache {
    */
   @SuppressWarnings("unchecked")
   public <T> T get(Record key, ToLongFunction<T> length, Supplier<T> compute) {
+    YieldPoint.pass();
     if (entries.isEmpty()) {
       return compute.get();
     }

@@ -1,5 +1,6 @@
 package io.signalbox.text.credential;
 
+import io.signalbox.protocol.support.concurrent.YieldPoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -36,6 +37,7 @@ public record CandidateRegions(String text, List<Region> regions) {
     }
     Matcher matcher = format.matcher(text).useTransparentBounds(true);
     for (Region region : regions) {
+      YieldPoint.pass();
       matcher.region(region.start(), region.end());
       while (matcher.find()) {
         action.accept(matcher);

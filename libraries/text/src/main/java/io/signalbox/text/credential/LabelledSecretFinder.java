@@ -1,5 +1,6 @@
 package io.signalbox.text.credential;
 
+import io.signalbox.protocol.support.concurrent.YieldPoint;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -56,6 +57,7 @@ final class LabelledSecretFinder {
 
   private static void findLabelled(
       Pattern pattern, String text, String rule, List<SecretMatch> hits) {
+    YieldPoint.pass();
     Matcher matcher = pattern.matcher(text);
     while (matcher.find()) {
       int group = matcher.group(1) != null ? 1 : 2;

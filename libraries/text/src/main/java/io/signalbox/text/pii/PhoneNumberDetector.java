@@ -4,6 +4,7 @@ import com.google.i18n.phonenumbers.NumberParseException;
 import com.google.i18n.phonenumbers.PhoneNumberMatch;
 import com.google.i18n.phonenumbers.PhoneNumberUtil;
 import com.google.i18n.phonenumbers.PhoneNumberUtil.Leniency;
+import io.signalbox.protocol.support.concurrent.YieldPoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -89,6 +90,7 @@ final class PhoneNumberDetector implements PiiDetector {
     int next = 0;
     Matcher number = NUMBER.matcher(text);
     while (number.find()) {
+      YieldPoint.pass();
       while (next < international.size() && international.get(next).end() <= number.start()) {
         next++;
       }

@@ -1,5 +1,6 @@
 package io.signalbox.text.pii;
 
+import io.signalbox.protocol.support.concurrent.YieldPoint;
 import io.signalbox.text.credential.SecretDetector;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,6 +49,7 @@ public final class PiiScanner {
       boolean enabled =
           detectors.contains(kind) || (detectors.contains("personal") && PERSONAL.contains(kind));
       if (enabled) {
+        YieldPoint.pass();
         hits.addAll(detector(kind, region).find(text));
       }
     }

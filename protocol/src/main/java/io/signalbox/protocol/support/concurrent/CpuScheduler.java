@@ -15,7 +15,9 @@ import org.apache.pekko.actor.ExtensionId;
 /**
  * Runs CPU-intensive work on half of the node's processors and serves tenants round-robin. While
  * latency-sensitive work is active, the scheduler pauses after each task so that such work finds a
- * free processor. It never interrupts a task, so each task must enforce its own limits.
+ * free processor. It never interrupts a task, so each task must enforce its own limits. It is meant
+ * for the steps of runs, which cannot be paused. Work with a deadline belongs in the {@link
+ * ComputePool}.
  */
 public final class CpuScheduler implements Extension {
   private static final ExtensionId<CpuScheduler> ID =
