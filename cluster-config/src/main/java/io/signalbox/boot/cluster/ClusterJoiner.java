@@ -124,7 +124,10 @@ public final class ClusterJoiner {
         if (REFUSED.equals(e.getSQLState())) {
           throw new IOException("The database refuses this node: " + e.getMessage(), e);
         }
-        log.debug("Could not look for the other nodes.", e);
+        if (System.nanoTime() - warnedAt > WARNING_INTERVAL.toNanos()) {
+          warnedAt = System.nanoTime();
+          log.warn("This node cannot look for its cluster in the database: {}", e.getMessage());
+        }
       }
     } while (membership.pause(POLL_INTERVAL));
     throw new IOException("This node stopped before it joined its cluster.");
