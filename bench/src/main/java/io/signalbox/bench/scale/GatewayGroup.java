@@ -3,55 +3,57 @@ package io.signalbox.bench.scale;
 import io.signalbox.bench.kit.BenchCluster;
 import io.signalbox.bench.kit.BenchHttpConnection;
 import io.signalbox.bench.kit.BenchPostgres;
+import io.signalbox.bench.kit.BenchmarkOptions;
 import io.signalbox.bench.kit.ClosedLoopLoad;
-import io.signalbox.bench.kit.FiveStepWorkflow;
+import io.signalbox.bench.kit.GatewayProcess;
 import io.signalbox.bench.kit.ProgressLog;
+import io.signalbox.bench.kit.ScratchDirectory;
 import io.signalbox.boot.postgres.RetryPause;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
+import java.util.concurrent.atomic.LongAdder;
 
 /** Several nodes on this machine, either as one cluster or as independent gateways. */
 final class GatewayGroup implements AutoCloseable {
   private static final int CALLERS = 96;
+  private static final int QUICK_CALLERS = 24;
+  private static final int MIN_WARM_UP_OPERATIONS = 600;
   private static final int MAX_WINDOWS = 20;
   private static final Duration METRICS_DELAY = Duration.ofSeconds(6);
   private static final double STEADY_RATIO = 0.95;
-  private static final List<String> FLAGS = List.of("-Xms512m", "-Xmn320m");
+  private static final List<String> FLAGS =
+      List.of("-Xms512m", "-Xmn320m", "-Dsignalbox.cluster.acceptable-pause=15s");
 
   private final BenchPostgres postgres;
   private final List<BenchCluster> clusters = new ArrayList<>();
 
-  /** The callers' measurements and the processor time per run. */
-  record LoadResult(ClosedLoopLoad.Measurement figures, ProcessorTime perRun) {}
+  private final List<BenchPostgres.DatabaseHandle> databases = new ArrayList<>();
+  private final BenchmarkOptions options;
 
-  private GatewayGroup(BenchPostgres postgres) {
+  /** The callers' measurements, and the number and the processor time of their operations. */
+  record LoadResult(
+      ClosedLoopLoad.Measurement figures, long operations, ProcessorTime perOperation) {}
+
+  /** Creates a group without nodes. */
+  GatewayGroup(BenchPostgres postgres, BenchmarkOptions options) {
     this.postgres = postgres;
+    this.options = options;
   }
 
-  /** Starts one cluster of the given size on this database. */
-  static GatewayGroup cluster(
-      Path data, BenchPostgres postgres, BenchPostgres.DatabaseHandle database, int size)
-      throws IOException, InterruptedException {
-    GatewayGroup gateways = new GatewayGroup(postgres);
-    gateways.add(data, database, size);
-    return gateways;
+  List<BenchPostgres.DatabaseHandle> databases() {
+    return List.copyOf(databases);
   }
 
-  /**
-   * Starts a single node with one journal reader, so that no part of the reader's work waits for
-   * another.
-   */
-  static GatewayGroup ofOneReader(
-      Path data, BenchPostgres postgres, BenchPostgres.DatabaseHandle database)
-      throws IOException, InterruptedException {
-    GatewayGroup gateways = new GatewayGroup(postgres);
-    gateways.add(data, database, 1, "-Dsignalbox.runtime.views.readers=1");
-    return gateways;
+  ProcessorTime processorTime() {
+    return ProcessorTime.soFar(nodes(), postgres);
+  }
+
+  /** Connects to a node. Consecutive numbers take the nodes in turn. */
+  BenchHttpConnection connect(int number) throws IOException {
+    return nodes().get(number % nodes().size()).startServer().connect();
   }
 
   /** Returns the current metrics of the first node. */
@@ -62,25 +64,28 @@ final class GatewayGroup implements AutoCloseable {
     }
   }
 
-  /** Starts independent nodes, each with its own database. */
-  static GatewayGroup independent(Path data, BenchPostgres postgres, int size)
+  /** Starts a cluster with a database of its own. */
+  void add(ScratchDirectory scratch, String name, int size, String... extraFlags)
       throws IOException, InterruptedException {
-    GatewayGroup gateways = new GatewayGroup(postgres);
-    for (int i = 1; i <= size; i++) {
-      gateways.add(
-          data.resolve("apart-" + i), postgres.createDatabase("apart_" + size + "_" + i), 1);
+    List<String> flags = new ArrayList<>(FLAGS);
+    flags.addAll(BackgroundDelayMeter.FLAGS);
+    flags.addAll(List.of(extraFlags));
+    if (options.quick()) {
+      // The optimizing compiler would use more processor time than the operations.
+      flags.add("-XX:TieredStopAtLevel=1");
     }
-    return gateways;
-  }
-
-  private void add(Path data, BenchPostgres.DatabaseHandle database, int size, String... extraFlags)
-      throws IOException, InterruptedException {
+    String classPath =
+        options
+            .text("build")
+            .map(GatewayProcess::classPath)
+            .orElse(GatewayProcess.CURRENT_CLASS_PATH);
+    databases.add(postgres.createDatabase(name));
     BenchCluster cluster =
         BenchCluster.start(
-            data, database, Stream.concat(FLAGS.stream(), Stream.of(extraFlags)).toList(), size);
+            scratch.folder().resolve(name), databases.getLast(), flags, classPath, size);
     clusters.add(cluster);
     try (BenchHttpConnection connection = cluster.running().getFirst().startServer().connect()) {
-      FiveStepWorkflow.deploy(connection);
+      ScaleOperation.deploy(connection);
     }
   }
 
@@ -89,37 +94,60 @@ final class GatewayGroup implements AutoCloseable {
   }
 
   /**
-   * Applies load with callers spread evenly over the nodes. Each caller starts a run as soon as its
-   * previous run ends.
+   * Applies load with callers spread evenly over the nodes. Each caller sends a request as soon as
+   * its previous one is answered.
    */
-  LoadResult load(Duration time) throws IOException, InterruptedException {
-    List<BenchCluster.Node> nodes = nodes();
-    ProcessorTime before = ProcessorTime.soFar(nodes, postgres);
+  LoadResult load(ScaleOperation operation, Duration time)
+      throws IOException, InterruptedException {
+    LongAdder completed = new LongAdder();
+    ProcessorTime before = processorTime();
     ClosedLoopLoad.Measurement figures =
         ClosedLoopLoad.run(
-            CALLERS,
+            options.quick() ? QUICK_CALLERS : CALLERS,
             Duration.ZERO,
             time,
-            i -> new FiveStepWorkflow.Caller(nodes.get(i % nodes.size()).startServer().connect()));
+            i -> new OperationCaller(operation, connect(i), completed));
     return new LoadResult(
-        figures, ProcessorTime.soFar(nodes, postgres).since(before, figures.completed()));
+        figures, completed.sum(), processorTime().since(before, completed.doubleValue()));
+  }
+
+  private record OperationCaller(
+      ScaleOperation operation, BenchHttpConnection client, LongAdder completed)
+      implements ClosedLoopLoad.Caller {
+    @Override
+    public void call() throws IOException {
+      while (!operation.request(client)) {
+        RetryPause.of(Duration.ofMillis(50));
+      }
+      completed.add(operation.perRequest());
+    }
+
+    @Override
+    public void close() throws IOException {
+      client.close();
+    }
   }
 
   /**
    * Applies load until the processor time per run is no lower than two windows earlier. Several
-   * nodes share the processors with their JIT compilers, so this takes minutes.
+   * nodes share the processors with their JIT compilers, so this takes minutes. The quick form only
+   * uses every shard.
    */
-  GatewayGroup warmUp(Duration window) throws IOException, InterruptedException {
-    List<Double> cpuPerRun = new ArrayList<>();
+  void warmUp(ScaleOperation operation, Duration window) throws IOException, InterruptedException {
+    List<Double> millis = new ArrayList<>();
+    long operations = 0;
     for (int i = 0; i < MAX_WINDOWS; i++) {
-      cpuPerRun.add(load(window).perRun().nodesMs());
+      LoadResult loaded = load(operation, window);
+      operations += loaded.operations();
+      millis.add(loaded.perOperation().nodesMs());
       ProgressLog.print(
-          String.format(Locale.ROOT, "warming up: %.2f ms a run", cpuPerRun.getLast()));
-      if (i > 1 && cpuPerRun.getLast() > STEADY_RATIO * cpuPerRun.get(i - 2)) {
+          String.format(
+              Locale.ROOT, "warming up: %.2f ms a %s", millis.getLast(), operation.label()));
+      boolean isSteady = i > 1 && millis.getLast() > STEADY_RATIO * millis.get(i - 2);
+      if (operations >= MIN_WARM_UP_OPERATIONS && (isSteady || options.quick())) {
         break;
       }
     }
-    return this;
   }
 
   @Override

@@ -19,11 +19,19 @@ record ProcessorTime(double nodesMs, double databaseMs, double callersMs) {
   }
 
   /** Returns the time per run since an earlier reading. */
-  ProcessorTime since(ProcessorTime before, long runs) {
+  ProcessorTime since(ProcessorTime before, double runs) {
     return new ProcessorTime(
         (nodesMs - before.nodesMs) / runs,
         (databaseMs - before.databaseMs) / runs,
         (callersMs - before.callersMs) / runs);
+  }
+
+  /** Adds what is used at this rate in so many seconds. */
+  ProcessorTime plus(ProcessorTime perSecond, double seconds) {
+    return new ProcessorTime(
+        nodesMs + perSecond.nodesMs * seconds,
+        databaseMs + perSecond.databaseMs * seconds,
+        callersMs + perSecond.callersMs * seconds);
   }
 
   private static double millis(Duration time) {

@@ -1,0 +1,163 @@
+package io.signalbox.bench.scale;
+
+import io.signalbox.bench.kit.BenchHttpConnection;
+import io.signalbox.boot.postgres.RetryPause;
+import io.signalbox.runtime.storage.Sql;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Measures the statements and the processor time of operations, beyond those of the idle nodes.
+ * Every statement that a node sends counts, including BEGIN, SET and COMMIT.
+ */
+final class OperationCostMeter {
+  /** The settings with which the database must be started. */
+  static final Map<String, String> SETTINGS =
+      Map.of("shared_preload_libraries", "pg_stat_statements");
+
+  private static final String STATEMENTS =
+      """
+      select coalesce(sum(calls), 0) from pg_stat_statements
+      where query !~ 'pg_stat_statements|^SET application_name'
+        and dbid = (select oid from pg_database where datname = current_database())
+      """;
+  private static final String UNREAD =
+      """
+      select from view_offset o, (select xid, ordering from event_journal_live
+        order by xid desc, ordering desc limit 1) j
+      where o.name = 'views' and (j.xid, j.ordering) > (o.xid, o.ordering)
+      """;
+  private static final Duration SETTLING = Duration.ofSeconds(2);
+  private static final Duration REQUEST_INTERVAL = Duration.ofMillis(500);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(5);
+
+  private final GatewayGroup gateways;
+  private final double idleStatementsPerSecond;
+  private final ProcessorTime idlePerSecond;
+
+  /**
+   * The processor time of one operation.
+   *
+   * @param shared the work that all nodes share
+   * @param elected reading the operation from the journal, which only one node can do
+   */
+  record Cost(ProcessorTime shared, ProcessorTime elected) {
+    double nodesMs() {
+      return shared.nodesMs() + elected.nodesMs();
+    }
+
+    double databaseMs() {
+      return shared.databaseMs() + elected.databaseMs();
+    }
+  }
+
+  /** Observes the idle gateways for this long. */
+  OperationCostMeter(GatewayGroup gateways, Duration idleTime) throws IOException {
+    this.gateways = gateways;
+    for (var database : gateways.databases()) {
+      database.execute("create extension if not exists pg_stat_statements");
+    }
+    awaitViews();
+    RetryPause.of(SETTLING);
+    long statements = statements();
+    long startedAt = System.nanoTime();
+    ProcessorTime before = gateways.processorTime();
+    RetryPause.of(idleTime);
+    idlePerSecond = gateways.processorTime().since(before, secondsSince(startedAt));
+    idleStatementsPerSecond = (statements() - statements) / secondsSince(startedAt);
+  }
+
+  long idleStatementsPerMinute() {
+    return Math.round(idleStatementsPerSecond * 60);
+  }
+
+  ProcessorTime idlePerSecond() {
+    return idlePerSecond;
+  }
+
+  /** Sends single requests to the nodes in turn, so that no statement serves two of them. */
+  double statementsOf(ScaleOperation operation, Duration time) throws IOException {
+    RetryPause.of(SETTLING);
+    long before = statements();
+    long startedAt = System.nanoTime();
+    int completed = 0;
+    for (int i = 0; i < time.dividedBy(REQUEST_INTERVAL); i++) {
+      try (BenchHttpConnection client = gateways.connect(i)) {
+        completed += operation.request(client) ? operation.perRequest() : 0;
+      }
+      RetryPause.of(REQUEST_INTERVAL);
+    }
+    RetryPause.of(SETTLING);
+    return (statements() - before - idleStatementsPerSecond * secondsSince(startedAt)) / completed;
+  }
+
+  /** Applies load while the journal's reader is locked out, and then lets it catch up alone. */
+  Cost costOf(ScaleOperation operation, Duration time) throws IOException, InterruptedException {
+    awaitViews();
+    List<Connection> locks = new ArrayList<>();
+    try {
+      long count;
+      ProcessorTime shared;
+      try {
+        for (var database : gateways.databases()) {
+          locks.add(database.connect());
+          locks.getLast().setAutoCommit(false);
+          Sql.execute(locks.getLast(), "select from view_offset where name = 'views' for update");
+        }
+        long startedAt = System.nanoTime();
+        ProcessorTime before = gateways.processorTime();
+        count = gateways.load(operation, time).operations();
+        shared = usedSince(before, startedAt, count);
+      } finally {
+        for (Connection lock : locks) {
+          lock.close();
+        }
+      }
+      long startedAt = System.nanoTime();
+      ProcessorTime before = gateways.processorTime();
+      awaitViews();
+      return new Cost(shared, usedSince(before, startedAt, count));
+    } catch (SQLException e) {
+      throw new IOException("The journal's reader could not be locked out.", e);
+    }
+  }
+
+  private ProcessorTime usedSince(ProcessorTime before, long startedAt, long count) {
+    return gateways
+        .processorTime()
+        .since(before.plus(idlePerSecond, secondsSince(startedAt)), (double) count);
+  }
+
+  private void awaitViews() throws IOException {
+    long startedAt = System.nanoTime();
+    for (var database : gateways.databases()) {
+      try (Connection connection = database.connect()) {
+        while (Sql.exists(connection, UNREAD)) {
+          if (System.nanoTime() - startedAt > CATCH_UP_TIMEOUT.toNanos()) {
+            throw new IOException("The journal's reader does not catch up.");
+          }
+          RetryPause.of(Duration.ofMillis(100));
+        }
+      } catch (SQLException e) {
+        throw new IOException("The offset of the views could not be read.", e);
+      }
+    }
+  }
+
+  private long statements() throws IOException {
+    long sum = 0;
+    for (var database : gateways.databases()) {
+      sum += database.queryLongs(STATEMENTS)[0];
+    }
+    return sum;
+  }
+
+  private static double secondsSince(long nanoTime) {
+    return (System.nanoTime() - nanoTime) / 1e9;
+  }
+}
