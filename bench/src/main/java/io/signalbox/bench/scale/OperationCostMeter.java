@@ -1,6 +1,10 @@
 package io.signalbox.bench.scale;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
 import io.signalbox.bench.kit.BenchHttpConnection;
+import io.signalbox.bench.kit.ProgressLog;
 import io.signalbox.boot.postgres.RetryPause;
 import io.signalbox.runtime.storage.Sql;
 import java.io.IOException;
@@ -13,7 +17,7 @@ import java.util.Map;
 
 /**
  * Measures the statements and the processor time of operations, beyond those of the idle nodes.
- * Every statement that a node sends counts, including BEGIN, SET and COMMIT.
+ * The count comes from pg_stat_statements, which misses a prepared COMMIT. Each BEGIN therefore counts twice.
  */
 final class OperationCostMeter {
   /** The settings with which the database must be started. */
@@ -22,8 +26,9 @@ final class OperationCostMeter {
 
   private static final String STATEMENTS =
       """
-      select coalesce(sum(calls), 0) from pg_stat_statements
-      where query !~ 'pg_stat_statements|^SET application_name'
+      select left(regexp_replace(query, '[[:space:]]+', ' ', 'g'), 70) as text,
+        case query when 'BEGIN' then 2 * calls else calls end as calls from pg_stat_statements
+      where query !~ 'pg_stat_statements|^(SET application_name|COMMIT|ROLLBACK$)'
         and dbid = (select oid from pg_database where datname = current_database())
       """;
   private static final String UNREAD =
@@ -32,6 +37,7 @@ final class OperationCostMeter {
         order by xid desc, ordering desc limit 1) j
       where o.name = 'views' and (j.xid, j.ordering) > (o.xid, o.ordering)
       """;
+  private static final int LOGGED_STATEMENTS = 12;
   private static final Duration SETTLING = Duration.ofSeconds(2);
   private static final Duration REQUEST_INTERVAL = Duration.ofMillis(500);
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(5);
@@ -64,12 +70,12 @@ final class OperationCostMeter {
     }
     awaitViews();
     RetryPause.of(SETTLING);
-    long statements = statements();
+    Multiset<String> statements = statements();
     long startedAt = System.nanoTime();
     ProcessorTime before = gateways.processorTime();
     RetryPause.of(idleTime);
     idlePerSecond = gateways.processorTime().since(before, secondsSince(startedAt));
-    idleStatementsPerSecond = (statements() - statements) / secondsSince(startedAt);
+    idleStatementsPerSecond = countSince(statements) / secondsSince(startedAt);
   }
 
   long idleStatementsPerMinute() {
@@ -83,7 +89,7 @@ final class OperationCostMeter {
   /** Sends single requests to the nodes in turn, so that no statement serves two of them. */
   double statementsOf(ScaleOperation operation, Duration time) throws IOException {
     RetryPause.of(SETTLING);
-    long before = statements();
+    Multiset<String> before = statements();
     long startedAt = System.nanoTime();
     int completed = 0;
     for (int i = 0; i < time.dividedBy(REQUEST_INTERVAL); i++) {
@@ -93,7 +99,7 @@ final class OperationCostMeter {
       RetryPause.of(REQUEST_INTERVAL);
     }
     RetryPause.of(SETTLING);
-    return (statements() - before - idleStatementsPerSecond * secondsSince(startedAt)) / completed;
+    return (countSince(before) - idleStatementsPerSecond * secondsSince(startedAt)) / completed;
   }
 
   /** Applies load while the journal's reader is locked out, and then lets it catch up alone. */
@@ -149,12 +155,27 @@ final class OperationCostMeter {
     }
   }
 
-  private long statements() throws IOException {
-    long sum = 0;
+  /** Also logs the most frequent statements, which explain a count that is too high. */
+  private int countSince(Multiset<String> before) throws IOException {
+    Multiset<String> sent =
+        Multisets.copyHighestCountFirst(Multisets.difference(statements(), before));
+    sent.entrySet().stream()
+        .limit(LOGGED_STATEMENTS)
+        .forEach(it -> ProgressLog.print(it.getCount() + " x " + it.getElement()));
+    return sent.size();
+  }
+
+  private Multiset<String> statements() throws IOException {
+    Multiset<String> all = HashMultiset.create();
     for (var database : gateways.databases()) {
-      sum += database.queryLongs(STATEMENTS)[0];
+      try (Connection connection = database.connect()) {
+        Sql.forEach(
+            connection, STATEMENTS, row -> all.add(row.getString("text"), row.getInt("calls")));
+      } catch (SQLException e) {
+        throw new IOException("The statements could not be counted.", e);
+      }
     }
-    return sum;
+    return all;
   }
 
   private static double secondsSince(long nanoTime) {

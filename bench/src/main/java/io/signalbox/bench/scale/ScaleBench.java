@@ -112,7 +112,13 @@ public final class ScaleBench implements Benchmark {
   private void measureCluster(
       BenchmarkOptions options, List<String> parts, GatewayGroup cluster, int size)
       throws IOException, InterruptedException {
-    OperationCostMeter meter = warmUp(options, cluster);
+        if (parts.contains("delays")) {
+      var delays = new BackgroundDelayMeter(cluster, options.quick() ? 15 : 45);
+      report(options, "approvals", latencyRow(size, delays.approvals()));
+      report(options, "timers", latencyRow(size, delays.timers()));
+    }
+if (!parts.contains("statements") && !parts.contains("cpu")) { return; }
+OperationCostMeter meter = warmUp(options, cluster);
     hasMissedTarget |= size <= 3 && meter.idleStatementsPerMinute() > MAX_IDLE_STATEMENTS;
     report(
         options,
@@ -127,11 +133,6 @@ public final class ScaleBench implements Benchmark {
         reportStatements(
             options, new Subject(operation, size), meter.statementsOf(operation, window(options)));
       }
-    }
-    if (parts.contains("delays")) {
-      var delays = new BackgroundDelayMeter(cluster, options.quick() ? 15 : 45);
-      report(options, "approvals", latencyRow(size, delays.approvals()));
-      report(options, "timers", latencyRow(size, delays.timers()));
     }
     if (parts.contains("cpu")) {
       costs.putAll(measureCosts(options, "cpu", meter, size));

@@ -28,11 +28,14 @@ final class CatalogChangeWatcher<T> {
     this.database = database;
     this.maxWait = maxWait;
     this.query = query;
-    // Revisions only grow, so every change raises their sum.
+    // Revisions only grow, so every change raises their sum. A failover can repeat a sum.
     this.changes =
         database
             .poller()
-            .register("catalog", maxWait, "select coalesce(sum(version), 0) from catalog_version");
+            .register(
+                "catalog",
+                maxWait,
+                "select concat(sum(version), '/', extract(epoch from pg_postmaster_start_time())) from catalog_version");
   }
 
   /** Blocks until the next poll. If that is late or shows a change, it executes the query. */

@@ -38,7 +38,7 @@ import org.slf4j.event.Level;
  *
  * <p>A node leaves a query out while an older node reports it. That elects the oldest node that
  * reaches the database, and replaces it when it falls silent. Two nodes can be elected for a
- * moment, so the election only saves work and never replaces a lock (decision 31). Thread-safe.
+ * moment, so the election only saves work and never replaces a lock (decision 48). Thread-safe.
  */
 public final class ClusterPoller {
   /** The longest pause between two polls, and the longest time that a report may travel. */

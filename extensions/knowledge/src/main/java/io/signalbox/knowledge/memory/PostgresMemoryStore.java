@@ -43,6 +43,9 @@ public final class PostgresMemoryStore implements MemoryService {
   /** The number of leading characters of a text that are embedded. */
   private static final int MAX_EMBEDDED_CHARACTERS = 2_000;
 
+  private static final int ROUNDS_PER_INDEX_CHECK = 5;
+
+  private long maintenanceRounds;
   private final Database database;
   private final ContentKeyStore keys;
   private final TextEmbeddingModel embeddingModel;
@@ -302,7 +305,8 @@ public final class PostgresMemoryStore implements MemoryService {
    */
   public void runMaintenance() {
     Map<MemoryScope, CachedIndex> snapshot = Map.copyOf(indexes);
-    if (!snapshot.isEmpty()) {
+    // Every search compares its index with the database, so this check can be rare.
+    if (!snapshot.isEmpty() && maintenanceRounds++ % ROUNDS_PER_INDEX_CHECK == 0) {
       Set<String> currentVersions =
           Set.copyOf(
               Blocking.join(
