@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measures the statements and the processor time of operations, beyond those of the idle nodes.
- * The count comes from pg_stat_statements, which misses a prepared COMMIT. Each BEGIN therefore counts twice.
+ * Measures the statements and the processor time of operations, beyond those of the idle nodes. The
+ * count comes from pg_stat_statements, which misses a prepared COMMIT. Each BEGIN therefore counts
+ * twice.
  */
 final class OperationCostMeter {
   /** The settings with which the database must be started. */

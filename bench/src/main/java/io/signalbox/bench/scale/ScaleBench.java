@@ -112,13 +112,15 @@ public final class ScaleBench implements Benchmark {
   private void measureCluster(
       BenchmarkOptions options, List<String> parts, GatewayGroup cluster, int size)
       throws IOException, InterruptedException {
-        if (parts.contains("delays")) {
+    if (parts.contains("delays")) {
       var delays = new BackgroundDelayMeter(cluster, options.quick() ? 15 : 45);
       report(options, "approvals", latencyRow(size, delays.approvals()));
       report(options, "timers", latencyRow(size, delays.timers()));
     }
-if (!parts.contains("statements") && !parts.contains("cpu")) { return; }
-OperationCostMeter meter = warmUp(options, cluster);
+    if (!parts.contains("statements") && !parts.contains("cpu")) {
+      return;
+    }
+    OperationCostMeter meter = warmUp(options, cluster);
     hasMissedTarget |= size <= 3 && meter.idleStatementsPerMinute() > MAX_IDLE_STATEMENTS;
     report(
         options,

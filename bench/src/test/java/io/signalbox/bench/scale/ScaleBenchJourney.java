@@ -1,10 +1,11 @@
 package io.signalbox.bench.scale;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.signalbox.bench.kit.BenchmarkOptions;
-import org.junit.jupiter.api.Test;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
 
 /** A short form of {@code ./signalbox bench scale}. */
 @Tag("long")

@@ -129,8 +129,8 @@ public final class FormatLevelStore implements ClusterUpgrade {
   private void follow() {
     Future<?> stopped = system.getWhenTerminated().toCompletableFuture();
     while (!Blocking.awaitDone(stopped, isPending() ? POLL_WHILE_PENDING : POLL_WHEN_FINALIZED)) {
-      try {
-        adopt(database.callBlocking(this::synchronize));
+      try (Connection connection = database.pool().getConnection()) {
+        adopt(synchronize(connection));
       } catch (SQLException e) {
         log.debug("Could not read the format level.", e);
       }

@@ -461,10 +461,8 @@ record CatalogClient(
 
     @Override
     public CompletionStage<List<McpServerStatus>> listAll() {
-      return client.submit(
-          _ ->
-              CompletableFuture.supplyAsync(
-                  () -> client.node.mcpServers.awaitCurrent().value(), Thread::startVirtualThread));
+      return CompletableFuture.supplyAsync(
+          () -> client.node.mcpServers.awaitCurrent().value(), Thread::startVirtualThread);
     }
 
     @Override
