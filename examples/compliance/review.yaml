@@ -331,7 +331,7 @@ use:
             with:
               tool: policy.scan
               arguments: ${ { sarif } + ($context.fetched | { diff, omitted }) + ($context.settings | { policies, rules, skip, partSize }) }
-            export: { as: '${ $context + { parts, scan: del(.parts) } }' }
+            export: { as: '${ ($context | del(.fetched.diff)) + { parts, scan: del(.parts) } }' }
         - secrets: { call: collectSecrets }
         # An approval covers the same changes in a later commit, unless something has happened since.
         - compare:
@@ -352,9 +352,10 @@ use:
         - pause:
             wait: { seconds: 1 }
             export: { as: '${ $context + { before: $context.latest.updated, readings: ($context.readings + 1) } }' }
+        # The result of an expression may have 4 MiB. Files beyond this size count as unread.
         - getDiff:
             call: tool
-            with: { tool: github.get-diff, arguments: '${ $context.pr | { owner, repo, number, maxBytes: 6000000, digest: true } }' }
+            with: { tool: github.get-diff, arguments: '${ $context.pr | { owner, repo, number, maxBytes: 3500000, digest: true } }' }
             export:
               as: >-
                 ${ $context + { fetched: ., changes: "\($context.pr.repositoryId) \($context.pr.base) \(.digest // $context.pr.sha)",
@@ -368,7 +369,7 @@ use:
       do:
         - getPatches:
             call: tool
-            with: { tool: github.get-diff, arguments: '${ $context.pr | { owner, repo, number, maxBytes: 6000000, byCommit: true } }' }
+            with: { tool: github.get-diff, arguments: '${ $context.pr | { owner, repo, number, maxBytes: 3500000, byCommit: true } }' }
         - scanPatches:
             call: tool
             with: { tool: policy.scan, arguments: '${ { diff } + ($context.settings | { policies, skip }) }' }

@@ -67,7 +67,7 @@ export class Environment {
     await this.start()
     await this.request('PUT', '/v1/tools/internal.repository-info', JSON.parse(readFileSync(join(example, 'internal.repository-info.json'), 'utf8')))
     await this.request('PUT', '/v1/agents/reviewer', JSON.parse(readFileSync(join(example, 'reviewer.json'), 'utf8')))
-    await this.deploy(readFileSync(join(example, 'review.yaml'), 'utf8'))
+    for (const file of ['team.yaml', 'review.yaml']) await this.deploy(readFileSync(join(example, file), 'utf8'))
     this.carol = (await this.request('POST', '/v1/keys', { principal: 'user:carol', roles: ['compliance-officer', 'member'] })).secret
   }
 

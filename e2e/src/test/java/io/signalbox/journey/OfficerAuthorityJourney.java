@@ -118,6 +118,18 @@ class OfficerAuthorityJourney extends ComplianceReviewFixture {
   }
 
   @Test
+  void aDiffBeyondTheLimitOfExpressionsReachesTheOfficer() throws Exception {
+    var diff = new StringBuilder();
+    for (int i = 0; i < 50; i++) {
+      diff.append("diff --git a/%1$d.txt b/%1$d.txt\n@@ -0,0 +1,2000 @@\n".formatted(i));
+      diff.repeat("+" + "some words".repeat(5) + "\n", 2000);
+    }
+    assertThat(settle(deliver(sandbox.open(Map.of("diff", diff.toString()))), "approve"))
+        .contains("Not read: 49.txt")
+        .doesNotContain("model failed");
+  }
+
+  @Test
   void aChangedTeamFileTakesEffectAndAMisspeltOneFailsTheReview() throws Exception {
     deployTeam("data_class: restricted", "jira_project: OPS, slack_channel: C0GENERAL");
     settle(deliver(commit(1, RISKY)), "approve");
