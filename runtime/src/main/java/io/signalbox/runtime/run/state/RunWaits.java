@@ -1,7 +1,6 @@
 package io.signalbox.runtime.run.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.google.common.base.Enums;
 import io.signalbox.protocol.ErrorCode;
@@ -18,6 +17,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -198,12 +198,13 @@ public final class RunWaits {
   }
 
   private static Optional<JsonNode> steeredValues(TaskState.Held held) {
-    ArrayNode values = Json.MAPPER.createArrayNode();
-    held.approvals().stream()
-        .flatMap(JsonNode::valueStream)
-        .filter(it -> it.path("rule").asText().startsWith(SteeredValue.RULE_PREFIX))
-        .forEach(it -> it.path("detail").forEach(values::add));
-    return values.isEmpty() ? Optional.empty() : Optional.of(values);
+    List<JsonNode> values =
+        held.approvals().stream()
+            .flatMap(JsonNode::valueStream)
+            .filter(it -> it.path("rule").asText().startsWith(SteeredValue.RULE_PREFIX))
+            .flatMap(it -> it.path("detail").valueStream())
+            .toList();
+    return values.isEmpty() ? Optional.empty() : Optional.of(Json.tree(values));
   }
 
   private static String subject(RunId run, TaskExecution execution) {
