@@ -31,10 +31,11 @@ class AuditJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY =
       new LiveGateway(
-          """
+              """
           signalbox.runtime.audit.log.aggregation-window = 1 s
           signalbox.runtime.retention { keep { cancelled = 1 s }, check-every = 1 s }
-          """);
+          """)
+          .withLoggedCalls();
 
   @TempDir private Path folder;
   private final Client client = GATEWAY.client();

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * concurrency limit.
  */
 class CircuitBreakerJourney {
-  @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway();
+  // Each node has its own breakers and limits, and reports only those.
+  @RegisterExtension static final LiveGateway GATEWAY = new LiveGateway().on(LiveNodes.Layout.ONE);
 
   private final Client client = GATEWAY.client();
 

@@ -40,12 +40,13 @@ class ErasureJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY =
       new LiveGateway(
-          """
+              """
           signalbox.runtime.erasure.key-file = "%s/content.key"
           signalbox.runtime.runs.snapshot-every = 5
           signalbox.agents.models.openai { base-url = "%s/v1", api-key = "none" }
           """
-              .formatted(KEYS, WORLD.url()));
+                  .formatted(KEYS, WORLD.url()))
+          .withLoggedCalls();
 
   @TempDir private Path folder;
   private final Client client = GATEWAY.client();

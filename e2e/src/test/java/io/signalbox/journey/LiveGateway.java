@@ -77,6 +77,11 @@ final class LiveGateway implements BeforeAllCallback, AfterAllCallback {
     return this;
   }
 
+  /** Keeps the role runtime on the called node, without which every model call becomes a run. */
+  LiveGateway withLoggedCalls() {
+    return layout == LiveNodes.Layout.SPLIT ? on(LiveNodes.Layout.TWO) : this;
+  }
+
   /** Returns the administrator's client for each node. */
   List<Client> clients() {
     return clients;

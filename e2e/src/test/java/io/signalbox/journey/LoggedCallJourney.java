@@ -29,10 +29,11 @@ class LoggedCallJourney implements AuditFeedScenarios {
   @RegisterExtension
   static final LiveGateway GATEWAY =
       new LiveGateway(
-          LiveGateway.masterKey()
-              + MODEL.settings()
-              + "\nsignalbox.runtime.lifecycle-events.sinks = [{name = all, endpoint = \"%s/sink\", types = [workflow.completed]}]"
-                  .formatted(MODEL.outside().url()));
+              LiveGateway.masterKey()
+                  + MODEL.settings()
+                  + "\nsignalbox.runtime.lifecycle-events.sinks = [{name = all, endpoint = \"%s/sink\", types = [workflow.completed]}]"
+                      .formatted(MODEL.outside().url()))
+          .withLoggedCalls();
 
   private final Client client = GATEWAY.client();
 
@@ -99,6 +100,13 @@ class LoggedCallJourney implements AuditFeedScenarios {
           client.send("DELETE", "/v1/runs/" + id, "").problem(409);
           assertThat(erase(id).path("refused").toString()).contains("Cancel run");
           client.post("/v1/runs/" + id + "/cancel", "{reason: Enough.}").expect(202);
+        }
+        // The executor records the cost once the cancellation has reached it.
+        for (String id : ids) {
+          Eventually.get(
+              "its cost is listed",
+              () -> client.get("/v1/runs?q=" + id).json().at("/items/0"),
+              it -> it.has("costMicros"));
         }
         assertAlike(ids.getFirst(), ids.getLast());
         asCall.get().expect(asRun.get().response().statusCode());

@@ -20,7 +20,7 @@ class ModelBudgetJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY =
       new LiveGateway(
-          """
+              """
           signalbox.agents.models {
             openai { base-url = "%1$s/v1" }
             providers.local { base-url = "%1$s/v1" }
@@ -28,7 +28,8 @@ class ModelBudgetJourney {
           }
           signalbox.agents.sessions { retries = 0 }
           """
-              .formatted(MODEL.url()));
+                  .formatted(MODEL.url()))
+          .withLoggedCalls();
 
   private final Client client = GATEWAY.client();
 

@@ -32,16 +32,17 @@ class ModelFaultsJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY =
       new LiveGateway(
-          GOOD.settings()
-              + """
+              GOOD.settings()
+                  + """
 
  signalbox.agents.models {
    providers { bad.base-url = "%s/bad", bad.timeout = 5s, closed.base-url = "%s", own.base-url = "%1$s/own" }
    prices { "bad/*" { input = 10000, output = 10000 } }
  }
  """
-                  .formatted(GOOD.outside().url(), closed())
-              + LiveGateway.masterKey());
+                      .formatted(GOOD.outside().url(), closed())
+                  + LiveGateway.masterKey())
+          .withLoggedCalls();
 
   private final Client client = GATEWAY.client();
   private final Crews crews = new Crews(client);

@@ -26,7 +26,8 @@ class MonitoringJourney {
 
   @RegisterExtension
   static final LiveGateway GATEWAY =
-      new LiveGateway("signalbox.agents.tools.egress.loopback = allowed\n" + MODEL.settings());
+      new LiveGateway("signalbox.agents.tools.egress.loopback = allowed\n" + MODEL.settings())
+          .withLoggedCalls();
 
   @BeforeAll
   static void streamWithinATeamsBudget() throws Exception {

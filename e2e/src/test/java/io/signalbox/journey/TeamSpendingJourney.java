@@ -30,15 +30,16 @@ class TeamSpendingJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY =
       new LiveGateway(
-          LiveGateway.masterKey()
-              + """
+              LiveGateway.masterKey()
+                  + """
               signalbox.agents.models {
                 openai { base-url = "%s/v1" }
                 prices { "openai/dear" { input = 0, output = 200000 }, "openai/gpt-5-mini" { input = 1, output = 1 } }
               }
               signalbox.runtime.notifications.poll-interval = 100 ms
               """
-                  .formatted(MODEL.url()));
+                      .formatted(MODEL.url()))
+          .withLoggedCalls();
 
   private final Client admin = GATEWAY.client();
   private final LeadScenarios leads = new LeadScenarios(admin, MODEL);

@@ -39,12 +39,13 @@ class TelemetryJourney {
   @RegisterExtension
   static final LiveGateway GATEWAY =
       new LiveGateway(
-          """
+              """
           signalbox.telemetry { endpoint = "%s", headers = "x-team=edge%%20one" }
           signalbox.agents.tools.egress.loopback = allowed
           """
-                  .formatted(OUTSIDE.url())
-              + new StubOpenAiModel(OUTSIDE).settings());
+                      .formatted(OUTSIDE.url())
+                  + new StubOpenAiModel(OUTSIDE).settings())
+          .withLoggedCalls();
 
   private final Client client = GATEWAY.client();
 
