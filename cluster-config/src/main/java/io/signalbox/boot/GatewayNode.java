@@ -5,7 +5,6 @@ import io.signalbox.agents.AgentsSettings;
 import io.signalbox.boot.cluster.ClusterFormation;
 import io.signalbox.boot.cluster.ClusterJoiner;
 import io.signalbox.boot.cluster.ClusterMembership;
-import io.signalbox.boot.cluster.ContactPoint;
 import io.signalbox.boot.cluster.FormatLevelStore;
 import io.signalbox.boot.cluster.NodeRegistry;
 import io.signalbox.boot.cluster.ShutdownSignals;
@@ -20,6 +19,7 @@ import io.signalbox.boot.telemetry.MetricsSetup;
 import io.signalbox.boot.telemetry.NodeMetrics;
 import io.signalbox.boot.telemetry.OtlpSettings;
 import io.signalbox.extension.ExtensionRegistry;
+import io.signalbox.http.ContactPoint;
 import io.signalbox.http.HttpSettings;
 import io.signalbox.http.core.HttpEndpoint;
 import io.signalbox.protocol.outage.DatabaseOutage;
@@ -175,7 +175,8 @@ public final class GatewayNode implements AutoCloseable {
       // The configured port may be 0.
       LoggingSetup.nameNode(settings.cluster().host(), system.address().getPort().orElse(0));
       if (settings.cluster().hasContactPoint()) {
-        ContactPoint.start(system, settings.cluster().discovery());
+        var discovery = settings.cluster().discovery();
+        ContactPoint.start(system, discovery.port(), discovery.secret());
       }
       NodeAssembly assembly =
           new NodeAssembly(

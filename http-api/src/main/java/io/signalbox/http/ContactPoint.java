@@ -1,11 +1,12 @@
-package io.signalbox.boot.cluster;
+package io.signalbox.http;
 
-import io.signalbox.boot.config.DiscoverySettings;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.Sha256;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -29,13 +30,12 @@ public final class ContactPoint {
   private record SeedNodes(String selfNode, List<SeedNode> seedNodes) {}
 
   /** Starts to listen. Only the path that is derived from the secret is answered. */
-  public static void start(ActorSystem<?> system, DiscoverySettings settings) {
-    String secret = settings.secret();
+  public static void start(ActorSystem<?> system, int port, String secret) {
     String base = secret.isEmpty() ? "" : "/" + Sha256.hex("signalbox contact point " + secret);
     String host = system.settings().config().getString("signalbox.cluster.bind-host");
     var _ =
         Http.get(system)
-            .newServerAt(host, settings.port())
+            .newServerAt(host, port)
             .bindSync(
                 request -> {
                   request.discardEntityBytes(system);
@@ -47,7 +47,9 @@ public final class ContactPoint {
 
   private static HttpResponse listMembers(ActorSystem<?> system) {
     List<SeedNode> members =
-        ClusterMembership.of(system).members().stream().map(SeedNode::new).toList();
+        StreamSupport.stream(Cluster.get(system).state().getMembers().spliterator(), false)
+            .map(SeedNode::new)
+            .toList();
     if (members.isEmpty()) {
       // An empty list would count towards the nodes with which the caller may found a cluster.
       return HttpResponse.create().withStatus(503);
