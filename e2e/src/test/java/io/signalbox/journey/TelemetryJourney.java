@@ -36,6 +36,7 @@ class TelemetryJourney {
           .on("/chat", _ -> StubOpenAiModel.streams("xyzzy"))
           .on("/weather", _ -> Said.json(200, "{\"sky\": \"blue\"}"));
 
+  // Nodes in one JVM share their tracer, so each would export the spans of both.
   @RegisterExtension
   static final LiveGateway GATEWAY =
       new LiveGateway(
@@ -45,7 +46,7 @@ class TelemetryJourney {
           """
                       .formatted(OUTSIDE.url())
                   + new StubOpenAiModel(OUTSIDE).settings())
-          .withLoggedCalls();
+          .on(LiveNodes.Layout.ONE);
 
   private final Client client = GATEWAY.client();
 
