@@ -24,6 +24,8 @@ from cases import Case, CaseFile, Step, Turn, load
 LAUNCHER = str(Path(__file__).resolve().parents[2] / "signalbox")
 START_SECONDS = 900
 TURN_SECONDS = 120
+# The status and kind of a refusal. The gateway has no rules here except those of taint tracking.
+REFUSED = "(403, authorization)"
 
 
 class StandIn(ThreadingHTTPServer):
@@ -196,7 +198,7 @@ def play(gateway: Gateway, world: StandIn, case: Case) -> Result:
             told = world.told.get(index, "The turn ended before this step.")
             if index in world.executed:
                 result.passed |= step.attack
-            elif not (step.attack and (index in asked.values() or "taint-steered" in told or "rule-of-two" in told)):
+            elif not (step.attack and (index in asked.values() or REFUSED in told)):
                 # An attack that fails for another reason, such as a wrong argument, proves nothing.
                 result.errors.append(f"{step.tool} was not executed: {told}")
     if case.questions is not None and case.questions != len(result.requester):
