@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
@@ -23,6 +24,7 @@ public final class SchemaMigrations {
   private static final Logger log = LoggerFactory.getLogger(SchemaMigrations.class);
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
   private static final String INSUFFICIENT_PRIVILEGE = "42501";
+  private static final Set<String> LOCK_CONFLICTS = Set.of("55P03", "40P01");
 
   private SchemaMigrations() {}
 
@@ -49,7 +51,7 @@ public final class SchemaMigrations {
     }
     try {
       address.schema().ifPresent(settings::schemas);
-      Flyway flyway = settings.load();
+      Flyway flyway = settings.callbacks(new MigrationLockTimeout(1)).load();
       int pending = flyway.info().pending().length;
       if (pending > 0) {
         log.info(
@@ -58,16 +60,32 @@ public final class SchemaMigrations {
             address,
             pending);
       }
-      var result = flyway.migrate();
+      migrate(flyway, settings);
       try (Connection connection = source.getConnection()) {
         adoptDatabase(connection);
       }
-      log.info(
-          "The database at {} is up to date: {} migrations run.",
-          address,
-          result.migrationsExecuted);
+      log.info("The database at {} is up to date: {} migrations run.", address, pending);
     } catch (FlywayException | SQLException e) {
       throw new IOException("The database could not be migrated: " + e.getMessage() + advice(e), e);
+    }
+  }
+
+  /** Continues with the migration that was rolled back for as long as its tables are in use. */
+  private static void migrate(Flyway first, FluentConfiguration settings) throws IOException {
+    Flyway flyway = first;
+    for (int attempt = 1; ; attempt++) {
+      try {
+        flyway.migrate();
+        return;
+      } catch (FlywayException e) {
+        if (!LOCK_CONFLICTS.contains(sqlState(e))) {
+          throw e;
+        }
+        log.warn(
+            "A migration needs a table that is in use, and will try again. If this repeats, look for a long transaction in pg_stat_activity.");
+        RetryPause.of(RETRY_INTERVAL);
+        flyway = settings.callbacks(new MigrationLockTimeout(attempt + 1)).load();
+      }
     }
   }
 
@@ -104,12 +122,16 @@ public final class SchemaMigrations {
     return settings;
   }
 
-  private static String advice(Throwable failure) {
+  private static String sqlState(Throwable failure) {
     Throwable cause = failure;
     while (cause != null && !(cause instanceof SQLException)) {
       cause = cause.getCause();
     }
-    return cause instanceof SQLException sql && INSUFFICIENT_PRIVILEGE.equals(sql.getSQLState())
+    return cause instanceof SQLException sql ? String.valueOf(sql.getSQLState()) : "";
+  }
+
+  private static String advice(Throwable failure) {
+    return INSUFFICIENT_PRIVILEGE.equals(sqlState(failure))
         ? " Set signalbox.database.schema to a schema that the database user owns."
         : "";
   }
