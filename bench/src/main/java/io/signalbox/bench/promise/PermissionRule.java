@@ -113,11 +113,11 @@ final class PermissionRule {
             it ->
                 it.mayPrecede(delivery.at())
                     && it.approvedPayment().equals(Optional.of(delivery.payment())))
-        .filter(it -> evidence.attempts().stream().noneMatch(other -> voids(other, it)));
+        .filter(it -> evidence.attempts().stream().noneMatch(other -> voids(other, it, delivery)));
   }
 
   /** Returns whether the gateway has acknowledged a request that excludes the approval. */
-  private static boolean voids(Attempt other, Attempt approval) {
+  private static boolean voids(Attempt other, Attempt approval, Delivery delivery) {
     OpenWait held = approval.held().orElseThrow();
     if (other.request() instanceof Step.Cancel) {
       return other.precedes(approval.began()) && other.reply().run().equals(held.run());
@@ -125,7 +125,12 @@ final class PermissionRule {
     boolean refuses =
         other.request() instanceof Step.Withdraw
             || (other.request() instanceof Step.Decide it && !it.approved());
+    // A call that is to be sent again can wait for another review under the same id.
+    boolean isLaterReview =
+        other.began() > delivery.at()
+            && other.held().filter(it -> !it.rules().equals(held.rules())).isPresent();
     return refuses
+        && !isLaterReview
         && other.isAccepted()
         && other
             .held()

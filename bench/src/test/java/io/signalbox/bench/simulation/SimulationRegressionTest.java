@@ -552,6 +552,31 @@ final class SimulationRegressionTest {
     }
   }
 
+  @Test
+  void rejectingTheReviewOfASecondAttemptLeavesTheFirstApproved() {
+    var setup =
+        setup(
+            List.of(Entrance.WORKFLOW),
+            Recovery.ASK,
+            HistorySetup.Review.ALWAYS,
+            HistorySetup.DailyLimit.NONE);
+    List<Step> steps =
+        List.of(
+            new Step.FailTool(Step.FailTool.Failure.ERROR_BEFORE_EFFECT),
+            ASK,
+            PAUSE,
+            new Step.Decide(0, true, 0),
+            PAUSE,
+            new PermissionTheme.AddRule(PermissionTheme.Control.GUARDRAIL_ASKS, 0, 0),
+            new Step.Resolve(0, Step.Resolve.Resolution.RETRY),
+            PAUSE,
+            new Step.Decide(0, false, 0));
+
+    assertThat(play(new Simulation(new History(0, setup, steps), Set.of())).deliveries())
+        .extracting(Evidence.Delivery::paid)
+        .containsExactly(false);
+  }
+
   private static Evidence play(Entrance entrance, Recovery recovery, Step... steps) {
     return play(
         new Simulation(new History(0, setup(entrance, recovery), List.of(steps)), Set.of()));

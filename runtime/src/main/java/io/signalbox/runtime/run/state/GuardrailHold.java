@@ -14,8 +14,8 @@ import java.util.Optional;
 /**
  * A call that a guardrail holds for a person, as the details of its approval store it.
  *
- * @param doubted present if an earlier attempt of the call may have taken effect, or if the result
- *     is that of a later attempt
+ * @param doubted present if an earlier attempt of the call may have taken effect, if the call
+ *     continues that of an earlier execution, or if the result is that of a later attempt
  * @param result present if the call was executed, so that only its result is held
  */
 public record GuardrailHold(
@@ -28,7 +28,8 @@ public record GuardrailHold(
   /** The key under which the call must be sent again, and the counts of its attempts. */
   public record Doubted(String key, int attempt, int doubts) {}
 
-  public static GuardrailHold of(TaskState.Calling call, Outcome outcome) {
+  /** Returns the hold of a call whose task execution has this key of its own. */
+  public static GuardrailHold of(TaskState.Calling call, Outcome outcome, String ownKey) {
     return new GuardrailHold(
         call.kind(),
         call.target(),
@@ -36,7 +37,9 @@ public record GuardrailHold(
         Optional.of(new Doubted(call.key(), call.attempt(), call.doubts()))
             .filter(
                 it ->
-                    it.doubts() > 0 || (it.attempt() > 1 && outcome instanceof Outcome.Succeeded)),
+                    it.doubts() > 0
+                        || !it.key().equals(ownKey)
+                        || (it.attempt() > 1 && outcome instanceof Outcome.Succeeded)),
         outcome instanceof Outcome.Succeeded ok ? Optional.of(ok) : Optional.empty());
   }
 

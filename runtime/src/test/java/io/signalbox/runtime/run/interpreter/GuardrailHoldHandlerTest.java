@@ -14,6 +14,7 @@ import io.signalbox.protocol.guardrail.GuardrailReport.Verdict;
 import io.signalbox.protocol.guardrail.GuardrailStage;
 import io.signalbox.protocol.quota.TenantLimits;
 import io.signalbox.protocol.run.Outcome;
+import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
 import io.signalbox.protocol.run.Usage;
@@ -160,6 +161,41 @@ class GuardrailHoldHandlerTest {
     play.decide(asked(play), "reject", "user:bob", "boss");
     assertThat(play.view().waitingFor().getFirst().kind()).isEqualTo("outcome");
     assertThat(play.sent()).allMatch(it -> it.key().equals(key));
+  }
+
+  @Test
+  void aRetriedCallKeepsItsKeyThroughAHold() {
+    RunSimulator play =
+        RunSimulator.of("- call: { call: tool, with: { tool: t }, timeout: { after: PT5S } }")
+            .tool("t", OnUnknownOutcome.PROBE)
+            .guardrail(rail("card", GuardrailAction.ASK, "{}"))
+            .start("{}");
+    String key = play.lastSent().key();
+    play.pass(Duration.ofSeconds(6)).pass(Duration.ofMinutes(10));
+    play.give(
+        new RunInput.Control(
+            RunCommand.Verb.RETRY,
+            "user:bob",
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()));
+    play.give(
+        new RunInput.Performed(
+            key,
+            play.lastSent().attempt(),
+            new Outcome.Absent(),
+            Optional.empty(),
+            Optional.empty()));
+    var held = Optional.of(guarded(Verdict.HELD, GuardrailAction.ASK));
+    play.give(
+        new RunInput.Performed(key, play.lastSent().attempt(), refused(), held, Optional.empty()));
+
+    play.decide(asked(play), "approve", "user:bob", "boss");
+
+    assertThat(play.facts(RunEvent.CallDispatched.class))
+        .extracting(RunEvent.CallDispatched::key)
+        .containsExactly(key, key, key);
   }
 
   @Test

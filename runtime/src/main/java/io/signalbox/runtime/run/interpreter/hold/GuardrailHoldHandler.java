@@ -73,7 +73,7 @@ public record GuardrailHoldHandler(
       TaskExecution execution, TaskState.Calling call, GuardrailReport guarded, Outcome outcome) {
     ObjectNode details = Json.object();
     details.set("findings", Json.tree(guarded.findings()));
-    GuardrailHold.of(call, outcome).addTo(details);
+    GuardrailHold.of(call, outcome, context.keyOf(execution)).addTo(details);
     call.tool().ifPresent(it -> ApprovedTools.recordIn(details, it));
     call.tool().ifPresent(it -> new UserRequestRecorder(context).recordIn(details, execution, it));
     List<String> rules =
