@@ -17,7 +17,6 @@ import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -106,17 +105,8 @@ public final class ConfigLoader {
       throws InvalidConfigurationException {
     try {
       Config parsedFile = parseFile(file);
-      Map<String, String> variables = new HashMap<>(environment);
-      // The launcher of a distribution sets this variable if the user has not, so it ranks last.
-      String defaultData =
-          Boolean.getBoolean("io.signalbox.default-data")
-              ? variables.remove("SIGNALBOX_DATA")
-              : null;
-      Config defaults =
-          ConfigFactory.parseMap(defaultData == null ? Map.of() : Map.of(DATA, defaultData));
       ConfigSources sources =
-          ConfigSources.of(
-              ConfigFactory.systemProperties(), variables, parsedFile.withFallback(defaults));
+          ConfigSources.of(ConfigFactory.systemProperties(), environment, parsedFile);
       Config given = commandLine.apply(sources.merged()).withFallback(sources.merged());
       validate(given, sources, builtIn, validator);
       Set<String> allWarnings = new TreeSet<>(sources.warnings());
@@ -138,7 +128,7 @@ public final class ConfigLoader {
         .filter(it -> !it.equals(Path.of(used).toAbsolutePath().normalize()))
         .map(
             it ->
-                "The data folder is %s, not the configuration file's %s, because `start`, --data and SIGNALBOX_DATA override signalbox.data. Pass the folder with --data."
+                "The data folder is %s, not the configuration file's %s, because the launcher, --data and SIGNALBOX_DATA override signalbox.data. Pass the folder with --data."
                     .formatted(used, it));
   }
 

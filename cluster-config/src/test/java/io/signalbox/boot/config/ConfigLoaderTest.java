@@ -180,22 +180,11 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void aFileOverridesOnlyTheLaunchersDataFolderAndIsNeverIgnoredSilently() throws Exception {
+  void aFilesDataFolderIsNeverIgnoredSilently() throws Exception {
     Path file = Files.writeString(folder.resolve("data.conf"), "signalbox.data = /of/file");
     ServerArguments withFile = ServerArguments.parse(List.of("--config", file.toString()));
     Map<String, String> variables = Map.of("SIGNALBOX_DATA", "/of/variable");
     List<String> warnings = new ArrayList<>();
-    System.setProperty("io.signalbox.default-data", "true");
-    try {
-      assertThat(load(List.of(), variables).getString("signalbox.data")).isEqualTo("/of/variable");
-      assertThat(
-              ConfigLoader.load(withFile, variables, _ -> {}, warnings::add)
-                  .getString("signalbox.data"))
-          .isEqualTo("/of/file");
-    } finally {
-      System.clearProperty("io.signalbox.default-data");
-    }
-    assertThat(warnings).isEmpty();
     assertThat(
             ConfigLoader.load(withFile, variables, _ -> {}, warnings::add)
                 .getString("signalbox.data"))
