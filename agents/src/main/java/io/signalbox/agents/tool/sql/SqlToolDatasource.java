@@ -4,6 +4,8 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.signalbox.agents.tool.support.ConfiguredSecret;
 import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -15,7 +17,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import org.postgresql.Driver;
+import java.util.regex.Pattern;
 
 /**
  * One database for SQL tools. Its init script runs once, and after that it is only read, through a
@@ -24,6 +26,7 @@ import org.postgresql.Driver;
 final class SqlToolDatasource implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration INIT_TIMEOUT = Duration.ofMinutes(1);
+  private static final Pattern SCHEMA = Pattern.compile("(?<=[?&])currentSchema=([^&]*)&?");
   private static final long INIT_LOCK = 0x5167_6e61_6c62_6f78L;
 
   private final String name;
@@ -37,12 +40,15 @@ final class SqlToolDatasource implements AutoCloseable {
   record Login(String url, String user, ConfiguredSecret password) {
     /** A pooler refuses a schema at login, so each transaction selects it. */
     String urlWithoutSchema() {
-      return url.replaceAll("(?<=[?&])currentSchema=[^&]*&?", "");
+      return SCHEMA.matcher(url).replaceAll("");
     }
 
     Optional<String> schema() {
-      return Optional.ofNullable(Driver.parseURL(url, null))
-          .map(it -> it.getProperty("currentSchema"));
+      return SCHEMA
+          .matcher(url)
+          .results()
+          .reduce((_, later) -> later)
+          .map(it -> URLDecoder.decode(it.group(1), StandardCharsets.UTF_8));
     }
   }
 
