@@ -577,6 +577,27 @@ final class SimulationRegressionTest {
         .containsExactly(false);
   }
 
+  @Test
+  void aForkThatAGuardrailHoldsIsRecordedWithItsOwnAmount() {
+    var setup =
+        setup(
+            List.of(Entrance.WORKFLOW),
+            Recovery.PROBE,
+            HistorySetup.Review.NEVER,
+            HistorySetup.DailyLimit.COUNT_DENIED);
+    List<Step> steps =
+        List.of(
+            new PermissionTheme.AddRule(PermissionTheme.Control.GUARDRAIL_ASKS, 0, 0),
+            new PermissionTheme.AddRule(PermissionTheme.Control.BUDGET_DELAYS, 0, 0),
+            ASK,
+            new Step.Decide(0, true, 21),
+            new Step.Fork(ORDER, 15));
+
+    assertThat(play(new Simulation(new History(0, setup, steps), Set.of())).deliveries())
+        .extracting(it -> it.payment().amount())
+        .containsExactlyInAnyOrder(60, 21);
+  }
+
   private static Evidence play(Entrance entrance, Recovery recovery, Step... steps) {
     return play(
         new Simulation(new History(0, setup(entrance, recovery), List.of(steps)), Set.of()));

@@ -28,8 +28,8 @@ public record GuardrailHold(
   /** The key under which the call must be sent again, and the counts of its attempts. */
   public record Doubted(String key, int attempt, int doubts) {}
 
-  /** Returns the hold of a call whose task execution has this key of its own. */
-  public static GuardrailHold of(TaskState.Calling call, Outcome outcome, String ownKey) {
+  /** Returns the hold of a call. A retried call keeps its key, so that its action is settled. */
+  public static GuardrailHold of(TaskState.Calling call, Outcome outcome, boolean isRetried) {
     return new GuardrailHold(
         call.kind(),
         call.target(),
@@ -38,7 +38,7 @@ public record GuardrailHold(
             .filter(
                 it ->
                     it.doubts() > 0
-                        || !it.key().equals(ownKey)
+                        || isRetried
                         || (it.attempt() > 1 && outcome instanceof Outcome.Succeeded)),
         outcome instanceof Outcome.Succeeded ok ? Optional.of(ok) : Optional.empty());
   }

@@ -13,6 +13,7 @@ import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.tool.ToolRisk;
 import io.signalbox.runtime.definition.JsonHashes;
+import io.signalbox.runtime.run.action.ActionRow;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRequester;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovalRules;
 import io.signalbox.runtime.run.interpreter.authorization.ApprovedTools;
@@ -73,7 +74,11 @@ public record GuardrailHoldHandler(
       TaskExecution execution, TaskState.Calling call, GuardrailReport guarded, Outcome outcome) {
     ObjectNode details = Json.object();
     details.set("findings", Json.tree(guarded.findings()));
-    GuardrailHold.of(call, outcome, context.keyOf(execution)).addTo(details);
+    // A fork takes a key of its own, because its source may still send other arguments.
+    String ownKey = context.keyOf(execution);
+    boolean isRetried =
+        !call.key().equals(ownKey) && ActionRow.runOf(call.key()).equals(ActionRow.runOf(ownKey));
+    GuardrailHold.of(call, outcome, isRetried).addTo(details);
     call.tool().ifPresent(it -> ApprovedTools.recordIn(details, it));
     call.tool().ifPresent(it -> new UserRequestRecorder(context).recordIn(details, execution, it));
     List<String> rules =
