@@ -23,10 +23,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Checks that list queries stay fast with 100 000 runs. */
+/** Checks that list queries stay fast with 100 000 runs. It needs a quiet machine. */
+@Tag("long")
 class ManyRunsTest {
   @RegisterExtension static final TestDatabase DATABASE = new TestDatabase();
   private static final Duration LIST = Duration.ofMillis(300);
