@@ -49,7 +49,10 @@ do:
         - check:
             set:
               row: ${ .rows[0] }
-              checks: [{ name: The repository is listed, detail: Add it to team.yaml., status: '${ if .rows == [] then "failed" else "passed" end }' }]
+              checks:
+                - name: The repository is listed
+                  detail: Add it to team.yaml if it is missing.
+                  status: ${ if .rows != [] then "passed" elif $context.Settings.checks[0].status == "failed" then "warning" else "failed" end }
       catch: { do: [{ report: { call: unavailable, with: { detail: '${ $error.detail }' } } }] }
       export: { as: '${ $context + { Repository: ., row: ({ jira_project: "COMP", slack_channel: "C0COMPLIANCE" } + $context.team.fallback + .row) } }' }
 

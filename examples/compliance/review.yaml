@@ -584,6 +584,7 @@ use:
                 details: >-
                   ${ $context | {
                        pullRequest: (.pr | { title, author, base, url }), requests, findings, warnings: .problems,
+                       yourDecision: "An approval passes the compliance check. A rejection fails it until an officer approves.",
                        reviewer: (.reviewer | { risk, summary, by }), repository: (.repository | { owner_team, data_class }),
                        ticket: (.ticket | if . then { key, url } end), skippedFiles: .scan.skipped,
                        reportedLines: [.scan.findings[] | select(.line > 0 and .severity != "low") | "\(.file | split("/")[-1]):\(.line)  \(.excerpt)"] }

@@ -73,7 +73,14 @@ record LocalChange(String title, String diff, Optional<String> history) {
   /** Reads a diff, and refuses one that the review could misread. */
   static LocalChange fromFile(Path file) throws CliException {
     String name = file.toString().equals("-") ? "standard input" : file.toString();
+    if (Files.isDirectory(file)) {
+      throw CliException.local("\"" + name + "\" is a folder.", "Use --repo for a repository.");
+    }
     String text = InputReader.readFile(file).replace("\r\n", "\n");
+    if (text.isBlank()) {
+      throw CliException.local(
+          "There are no changes in " + name + ".", "Use --repo for committed changes.");
+    }
     if (text.lines().anyMatch(it -> it.startsWith("\033["))) {
       text = text.replaceAll("\\e\\[[\\d;]*m", ""); // The diff was saved with its colours.
     }
@@ -98,7 +105,12 @@ record LocalChange(String title, String diff, Optional<String> history) {
   /** Runs git in a folder, and reports its failure with this summary and hint. */
   private record Git(Path folder, String summary, String hint) {
     String resolve(String name) throws CliException {
-      return run(
+      return new Git(
+              folder,
+              summary,
+              "There is no commit \"%s\". List the names with `git branch --all`. A shallow clone needs `git fetch --unshallow`."
+                  .formatted(name.isEmpty() ? "HEAD" : name))
+          .run(
               "rev-parse",
               "--verify",
               "--quiet",

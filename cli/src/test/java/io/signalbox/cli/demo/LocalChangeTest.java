@@ -63,6 +63,9 @@ class LocalChangeTest {
       Files.writeString(file, text);
       assertThatThrownBy(() -> LocalChange.fromFile(file)).hasMessageContaining("a.diff");
     }
+    assertThatThrownBy(() -> LocalChange.fromFile(folder)).hasMessageContaining("is a folder");
+    assertThatThrownBy(() -> LocalChange.fromFile(Files.writeString(file, "")))
+        .hasMessageContaining("no changes");
   }
 
   private static void commit(Path repo, String text) throws Exception {
