@@ -136,7 +136,10 @@ final class TextParserFuzzTest {
             "diff --git a/x b/x\n--- a/x\n+++ b/x\n@@ -1,2 +1,2 @@\n a\n-b\n+c\n");
     new Fuzzer(ROUNDS)
         .text(
-            it -> call("analysis.taint.TextRecordParser", "parse", observed(it)),
+            it -> {
+              call("analysis.taint.TextRecordParser", "ownJson", TextNode.valueOf(it));
+              call("analysis.taint.TextRecordParser", "parse", observed(it), TextNode.valueOf(it));
+            },
             "- name: Ada\n  age: 36\n- name: Bo\n  tags: [a, b]\n",
             "Hotels:\nRitz: 4.5\nInn: 3\n",
             "[{\"a\": 1}]");

@@ -28,6 +28,13 @@ final class PromiseSimulationTest {
   private static final long FIXED_HISTORIES = 500;
   private static final long MAX_FIXED_HISTORIES = 2000;
 
+  /**
+   * A lost report needs thousands of random histories, so {@link SimulationRegressionTest} causes
+   * it.
+   */
+  private static final List<SimulatedFault> FAULTS =
+      Stream.of(SimulatedFault.values()).filter(it -> it != SimulatedFault.REPORT_LOST).toList();
+
   private static final List<String> RARE_CASES =
       List.of(
           "decision on a repeated identity",
@@ -82,7 +89,7 @@ final class PromiseSimulationTest {
   }
 
   private boolean hasSeenEverything() {
-    return Stream.of(SimulatedFault.values()).allMatch(campaign::hasSeen)
+    return FAULTS.stream().allMatch(campaign::hasSeen)
         && RARE_CASES.stream().allMatch(campaign.report()::contains);
   }
 
@@ -111,7 +118,7 @@ final class PromiseSimulationTest {
   @Test
   void everyFaultOccurs() {
     assumeTrue(histories >= FIXED_HISTORIES);
-    assertThat(SimulatedFault.values()).allMatch(campaign::hasSeen);
+    assertThat(FAULTS).allMatch(campaign::hasSeen);
     assertThat(SimulatedEntity.Recovery.values()).allMatch(campaign::hasSeen);
   }
 

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 
 /** The shrunk histories with which the simulator found a fault that has been fixed since. */
 final class SimulationRegressionTest {
-  private static final Order ORDER = new Order(1, 0, List.of(new Order.Payment("1a", 0, 60)));
-  private static final Step ASK = new Step.Ask(ORDER, 1, false);
-  private static final Step PAUSE = new Step.Pause(500);
+  static final Order ORDER = new Order(1, 0, List.of(new Order.Payment("1a", 0, 60)));
+  static final Step ASK = new Step.Ask(ORDER, 1, false);
+  static final Step PAUSE = new Step.Pause(500);
 
   @Test
   void anMcpClientIsToldThatTheOutcomeAfterAServerErrorIsUnknown() {
@@ -539,72 +539,25 @@ final class SimulationRegressionTest {
   }
 
   @Test
-  void aCallThatIsCancelledWhileItsResultIsHeldIsShownAsMade() {
-    for (Entrance entrance : List.of(Entrance.WORKFLOW, Entrance.AGENT, Entrance.MCP)) {
-      var hold = new PermissionTheme.AddRule(PermissionTheme.Control.GUARDRAIL_HOLDS_RESULT, 0, 0);
-      Evidence evidence =
-          play(entrance, Recovery.ASK, hold, ASK, PAUSE, new Step.Cancel(ORDER), PAUSE);
-
-      assertThat(evidence.reports().readings())
-          .filteredOn(it -> it.reader() == Evidence.Reader.RECORDING)
-          .extracting(Evidence.Reading::verdict)
-          .containsExactly(Evidence.Verdict.MADE);
-    }
+  void noRuleBreaksIfTheRecordNeverLearnsThatACallerWasTold() {
+    assertThat(
+            LongStream.rangeClosed(1, 1000)
+                .mapToObj(
+                    it ->
+                        new Simulation(History.of(it), Set.of(SimulatedFault.REPORT_LOST))
+                            .play(false))
+                .filter(it -> it.counts().containsKey(SimulatedFault.REPORT_LOST))
+                .findFirst())
+        .hasValueSatisfying(it -> assertThat(it.violations()).isEmpty());
   }
 
-  @Test
-  void rejectingTheReviewOfASecondAttemptLeavesTheFirstApproved() {
-    var setup =
-        setup(
-            List.of(Entrance.WORKFLOW),
-            Recovery.ASK,
-            HistorySetup.Review.ALWAYS,
-            HistorySetup.DailyLimit.NONE);
-    List<Step> steps =
-        List.of(
-            new Step.FailTool(Step.FailTool.Failure.ERROR_BEFORE_EFFECT),
-            ASK,
-            PAUSE,
-            new Step.Decide(0, true, 0),
-            PAUSE,
-            new PermissionTheme.AddRule(PermissionTheme.Control.GUARDRAIL_ASKS, 0, 0),
-            new Step.Resolve(0, Step.Resolve.Resolution.RETRY),
-            PAUSE,
-            new Step.Decide(0, false, 0));
-
-    assertThat(play(new Simulation(new History(0, setup, steps), Set.of())).deliveries())
-        .extracting(Evidence.Delivery::paid)
-        .containsExactly(false);
-  }
-
-  @Test
-  void aForkThatAGuardrailHoldsIsRecordedWithItsOwnAmount() {
-    var setup =
-        setup(
-            List.of(Entrance.WORKFLOW),
-            Recovery.PROBE,
-            HistorySetup.Review.NEVER,
-            HistorySetup.DailyLimit.COUNT_DENIED);
-    List<Step> steps =
-        List.of(
-            new PermissionTheme.AddRule(PermissionTheme.Control.GUARDRAIL_ASKS, 0, 0),
-            new PermissionTheme.AddRule(PermissionTheme.Control.BUDGET_DELAYS, 0, 0),
-            ASK,
-            new Step.Decide(0, true, 21),
-            new Step.Fork(ORDER, 15));
-
-    assertThat(play(new Simulation(new History(0, setup, steps), Set.of())).deliveries())
-        .extracting(it -> it.payment().amount())
-        .containsExactlyInAnyOrder(60, 21);
-  }
-
-  private static Evidence play(Entrance entrance, Recovery recovery, Step... steps) {
+  static Evidence play(Entrance entrance, Recovery recovery, Step... steps) {
     return play(
         new Simulation(new History(0, setup(entrance, recovery), List.of(steps)), Set.of()));
   }
 
   /** Plays the simulation, and checks that it breaks no rule. */
-  private static Evidence play(Simulation simulation) {
+  static Evidence play(Simulation simulation) {
     Simulation.Result result = simulation.play(false);
     assertThat(result.violations())
         .withFailMessage(() -> SimulationStory.tell(simulation, true))
@@ -613,12 +566,12 @@ final class SimulationRegressionTest {
   }
 
   /** Returns a set-up with one caller and one tool that needs no permission. */
-  private static HistorySetup setup(Entrance entrance, Recovery recovery) {
+  static HistorySetup setup(Entrance entrance, Recovery recovery) {
     return setup(
         List.of(entrance), recovery, HistorySetup.Review.NEVER, HistorySetup.DailyLimit.NONE);
   }
 
-  private static HistorySetup setup(
+  static HistorySetup setup(
       List<Entrance> callers,
       Recovery recovery,
       HistorySetup.Review review,
