@@ -22,15 +22,16 @@ do:
         escalation: { after: PT1H, to: ['role:security-lead'], slack_channel: C0SECURITY }
         ticket: { type: Task, open: To Do, closed: Done }
 
-# Leave the rest as it is. It makes a misspelt setting an error, which would otherwise be ignored.
+# The rest makes a misspelt setting an error, which would otherwise be ignored. Change only the list of data classes.
 output:
   schema:
     document:
+      $defs: { dataClass: { enum: [default, public, internal, confidential, restricted, unknown] } }
       propertyNames: { enum: [console, repositories, fallback, policies, rules, askFrom, skip, sarifTool, partSize, officers, escalation, ticket] }
       properties:
         repositories: { type: object, propertyNames: { pattern: '^[^/]+/[^/]+$' }, additionalProperties: { $ref: '#/properties/fallback' } }
-        fallback: { type: object, propertyNames: { enum: [owner_team, data_class, jira_project, slack_channel, notify] } }
-        askFrom: { type: object, additionalProperties: { enum: [none, low, medium, high] } }
+        fallback: { type: object, propertyNames: { enum: [owner_team, data_class, jira_project, slack_channel, notify] }, properties: { data_class: { $ref: '#/$defs/dataClass' } } }
+        askFrom: { type: object, propertyNames: { $ref: '#/$defs/dataClass' }, additionalProperties: { enum: [none, low, medium, high] } }
         officers: { type: object, propertyNames: { enum: [approvers, notify, expires] } }
         escalation: { type: object, propertyNames: { enum: [after, to, notify, slack_channel] } }
         ticket: { type: object, propertyNames: { enum: [type, open, closed] } }

@@ -145,6 +145,9 @@ class OfficerAuthorityJourney extends ComplianceReviewFixture {
     };
     cli().run(check).expect(0);
 
+    deployTeam("default: medium", "default: medium, restriced: low");
+    assertThat(cli().run(check).expect(1)).contains("restriced").doesNotContain("is listed");
+
     deployTeam("data_class: restricted", "dataclass: restricted");
     assertThat(cli().run(check).expect(1)).contains("dataclass");
     JsonNode push = commit(1, "fine");
