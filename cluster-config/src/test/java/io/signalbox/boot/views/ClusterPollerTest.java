@@ -62,7 +62,7 @@ class ClusterPollerTest {
   }
 
   private PolledQuery join(ActorTestKit node, DataSource pool) {
-    ClusterPoller poller = new ClusterPoller();
+    ClusterPoller poller = new ClusterPoller(System::nanoTime);
     PolledQuery query = poller.register("work", Duration.ofMinutes(5), "select min(id) from work");
     poller.start(node.system(), pool);
     Cluster cluster = Cluster.get(node.system());

@@ -12,15 +12,20 @@ import io.signalbox.protocol.outage.DatabaseOutage;
 import io.signalbox.protocol.outage.OutageDetector;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.RunStatus;
+import io.signalbox.protocol.support.concurrent.BackgroundLoops;
 import io.signalbox.protocol.view.AffectedRun;
 import io.signalbox.protocol.view.Views;
+import io.signalbox.runtime.audit.CheckpointSigner;
+import io.signalbox.runtime.storage.ClusterPoller;
 import io.signalbox.runtime.storage.Database;
 import io.signalbox.runtime.storage.Sql;
+import io.signalbox.runtime.view.JournalReader;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -86,21 +91,30 @@ class JournalReaderTest {
 
   @Test
   void aNodePollsRarelyUntilOneOfItsEntitiesWrites() throws Exception {
-    OutageDetector detector = DatabaseOutage.of(views.kit().system()).detector();
-    try (Connection own = open()) {
-      TestJournalWriter.write(own, "t|first", 1, begin());
-      own.commit();
-      views.reader(database, ViewsHarness.settings("max-poll-interval = 1 h"));
-      views.caughtUp();
-      TestJournalWriter.write(own, "t|second", 1, begin());
-      own.commit();
-    }
-    whileNothingElseHappens(() -> assertThat(views.ids("t")).containsExactly("first"));
+    var system = views.kit().system();
+    // The poller's time stands still, so its only poll, of an empty journal, never becomes
+    // outdated.
+    ClusterPoller poller = new ClusterPoller(() -> 0);
+    var polled =
+        new Database(
+            pool,
+            database.threads(),
+            database.serverChanges(),
+            database.flushRequests(),
+            poller,
+            true);
+    var signer = new CheckpointSigner(ViewsHarness.audit(), InstantSource.system());
+    var reader = new JournalReader(system, polled, ViewsHarness.SETTINGS, signer, _ -> {});
+    sql("select adopt_database()");
+    eventually(() -> assertThat(poller.poll(pool)).containsValue(Optional.empty()));
+    commitRun("first");
+    reader.start(new BackgroundLoops(system));
+    whileNothingElseHappens(() -> assertThat(views.ids("t")).isEmpty());
 
-    detector.watch(OutageDetector.Path.JOURNAL, () -> true);
+    DatabaseOutage.of(system).detector().watch(OutageDetector.Path.JOURNAL, () -> true);
 
     views.caughtUp();
-    assertThat(views.ids("t")).containsExactly("first", "second");
+    assertThat(views.ids("t")).containsExactly("first");
   }
 
   @Test

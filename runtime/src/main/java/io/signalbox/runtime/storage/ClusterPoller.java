@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -51,6 +52,7 @@ public final class ClusterPoller {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final Map<String, PolledQuery> queries = new ConcurrentHashMap<>();
+  private final LongSupplier nanoTime;
   private volatile BooleanSupplier isMember = () -> true;
   private boolean isFailing;
 
@@ -73,6 +75,10 @@ public final class ClusterPoller {
   /** Tells the elected node that the sender has written rows which a query will find. */
   public record RowsWritten(String key) implements Message {}
 
+  public ClusterPoller(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+  }
+
   /**
    * Adds a query to the polls. Until the poller is started, the query has no results.
    *
@@ -89,7 +95,7 @@ public final class ClusterPoller {
     // A node with another release or other settings may ask something else under the same name.
     return queries.computeIfAbsent(
         name + "#" + sql.hashCode(),
-        key -> new PolledQuery(key, sql, interval, () -> isMember.getAsBoolean()));
+        key -> new PolledQuery(key, sql, interval, () -> isMember.getAsBoolean(), nanoTime));
   }
 
   /** Polls and listens until the system stops. Call it once. */
@@ -99,7 +105,8 @@ public final class ClusterPoller {
     isMember = () -> !cluster.selfMember().status().equals(MemberStatus.removed());
     ActorRef<Message> self =
         system.systemActorOf(
-            Behaviors.receiveMessage(it -> receive(it, rankOf(cluster.selfMember()))),
+            Behaviors.receiveMessage(
+                it -> receive(it, rankOf(cluster.selfMember()), NodeClock.now())),
             NAME,
             Props.empty());
     // A topic reaches only its subscribers, so the nodes of release 0.5 get no message.
@@ -133,7 +140,7 @@ public final class ClusterPoller {
   }
 
   /** Evaluates the queries that no older node reports, and returns their results. */
-  Map<String, Optional<String>> poll(DataSource pool) {
+  public Map<String, Optional<String>> poll(DataSource pool) {
     List<PolledQuery> own = queries.values().stream().filter(PolledQuery::needsPoll).toList();
     Map<String, Optional<String>> values = new HashMap<>();
     if (own.isEmpty()) {
@@ -143,7 +150,7 @@ public final class ClusterPoller {
         own.stream()
             .map(PolledQuery::sql)
             .collect(Collectors.joining(",\n", "select unnest(array[", "]) as polled"));
-    long askedAt = System.nanoTime();
+    long askedAt = nanoTime.getAsLong();
     try (Connection connection = pool.getConnection()) {
       List<Optional<String>> found =
           Sql.queryWithin(connection, TIMEOUT, sql, row -> Sql.optionalText(row, "polled"));
@@ -160,13 +167,13 @@ public final class ClusterPoller {
     return values;
   }
 
-  Behavior<Message> receive(Message message, String ownRank) {
+  Behavior<Message> receive(Message message, String ownRank, Instant now) {
     switch (message) {
       case RowsWritten(String key) -> find(key).ifPresent(PolledQuery::expectRows);
       case Polled(var rank, var sender, var askedAt, var values) -> {
-        Duration age = Duration.between(askedAt, NodeClock.now()).abs();
+        Duration age = Duration.between(askedAt, now).abs();
         if (rank.compareTo(ownRank) < 0 && age.compareTo(INTERVAL) < 0) {
-          long nanos = System.nanoTime() - age.toNanos();
+          long nanos = nanoTime.getAsLong() - age.toNanos();
           values.forEach(
               (key, value) -> {
                 var result = new PolledQuery.Result(value, nanos, Optional.of(sender));

@@ -28,7 +28,7 @@ public record Database(
     boolean commits) {
   /** Creates a database that commits its transactions. */
   public Database(DataSource pool, Executor threads, ServerChanges serverChanges) {
-    this(pool, threads, serverChanges, new Semaphore(0), new ClusterPoller(), true);
+    this(pool, threads, serverChanges, new Semaphore(0), new ClusterPoller(System::nanoTime), true);
   }
 
   /** Creates a database whose server never changes. */

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -31,10 +32,11 @@ public final class PolledQuery {
   private final String sql;
   private final Duration interval;
   private final BooleanSupplier isElectable;
+  private final LongSupplier nanoTime;
   private volatile Optional<Result> latest = Optional.empty();
   private volatile CompletableFuture<Boolean> nextUpdate = new CompletableFuture<>();
-  private volatile long usedAt = System.nanoTime();
-  private volatile long writtenAt = usedAt - DUE_AFTER_WRITE.toNanos();
+  private volatile long usedAt;
+  private volatile long writtenAt;
 
   /**
    * The result of one poll.
@@ -45,22 +47,30 @@ public final class PolledQuery {
   public record Result(
       Optional<String> value, long askedAt, Optional<ActorRef<ClusterPoller.Message>> reporter) {}
 
-  PolledQuery(String key, String sql, Duration interval, BooleanSupplier isElectable) {
+  PolledQuery(
+      String key,
+      String sql,
+      Duration interval,
+      BooleanSupplier isElectable,
+      LongSupplier nanoTime) {
     this.key = key;
     this.sql = sql;
     this.interval = interval;
     this.isElectable = isElectable;
+    this.nanoTime = nanoTime;
+    this.usedAt = nanoTime.getAsLong();
+    this.writtenAt = usedAt - DUE_AFTER_WRITE.toNanos();
   }
 
   /** Returns the latest result, unless it is outdated. */
   public Optional<Result> recent() {
-    usedAt = System.nanoTime();
+    usedAt = nanoTime.getAsLong();
     return latest.filter(it -> isWithin(MAX_AGE, it.askedAt()));
   }
 
   /** Blocks until the next result arrives, and returns nothing after the timeout. */
   public Optional<Result> awaitNext(Duration timeout) {
-    usedAt = System.nanoTime();
+    usedAt = nanoTime.getAsLong();
     return Blocking.awaitDone(nextUpdate, timeout) ? recent() : Optional.empty();
   }
 
@@ -136,7 +146,7 @@ public final class PolledQuery {
   }
 
   synchronized void expectRows() {
-    writtenAt = System.nanoTime();
+    writtenAt = nanoTime.getAsLong();
     wakeTasks();
   }
 
@@ -153,7 +163,7 @@ public final class PolledQuery {
         .isPresent();
   }
 
-  private static boolean isWithin(Duration age, long nanoTime) {
-    return Duration.ofNanos(System.nanoTime() - nanoTime).compareTo(age) < 0;
+  private boolean isWithin(Duration age, long since) {
+    return Duration.ofNanos(nanoTime.getAsLong() - since).compareTo(age) < 0;
   }
 }

@@ -2,19 +2,21 @@ package io.signalbox.runtime.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.signalbox.protocol.outage.NodeClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
 
 class PolledQueryTest {
   private static final Optional<String> ROW = Optional.of("1");
+  private static final Instant NOW = Instant.EPOCH;
 
-  private final ClusterPoller poller = new ClusterPoller();
+  private final AtomicLong nanoTime = new AtomicLong();
+  private final ClusterPoller poller = new ClusterPoller(nanoTime::get);
   private final PolledQuery query = poller.register("work", Duration.ofMinutes(1), "select 1");
   private final TestInbox<ClusterPoller.Message> elected = TestInbox.create();
 
@@ -30,20 +32,20 @@ class PolledQueryTest {
   @Test
   void lateReportsAndThoseOfYoungerNodesAreIgnored() {
     Map<String, Optional<String>> values = Map.of(query.key(), ROW);
-    Instant late = NodeClock.now().minusSeconds(1);
-    poller.receive(new ClusterPoller.Polled("a", elected.getRef(), late, values), "b");
-    poller.receive(new ClusterPoller.Polled("c", elected.getRef(), NodeClock.now(), values), "b");
+    Instant late = NOW.minusSeconds(1);
+    poller.receive(new ClusterPoller.Polled("a", elected.getRef(), late, values), "b", NOW);
+    poller.receive(new ClusterPoller.Polled("c", elected.getRef(), NOW, values), "b", NOW);
     assertThat(query.recent()).isEmpty();
-    poller.receive(new ClusterPoller.Polled("a", elected.getRef(), NodeClock.now(), values), "b");
+    poller.receive(new ClusterPoller.Polled("a", elected.getRef(), NOW, values), "b", NOW);
     assertThat(query.mayHaveRows()).isTrue();
     assertThat(query.isDue()).isFalse();
   }
 
   @Test
   void announcedRowsMakeTheTaskDueOnlyOnTheElectedNode() {
-    query.accept(new PolledQuery.Result(Optional.empty(), System.nanoTime(), Optional.empty()));
+    query.accept(new PolledQuery.Result(Optional.empty(), nanoTime.get(), Optional.empty()));
     assertThat(query.isDue()).isFalse();
-    poller.receive(new ClusterPoller.RowsWritten(query.key()), "b");
+    poller.receive(new ClusterPoller.RowsWritten(query.key()), "b", NOW);
     assertThat(query.isDue()).isTrue();
 
     query.accept(reported(Duration.ZERO));
@@ -53,12 +55,22 @@ class PolledQueryTest {
   }
 
   @Test
+  void aStuckTaskIsLeftToAnotherNodeUntilItAsksAgain() {
+    assertThat(query.needsPoll()).isTrue();
+    nanoTime.addAndGet(query.interval().plusSeconds(5).toNanos());
+    assertThat(query.needsPoll()).isFalse();
+    assertThat(query.isDue()).isTrue();
+    assertThat(query.needsPoll()).isTrue();
+  }
+
+  @Test
   void aNodeOutsideTheClusterTakesNoWork() {
-    assertThat(new PolledQuery("work", "1", Duration.ZERO, () -> false).isDue()).isFalse();
+    assertThat(new PolledQuery("work", "1", Duration.ZERO, () -> false, nanoTime::get).isDue())
+        .isFalse();
   }
 
   private PolledQuery.Result reported(Duration age) {
     return new PolledQuery.Result(
-        Optional.empty(), System.nanoTime() - age.toNanos(), Optional.of(elected.getRef()));
+        Optional.empty(), nanoTime.get() - age.toNanos(), Optional.of(elected.getRef()));
   }
 }
