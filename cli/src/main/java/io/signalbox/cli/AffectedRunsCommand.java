@@ -26,20 +26,12 @@ final class AffectedRunsCommand extends PageCommand {
   private void print(JsonNode run) {
     out.println(
         AnsiStyle.BOLD.apply(run.path("run").asText()),
-        "  lost %d row(s) and kept %d, found %s%s"
-            .formatted(
-                run.path("lostRows").asLong(),
-                run.path("storedRows").asLong(),
-                DisplayFormat.dateTime(run.path("foundAt").asText()),
-                run.hasNonNull("closedAt") ? ", closed" : ""));
+        JsonText.fill(
+            run,
+            "  lost {lostRows:number} row(s) and kept {storedRows:number}, found {foundAt:time}"),
+        run.hasNonNull("closedAt") ? ", closed" : "");
     for (JsonNode call : run.path("calls")) {
-      out.println(
-          "  may be repeated: %s %s at %s, key %s"
-              .formatted(
-                  call.path("kind").asText(),
-                  call.path("target").asText(),
-                  call.path("task").asText(),
-                  call.path("key").asText()));
+      out.printFields(call, "  may be repeated: {kind} {target} at {task}, key {key}");
     }
     if (!run.path("complete").asBoolean()) {
       out.println("  Further calls may have been sent that are not known.");

@@ -103,8 +103,7 @@ final class AgentsCommand implements Runnable {
       }
       out.println(
           (diff.path("changes").isEmpty() ? "Nothing differs" : "Changes"),
-          " from version %s to version %s of %s."
-              .formatted(diff.path("from").asText(), diff.path("to").asText(), agent));
+          JsonText.fill(diff, " from version {from} to version {to} of %s.", agent));
       for (JsonNode change : diff.path("changes")) {
         out.println(AnsiStyle.BOLD.apply(change.path("pointer").asText()));
         printChange(lines(change.path("from")), lines(change.path("to")));
@@ -162,16 +161,13 @@ final class AgentsCommand implements Runnable {
         printJson(saved);
         return 0;
       }
-      out.println(
-          "%s is at version %s, which has the definition of version %s."
-              .formatted(agent, saved.path("version").asText(), version));
+      out.printFields(
+          saved,
+          "%s is at version {version}, which has the definition of version %s.",
+          agent,
+          version);
       for (JsonNode it : saved.path("warnings")) {
-        out.println(
-            AnsiStyle.YELLOW.apply("warning"),
-            " ",
-            it.path("pointer").asText(),
-            " ",
-            it.path("message").asText());
+        out.println(AnsiStyle.YELLOW.apply("warning"), JsonText.fill(it, " {pointer} {message}"));
       }
       return 0;
     }

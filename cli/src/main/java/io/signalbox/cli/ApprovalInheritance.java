@@ -56,14 +56,10 @@ record ApprovalInheritance(List<JsonNode> existing) {
   }
 
   private static Note note(JsonNode operation, JsonNode rule) {
-    String subject =
-        "The new %s tool %s"
-            .formatted(operation.path("risk").asText(), operation.path("tool").asText());
+    String subject = JsonText.fill(operation, "The new {risk} tool {tool}");
     if (!hasApprovers(rule)) {
-      return new Note(
-          "warning",
-          "%s has no approvers. Add them with --require-approval '%s'."
-              .formatted(subject, OpenApiSelection.id(operation)));
+      String remedy = JsonText.fill(operation, "Add them with --require-approval '{id}'.");
+      return new Note("warning", subject + " has no approvers. " + remedy);
     }
     String approvers = DisplayFormat.list(rule.path("approvers"));
     return new Note("approval", subject + " needs approval by " + approvers + ".");

@@ -80,12 +80,11 @@ abstract class DecisionCommand extends ServerCommand {
     String wholeId = new ShortIdResolver(client).approval(id);
     JsonNode approval =
         client.post("/v1/approvals/" + CliPathEncoder.encode(wholeId) + "/decisions", body);
+    StyledText status = AnsiStyle.ofStatus(approval.path("status").asText());
     return showLine(
         approval,
-        approval.path("id").asText(),
-        " is ",
-        AnsiStyle.ofStatus(approval.path("status").asText()),
-        ": ",
-        approval.path("title").asText());
+        JsonText.fill(approval, "{id} is "),
+        status,
+        JsonText.fill(approval, ": {title}"));
   }
 }

@@ -49,7 +49,11 @@ public final class DisplayFormat {
 
   /** Escapes the text, collapses repeated spaces and truncates it to the given length. */
   public static String truncate(String text, int maxLength) {
-    String line = TerminalEscaper.escape(text).replaceAll(" +", " ").strip();
+    return shorten(TerminalEscaper.escape(text).replaceAll(" +", " ").strip(), maxLength);
+  }
+
+  /** Truncates the line to the given number of characters, the last of which is an ellipsis. */
+  public static String shorten(String line, int maxLength) {
     return line.codePointCount(0, line.length()) <= maxLength
         ? line
         : line.substring(0, line.offsetByCodePoints(0, maxLength - 1)) + "…";

@@ -23,11 +23,6 @@ final class EventsCommand extends ServerCommand {
         events.isArray() ? "application/cloudevents-batch+json" : "application/cloudevents+json";
     JsonNode response = client.post("/v1/events", type, events.toString());
     return showLine(
-        response,
-        "Events accepted: "
-            + response.path("accepted").asText()
-            + " ("
-            + response.path("fresh").asText()
-            + " new).");
+        response, JsonText.fill(response, "Events accepted: {accepted} ({fresh} new)."));
   }
 }

@@ -48,27 +48,19 @@ public final class HistoryEventFormatter {
     String details =
         switch (event.type()) {
           case "workflow.started" -> "by " + data.path("startedBy").asText();
-          case "workflow.faulted", "task.faulted", "error.caught" ->
-              errorDetails(data.path("error"));
+          case "workflow.faulted", "task.faulted", "error.caught" -> errorDetails(data);
           case "retry.scheduled" ->
-              "retry at "
-                  + DisplayFormat.timeOfDay(data.path("at").asText())
-                  + ": "
-                  + errorDetails(data.path("error"));
+              "retry at %s: %s"
+                  .formatted(DisplayFormat.timeOfDay(data.path("at").asText()), errorDetails(data));
           case "tool.called", "message.sent" -> callDetails(data);
-          case "tool.requested" ->
-              data.path("tool").asText() + ", allowed by " + data.path("rule").asText();
-          case "tool.refused" -> data.path("tool").asText() + ": " + data.path("why").asText();
+          case "tool.requested" -> JsonText.fill(data, "{tool}, allowed by {rule}");
+          case "tool.refused" -> JsonText.fill(data, "{tool}: {why}");
           case "tool.unknown" ->
               data.has("outcome") ? outcomeDetails(data) : unknownOutcomeDetails(data);
           case "tool.probed" -> "checking whether the call took effect, key " + shortKey(data);
           case "tool.returned", "tool.failed" -> outcomeDetails(data);
-          case "tool.resolved" -> data.path("outcome").asText() + " by " + data.path("by").asText();
-          case "approval.requested" ->
-              data.path("title").asText()
-                  + " (approvers: "
-                  + DisplayFormat.list(data.path("approvers"))
-                  + ")";
+          case "tool.resolved" -> JsonText.fill(data, "{outcome} by {by}");
+          case "approval.requested" -> JsonText.fill(data, "{title} (approvers: {approvers:list})");
           case "approval.escalated" -> "escalated to " + DisplayFormat.list(data.path("to"));
           case "approval.decided" -> voteDetails(data.path("vote"));
           case "wait.started" -> "until " + DisplayFormat.timeOfDay(data.path("until").asText());
@@ -92,11 +84,7 @@ public final class HistoryEventFormatter {
   }
 
   private static String unknownOutcomeDetails(JsonNode data) {
-    return data.path("why").asText()
-        + "; policy "
-        + data.path("policy").asText()
-        + ", key "
-        + shortKey(data);
+    return JsonText.fill(data, "{why}; policy {policy}, key %s", shortKey(data));
   }
 
   /**
@@ -127,17 +115,11 @@ public final class HistoryEventFormatter {
 
   private static String voteDetails(JsonNode vote) {
     String reason = vote.path("reason").asText("");
-    return vote.path("decision").asText()
-        + " by "
-        + vote.path("by").asText()
+    return JsonText.fill(vote, "{decision} by {by}")
         + (reason.isEmpty() || reason.equals("null") ? "" : ": " + reason);
   }
 
-  private static String errorDetails(JsonNode error) {
-    return error.path("status").asText()
-        + " "
-        + error.path("title").asText()
-        + ": "
-        + error.path("detail").asText();
+  private static String errorDetails(JsonNode data) {
+    return JsonText.fill(data.path("error"), "{status} {title}: {detail}");
   }
 }

@@ -55,19 +55,14 @@ final class LocalCallLines {
   /** Returns the passages of untrusted content that steered a call. */
   static List<StyledText> passages(JsonNode details) {
     List<StyledText> lines = new ArrayList<>();
-    details
-        .path("reasons")
-        .valueStream()
-        .flatMap(it -> it.at("/detail/steered").valueStream())
-        .filter(it -> it.has("passage"))
-        .forEach(
-            it ->
-                add(
-                    "Text from %s that steered %s"
-                        .formatted(
-                            DisplayFormat.list(it.path("sources")), it.path("argument").asText()),
-                    it.path("passage").asText(),
-                    lines));
+    for (JsonNode reason : details.path("reasons")) {
+      for (JsonNode it : reason.at("/detail/steered")) {
+        if (it.has("passage")) {
+          String name = JsonText.fill(it, "Text from {sources:list} that steered {argument}");
+          add(name, it.path("passage").asText(), lines);
+        }
+      }
+    }
     return lines;
   }
 

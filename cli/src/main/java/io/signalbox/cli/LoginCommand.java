@@ -58,16 +58,16 @@ final class LoginCommand extends ServerCommand {
     } catch (IOException e) {
       throw CliException.local(
           "The key cannot be stored in " + data + ": " + e,
-          "Choose another folder with --data, and revoke the unused key "
-              + key.path("id").asText()
-              + " in the console.");
+          JsonText.fill(
+              key,
+              "Choose another folder with --data, and revoke the unused key {id} in the console."));
     }
-    err.println(
-        "Signed in as %s%s. The key is stored in %s."
-            .formatted(
-                key.path("principal").asText(),
-                key.has("team") ? " in the team " + key.path("team").asText() : "",
-                StoredLogin.file(data)));
+    String inTeam = key.has("team") ? " in the team " + key.path("team").asText() : "";
+    err.printFields(
+        key,
+        "Signed in as {principal}%s. The key is stored in %s.",
+        inTeam,
+        StoredLogin.file(data));
     if (Files.exists(data.resolve("admin.key"))) {
       err.println(
           "Commands to this server now use that key. Delete the file to use admin.key again.");

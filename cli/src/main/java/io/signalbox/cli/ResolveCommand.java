@@ -45,7 +45,7 @@ final class ResolveCommand extends ServerCommand {
 
   @Override
   protected int execute(GatewayClient client) throws CliException {
-    String path = "/v1/runs/" + CliPathEncoder.encode(new ShortIdResolver(client).run(run));
+    String path = new ShortIdResolver(client).runPath(run);
     JsonNode pendingCall = findPendingCall(client.get(path));
     ObjectNode body =
         CliJson.object()

@@ -29,7 +29,7 @@ final class RetryCommand extends ServerCommand {
 
   @Override
   protected int execute(GatewayClient client) throws CliException {
-    String path = "/v1/runs/" + CliPathEncoder.encode(new ShortIdResolver(client).run(run));
+    String path = new ShortIdResolver(client).runPath(run);
     // A run that cannot be retried must not be migrated by this command.
     if (version.isPresent() && client.get(path).path("status").asText().equals("faulted")) {
       client.post(path + "/migrate", CliJson.object().put("workflowVersion", version.get()));

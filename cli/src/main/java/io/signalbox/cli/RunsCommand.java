@@ -31,9 +31,7 @@ final class RunsCommand extends PageCommand {
   @Override
   protected int execute(GatewayClient client) throws CliException {
     if (run.isPresent()) {
-      JsonNode details =
-          client.get(
-              "/v1/runs/" + CliPathEncoder.encode(new ShortIdResolver(client).run(run.get())));
+      JsonNode details = client.get(new ShortIdResolver(client).runPath(run.get()));
       return show(details, () -> print(details, out));
     }
     QueryString query =
@@ -79,46 +77,25 @@ final class RunsCommand extends PageCommand {
         workflowName(run),
         "  ",
         AnsiStyle.ofStatus(run.path("status").asText()));
-    out.println(
-        "started  "
-            + DisplayFormat.dateTime(run.path("startedAt").asText())
-            + "  took "
-            + elapsed(run));
+    out.printFields(run, "started  {startedAt:time}  took %s", elapsed(run));
     for (JsonNode cause : run.path("causedBy")) {
-      out.println(
-          "cause    %s (%s)".formatted(cause.path("person").asText(), cause.path("via").asText()));
+      out.printFields(cause, "cause    {person} ({via})");
     }
     JsonNode usage = run.path("usage");
-    if (usage.path("inputTokens").asLong() + usage.path("outputTokens").asLong() > 0) {
+    long tokens = usage.path("inputTokens").asLong() + usage.path("outputTokens").asLong();
+    if (tokens > 0) {
       out.println(
           "used     %d calls, %d tokens, %.4f $"
               .formatted(
-                  usage.path("calls").asLong(),
-                  usage.path("inputTokens").asLong() + usage.path("outputTokens").asLong(),
-                  usage.path("costMicros").asLong() / 1e6));
+                  usage.path("calls").asLong(), tokens, usage.path("costMicros").asLong() / 1e6));
     }
     for (JsonNode wait : run.path("waitingFor")) {
-      out.println(
-          AnsiStyle.YELLOW.apply("waits"),
-          "    for ",
-          wait.path("kind").asText(),
-          " ",
-          wait.path("id").asText(""),
-          " ",
-          wait.path("what").asText(""));
+      String subject = wait.path("id").asText("") + " " + wait.path("what").asText("");
+      out.println(AnsiStyle.YELLOW.apply("waits"), JsonText.fill(wait, "    for {kind} "), subject);
     }
     if (run.hasNonNull("error")) {
-      JsonNode error = run.path("error");
-      out.println(
-          AnsiStyle.RED.apply("error"),
-          "    ",
-          error.path("status").asText(),
-          " ",
-          error.path("title").asText(),
-          ": ",
-          error.path("detail").asText(),
-          " at ",
-          error.path("instance").asText());
+      String error = JsonText.fill(run.path("error"), "{status} {title}: {detail} at {instance}");
+      out.println(AnsiStyle.RED.apply("error"), "    ", error);
     }
     if (run.hasNonNull("output")) {
       out.printJson("output   ", run.path("output"));
@@ -126,17 +103,10 @@ final class RunsCommand extends PageCommand {
   }
 
   private static String workflowName(JsonNode run) {
-    JsonNode workflow = run.path("workflow");
-    return workflow.path("namespace").asText()
-        + "/"
-        + workflow.path("name").asText()
-        + ":"
-        + workflow.path("version").asText();
+    return JsonText.fill(run.path("workflow"), "{namespace}/{name}:{version}");
   }
 
   private static String elapsed(JsonNode run) {
-    return DisplayFormat.elapsed(
-        run.path("startedAt").asText(),
-        run.hasNonNull("endedAt") ? run.path("endedAt").asText() : "");
+    return DisplayFormat.elapsed(run.path("startedAt").asText(), run.path("endedAt").asText(""));
   }
 }

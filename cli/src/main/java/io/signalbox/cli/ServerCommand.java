@@ -72,6 +72,15 @@ public abstract class ServerCommand implements Callable<Integer> {
     return show(result, () -> out.println(line));
   }
 
+  /** Like {@link #showLine}, but the line is followed by the warnings of the saved resource. */
+  protected final int showSaved(JsonNode saved, Object... line) throws CliException {
+    showLine(saved, line);
+    if (!json) {
+      printWarnings(saved);
+    }
+    return 0;
+  }
+
   /** Prints the items as JSON, or some of their fields as a table, and returns the exit code. */
   public final int printItems(List<JsonNode> items, String whenEmpty, String... fields) {
     TextTable table =

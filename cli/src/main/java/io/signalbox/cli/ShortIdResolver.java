@@ -35,6 +35,11 @@ record ShortIdResolver(GatewayClient client) {
         : text;
   }
 
+  /** Returns the API path of the run that the text names. */
+  String runPath(String text) throws CliException {
+    return "/v1/runs/" + CliPathEncoder.encode(run(text));
+  }
+
   private static boolean ends(JsonNode item, String field, String text) {
     return item.path(field).asText().endsWith(text);
   }

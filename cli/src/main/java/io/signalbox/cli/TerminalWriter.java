@@ -35,6 +35,11 @@ public final class TerminalWriter {
     stream.println(render(List.of(parts)));
   }
 
+  /** Prints one line from a template of {@link JsonText}. */
+  public void printFields(JsonNode source, String template, Object... arguments) {
+    println(JsonText.fill(source, template, arguments));
+  }
+
   /** Prints a question and leaves the cursor behind it. */
   public void prompt(Object... parts) {
     stream.print(render(List.of(parts)));

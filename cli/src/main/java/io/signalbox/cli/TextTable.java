@@ -1,5 +1,6 @@
 package io.signalbox.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,6 +20,12 @@ public final class TextTable {
         Stream.of(cells)
             .map(it -> it instanceof StyledText text ? text : StyledText.plain(it.toString()))
             .toList());
+    return this;
+  }
+
+  /** Adds a row for each item. Each cell is a template of {@link JsonText}. */
+  public TextTable rows(Iterable<JsonNode> items, String... cells) {
+    items.forEach(item -> row(Stream.of(cells).map(it -> JsonText.fill(item, it)).toArray()));
     return this;
   }
 

@@ -55,9 +55,8 @@ final class UpgradeCommand extends ServerCommand {
       JsonNode after = client.post(PATH + "/finalize", CliJson.object());
       return showLine(
           after,
-          "The upgrade is finalized. The cluster is at format level "
-              + after.path("level").asInt()
-              + ".");
+          JsonText.fill(
+              after, "The upgrade is finalized. The cluster is at format level {level:number}."));
     }
 
     /** The question goes to standard error, so that standard output can be JSON. */

@@ -14,8 +14,7 @@ final class WhyCommand extends ServerCommand {
 
   @Override
   protected int execute(GatewayClient client) throws CliException {
-    String id = new ShortIdResolver(client).run(run);
-    JsonNode diagnosis = client.get("/v1/runs/" + CliPathEncoder.encode(id) + "/diagnosis");
+    JsonNode diagnosis = client.get(new ShortIdResolver(client).runPath(run) + "/diagnosis");
     if (isJsonOutput()) {
       printJson(diagnosis);
       return 0;
@@ -39,10 +38,8 @@ final class WhyCommand extends ServerCommand {
           AnsiStyle.DIM.apply(task.isEmpty() ? "" : "  at " + task));
     }
     for (JsonNode it : diagnosis.path("differs")) {
-      out.println(
-          "Changed since the last successful run: %s was %s and is now %s."
-              .formatted(
-                  it.path("what").asText(), it.path("then").asText(), it.path("now").asText()));
+      out.printFields(
+          it, "Changed since the last successful run: {what} was {then} and is now {now}.");
     }
     long similarCount = diagnosis.at("/alike/count").asLong();
     if (similarCount > 0) {

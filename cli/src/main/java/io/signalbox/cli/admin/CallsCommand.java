@@ -7,6 +7,7 @@ import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliPathEncoder;
 import io.signalbox.cli.DisplayFormat;
 import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.JsonText;
 import io.signalbox.cli.PageCommand;
 import io.signalbox.cli.QueryString;
 import io.signalbox.cli.TextTable;
@@ -68,15 +69,9 @@ public final class CallsCommand extends PageCommand {
           DisplayFormat.count(
               call.path("inputTokens").asLong() + call.path("outputTokens").asLong()),
           TranscriptFormatter.cost(call),
-          shorten(call.path("preview").asText()));
+          DisplayFormat.shorten(call.path("preview").asText(), PROMPT_WIDTH));
     }
     table.print(out);
-  }
-
-  private static String shorten(String prompt) {
-    return prompt.codePointCount(0, prompt.length()) <= PROMPT_WIDTH
-        ? prompt
-        : prompt.substring(0, prompt.offsetByCodePoints(0, PROMPT_WIDTH - 1)) + "…";
   }
 
   private int showConversation(GatewayClient client, JsonNode call) throws CliException {
@@ -184,14 +179,10 @@ public final class CallsCommand extends PageCommand {
   private static String describe(JsonNode finding) {
     String stage = finding.path("stage").asText().toLowerCase(Locale.ROOT);
     String action = finding.path("action").asText().toLowerCase(Locale.ROOT);
-    return "The guardrail %s found %s in the %s (%s).%s"
-        .formatted(
-            finding.path("guardrail").asText(),
-            finding.path("rule").asText(),
-            stage,
-            action,
-            action.equals("redact") && stage.equals("input")
-                ? " The provider received a pseudonym, and the original is shown here."
-                : "");
+    return JsonText.fill(
+            finding, "The guardrail {guardrail} found {rule} in the %s (%s).", stage, action)
+        + (action.equals("redact") && stage.equals("input")
+            ? " The provider received a pseudonym, and the original is shown here."
+            : "");
   }
 }

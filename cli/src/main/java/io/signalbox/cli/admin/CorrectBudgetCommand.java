@@ -57,20 +57,12 @@ public final class CorrectBudgetCommand extends ServerCommand {
     time.ifPresent(it -> used.put("time", it));
     JsonNode result =
         client.post("/v1/budgets/" + CliPathEncoder.encode(name) + "/corrections", correction);
-    if (isJsonOutput()) {
-      printJson(result);
-    } else {
-      used.fieldNames()
-          .forEachRemaining(
-              it ->
-                  out.println(
-                      "Corrected %s of budget %s from %s to %s."
-                          .formatted(
-                              it,
-                              name,
-                              result.path("before").path(it).asText(),
-                              result.path("used").path(it).asText())));
-    }
-    return 0;
+    return show(result, () -> used.fieldNames().forEachRemaining(it -> print(result, it)));
+  }
+
+  private void print(JsonNode result, String measure) {
+    String before = result.path("before").path(measure).asText();
+    String after = result.path("used").path(measure).asText();
+    out.println("Corrected %s of budget %s from %s to %s.".formatted(measure, name, before, after));
   }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.cli.AnsiStyle;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.DisplayFormat;
+import io.signalbox.cli.JsonText;
 import io.signalbox.cli.StyledText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -64,15 +65,10 @@ final class IncidentReport {
 
   List<StyledText> summary() {
     List<StyledText> lines = new ArrayList<>();
-    lines.add(
-        AnsiStyle.BOLD.apply(
-            "Found %s in %s and %s from %s to %s."
-                .formatted(
-                    count(items.size(), "reader"),
-                    count(threads, "thread"),
-                    count(runs, "run"),
-                    DisplayFormat.dateTime(last.path("from").asText()),
-                    DisplayFormat.dateTime(last.path("to").asText()))));
+    String found =
+        "Found %s in %s and %s"
+            .formatted(count(items.size(), "reader"), count(threads, "thread"), count(runs, "run"));
+    lines.add(AnsiStyle.BOLD.apply(found + JsonText.fill(last, " from {from:time} to {to:time}.")));
     lines.add(StyledText.plain("Searched for: " + last.path("passage").asText()));
     Map<List<String>, List<String>> groups = new LinkedHashMap<>();
     for (JsonNode gap : gaps) {
@@ -107,16 +103,11 @@ final class IncidentReport {
                 .filter(item::has)
                 .map(it -> item.path(it).asText())
                 .collect(Collectors.joining("  "))));
-    lines.add(
-        StyledText.plain(
-            "  read at %s %s"
-                .formatted(
-                    DisplayFormat.dateTime(read.path("at").asText()),
-                    read.has("via")
-                        ? "at second hand (%s) from the run %s"
-                            .formatted(read.path("where").asText(), read.path("via").asText())
-                        : "(%s): %s"
-                            .formatted(words(read, "where"), read.path("excerpt").asText()))));
+    String source =
+        read.has("via")
+            ? JsonText.fill(read, "at second hand ({where}) from the run {via}")
+            : JsonText.fill(read, "(%s): {excerpt}", words(read, "where"));
+    lines.add(StyledText.plain(JsonText.fill(read, "  read at {at:time} %s", source)));
     item.path("actions").forEach(it -> lines.add(formatAction(it)));
     if (item.path("moreActions").asBoolean()) {
       lines.add(
@@ -129,20 +120,16 @@ final class IncidentReport {
   }
 
   private static StyledText formatAction(JsonNode action) {
-    return StyledText.plain(
-        "  %s  %s %s  [%s]  %s"
-            .formatted(
-                DisplayFormat.timeOfDay(action.path("at").asText()),
-                words(action, "kind"),
-                action.path("name").asText(),
-                describeStatus(action),
-                action.has("child")
-                    ? action.path("child").asText()
-                    : DisplayFormat.truncate(
-                        action
-                            .path(action.has("editedArguments") ? "editedArguments" : "arguments")
-                            .asText(),
-                        MAX_ARGUMENTS_LENGTH)));
+    JsonNode arguments =
+        action.path(action.has("editedArguments") ? "editedArguments" : "arguments");
+    String detail =
+        action.has("child")
+            ? action.path("child").asText()
+            : DisplayFormat.truncate(arguments.asText(), MAX_ARGUMENTS_LENGTH);
+    String time = DisplayFormat.timeOfDay(action.path("at").asText());
+    String call =
+        JsonText.fill(action, "%s {name}  [%s]", words(action, "kind"), describeStatus(action));
+    return StyledText.plain("  " + time + "  " + call + "  " + detail);
   }
 
   /** Describes the decision on a call and its outcome, as in "approved by user:ada, succeeded". */

@@ -116,9 +116,7 @@ public final class KeysCommand extends ServerCommand {
     if (key.hasNonNull("notice")) {
       err.println(AnsiStyle.YELLOW.apply("Note: "), key.path("notice").asText());
     }
-    err.println(
-        "Created the key %s for %s. Its secret is shown only once:"
-            .formatted(key.path("id").asText(), key.path("principal").asText()));
+    err.printFields(key, "Created the key {id} for {principal}. Its secret is shown only once:");
     command.out.println(key.path("secret").asText());
   }
 
@@ -150,11 +148,8 @@ public final class KeysCommand extends ServerCommand {
       JsonNode rotated = client.post("/v1/keys/" + CliPathEncoder.encode(id) + "/rotate", body);
       TerminalWriter.standardError()
           .println(
-              "The old secret keeps working for ",
-              overlap.orElse("one hour"),
-              ". `signalbox keys revoke ",
-              id,
-              "` ends it now.");
+              "The old secret keeps working for %s. `signalbox keys revoke %s` ends it now."
+                  .formatted(overlap.orElse("one hour"), id));
       printNewKey(rotated, this);
       return 0;
     }

@@ -5,6 +5,7 @@ import io.signalbox.cli.AnsiStyle;
 import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliPathEncoder;
 import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.JsonText;
 import io.signalbox.cli.ServerCommand;
 import java.util.Optional;
 import picocli.CommandLine;
@@ -41,34 +42,26 @@ public final class KnowledgeCommand extends ServerCommand {
         "format",
         "encoding");
     for (JsonNode document : base.path("documents")) {
-      String file = document.path("name").asText();
       if (document.has("trouble")) {
-        note("failed", file, document.path("trouble").asText());
+        note("failed", document, "{name}: {trouble}");
       }
       if (document.path("outdated").asBoolean()) {
-        note("outdated", file, "An earlier version read it. If it was uploaded, upload it again.");
+        note(
+            "outdated",
+            document,
+            "{name}: An earlier version read it. If it was uploaded, upload it again.");
       }
       if (document.path("encodingDetected").asBoolean()) {
-        note(
-            "detected",
-            file,
-            "The encoding " + document.path("encoding").asText() + " was inferred from the bytes.");
+        note("detected", document, "{name}: The encoding {encoding} was inferred from the bytes.");
       }
-      document
-          .path("skipped")
-          .forEach(
-              it ->
-                  note(
-                      "skipped",
-                      file + ", " + it.path("part").asText(),
-                      it.path("reason").asText()));
+      String file = document.path("name").asText();
+      document.path("skipped").forEach(it -> note("skipped", it, "%s, {part}: {reason}", file));
     }
-    base.path("skipped")
-        .forEach(it -> note("skipped", it.path("part").asText(), it.path("reason").asText()));
+    base.path("skipped").forEach(it -> note("skipped", it, "{part}: {reason}"));
     return 0;
   }
 
-  private void note(String kind, String subject, String reason) {
-    out.println(AnsiStyle.YELLOW.apply(kind), " ", subject, ": ", reason);
+  private void note(String kind, JsonNode subject, String template, Object... arguments) {
+    out.println(AnsiStyle.YELLOW.apply(kind), " ", JsonText.fill(subject, template, arguments));
   }
 }

@@ -5,6 +5,7 @@ import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.CliPathEncoder;
 import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.JsonText;
 import io.signalbox.cli.QueryString;
 import io.signalbox.cli.ServerCommand;
 import io.signalbox.cli.TextTable;
@@ -73,41 +74,18 @@ public final class PeopleCommand extends ServerCommand {
     }
     String revoked = person.has("disabledAt") ? "revoked" : "";
     TextTable table = new TextTable("OWNS", "NAME", "STATUS");
-    owned
-        .path("keys")
-        .forEach(
-            it ->
-                table.row(
-                    "key",
-                    (it.path("id").asText() + " " + it.path("name").asText()).strip(),
-                    revoked));
-    for (String kind : List.of("connection", "loan")) {
-      owned
-          .path(kind + "s")
-          .forEach(
-              it ->
-                  table.row(
-                      kind, it.path("name").asText(), person.has("disabledAt") ? "ended" : ""));
+    for (JsonNode key : owned.path("keys")) {
+      table.row("key", JsonText.fill(key, "{id} {name}").strip(), revoked);
     }
-    owned
-        .path("definitions")
-        .forEach(it -> table.row(it.path("kind").asText(), it.path("name").asText(), ""));
-    owned
-        .path("schedules")
-        .forEach(
-            it ->
-                table.row("schedule", it.path("id").asText(), it.path("status").asText("active")));
-    owned
-        .path("issuedKeys")
-        .forEach(
-            it ->
-                table.row(
-                    "issued key",
-                    it.path("id").asText() + " " + it.path("name").asText(),
-                    "valid"));
-    owned
-        .path("runs")
-        .forEach(it -> table.row("run", it.path("id").asText(), it.path("status").asText()));
+    for (String kind : List.of("connection", "loan")) {
+      table.rows(owned.path(kind + "s"), kind, "{name}", person.has("disabledAt") ? "ended" : "");
+    }
+    table.rows(owned.path("definitions"), "{kind}", "{name}", "");
+    for (JsonNode it : owned.path("schedules")) {
+      table.row("schedule", it.path("id").asText(), it.path("status").asText("active"));
+    }
+    table.rows(owned.path("issuedKeys"), "issued key", "{id} {name}", "valid");
+    table.rows(owned.path("runs"), "run", "{id}", "{status}");
     command.out.println("");
     table.print(command.out);
     if (person.has("disabledAt") && !owned.path("schedules").isEmpty()) {
@@ -151,11 +129,8 @@ public final class PeopleCommand extends ServerCommand {
 
     @Override
     protected int execute(GatewayClient client) throws CliException {
-      return print(
-          client.delete(
-              path(person)
-                  + QueryString.empty().with("reason", reason).with("schedules", schedules).text()),
-          this);
+      QueryString query = QueryString.empty().with("reason", reason).with("schedules", schedules);
+      return print(client.delete(path(person) + query.text()), this);
     }
   }
 

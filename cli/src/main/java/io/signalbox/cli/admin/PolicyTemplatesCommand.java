@@ -88,13 +88,8 @@ public final class PolicyTemplatesCommand extends ServerCommand {
           client.put(
               path + "/" + CliPathEncoder.encode(name),
               isTaintRule ? taintRule(template, client) : policy(template));
-      if (isJsonOutput()) {
-        printJson(stored);
-      } else {
-        out.println("Installed the " + kind + " ", name, shadow ? " in shadow mode." : ".");
-        printWarnings(stored);
-      }
-      return 0;
+      return showSaved(
+          stored, "Installed the " + kind + " ", name, shadow ? " in shadow mode." : ".");
     }
 
     private boolean hasName(JsonNode item) {

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.CliPathEncoder;
-import io.signalbox.cli.DisplayFormat;
 import io.signalbox.cli.GatewayClient;
 import io.signalbox.cli.InputReader;
 import io.signalbox.cli.ServerCommand;
@@ -101,13 +100,7 @@ public final class PricesCommand extends ServerCommand {
             "Skipped entries have no price that the gateway can read. Without another price, their calls are estimated.");
         reports.stream()
             .filter(it -> !it.path("skippedModels").isEmpty())
-            .forEach(
-                it ->
-                    out.println(
-                        "  %s: %s"
-                            .formatted(
-                                it.path("name").asText(),
-                                DisplayFormat.list(it.path("skippedModels")))));
+            .forEach(it -> out.printFields(it, "  {name}: {skippedModels:list}"));
         out.println(
             "Other providers in the list: %d. Import one with --provider NAME=LISTED.%s"
                 .formatted(

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.CliPathEncoder;
-import io.signalbox.cli.DisplayFormat;
 import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.JsonText;
 import io.signalbox.cli.ServerCommand;
 import io.signalbox.cli.TextTable;
 import java.util.List;
@@ -23,13 +23,10 @@ public final class SchedulesCommand extends ServerCommand {
     List<JsonNode> schedules = client.getAll("/v1/schedules");
     TextTable table = new TextTable("WORKFLOW", "SCHEDULE", "RUNS FOR", "NEXT");
     for (JsonNode it : schedules) {
-      String next =
-          it.has("nextAt")
-              ? DisplayFormat.dateTime(it.path("nextAt").asText())
-              : "after the current run";
+      String next = it.has("nextAt") ? JsonText.fill(it, "{nextAt:time}") : "after the current run";
       table.row(
-          it.at("/workflow/namespace").asText() + "/" + it.at("/workflow/name").asText(),
-          it.path("kind").asText() + " " + it.path("expression").asText(),
+          JsonText.fill(it, "{workflow/namespace}/{workflow/name}"),
+          JsonText.fill(it, "{kind} {expression}"),
           it.path("runsFor").asText(),
           it.has("pausedAt") ? "paused" : next);
     }
@@ -52,9 +49,7 @@ public final class SchedulesCommand extends ServerCommand {
                   .formatted(CliPathEncoder.encode(parts[0]), CliPathEncoder.encode(parts[1])),
               CliJson.object());
       return showLine(
-          adopted,
-          "The schedule of %s now runs for %s."
-              .formatted(adopted.path("id").asText(), adopted.path("runsFor").asText()));
+          adopted, JsonText.fill(adopted, "The schedule of {id} now runs for {runsFor}."));
     }
   }
 }

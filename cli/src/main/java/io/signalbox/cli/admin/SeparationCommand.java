@@ -81,12 +81,7 @@ public final class SeparationCommand extends ServerCommand {
     }
     out.println(risk);
     losses.forEach(
-        it ->
-            out.println(
-                "With separation, ",
-                it.path("principal").asText(),
-                " loses access. ",
-                it.path("reason").asText()));
+        it -> out.printFields(it, "With separation, {principal} loses access. {reason}"));
     String answer =
         console.get().readLine("Turn separation on now? %s ", losses.isEmpty() ? "[Y/n]" : "[y/N]");
     if (answer != null

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.signalbox.cli.AnsiStyle;
 import io.signalbox.cli.DisplayFormat;
+import io.signalbox.cli.JsonText;
 import io.signalbox.cli.StyledText;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,12 +46,8 @@ final class TranscriptFormatter {
             .toList(),
         lines);
     for (JsonNode local : call.path("localCalls")) {
-      lines.add(
-          AnsiStyle.DIM.apply(
-              "-- local tool "
-                  + local.path("name").asText()
-                  + ": "
-                  + IncidentReport.describeStatus(local)));
+      String status = IncidentReport.describeStatus(local);
+      lines.add(AnsiStyle.DIM.apply(JsonText.fill(local, "-- local tool {name}: %s", status)));
       if (local.has("editedArguments")) {
         lines.add(
             StyledText.plain(
@@ -59,16 +56,10 @@ final class TranscriptFormatter {
                         local.path("editedArguments").toString(), MAX_ARGUMENTS_LENGTH)));
       }
     }
-    lines.add(
-        AnsiStyle.DIM.apply(
-            "-- %s, %s, %s tokens in, %s out, %s%s"
-                .formatted(
-                    call.path("model").asText(),
-                    status(call),
-                    DisplayFormat.count(call.path("inputTokens").asLong()),
-                    DisplayFormat.count(call.path("outputTokens").asLong()),
-                    cost(call),
-                    describeCacheMiss(call.path("cacheMiss")))));
+    String tokens = JsonText.fill(call, "{inputTokens:count} tokens in, {outputTokens:count} out");
+    String summary =
+        JsonText.fill(call, "-- {model}, %s, %s, %s", status(call), tokens, cost(call));
+    lines.add(AnsiStyle.DIM.apply(summary + describeCacheMiss(call.path("cacheMiss"))));
     return lines;
   }
 
@@ -147,13 +138,9 @@ final class TranscriptFormatter {
     for (String field : List.of("arguments", "input", "args")) {
       if (toolCall.has(field)) {
         JsonNode arguments = toolCall.path(field);
-        return List.of(
-            "[asks for the tool %s] %s"
-                .formatted(
-                    toolCall.path("name").asText(),
-                    DisplayFormat.truncate(
-                        arguments.isTextual() ? arguments.asText() : arguments.toString(),
-                        MAX_ARGUMENTS_LENGTH)));
+        String text = arguments.isTextual() ? arguments.asText() : arguments.toString();
+        String shown = DisplayFormat.truncate(text, MAX_ARGUMENTS_LENGTH);
+        return List.of(JsonText.fill(toolCall, "[asks for the tool {name}] %s", shown));
       }
     }
     if (part.has("functionResponse")) {

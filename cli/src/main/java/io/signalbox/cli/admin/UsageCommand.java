@@ -66,12 +66,7 @@ public final class UsageCommand extends ServerCommand {
       print(groups, rows);
     }
     if (report.has("from")) {
-      out.println(
-          "The report covers %s from %s to %s (UTC)."
-              .formatted(
-                  report.path("covers").asText(),
-                  report.path("from").asText(),
-                  report.path("to").asText()));
+      out.printFields(report, "The report covers {covers} from {from} to {to} (UTC).");
     }
     return 0;
   }

@@ -8,6 +8,7 @@ import io.signalbox.cli.CliJson;
 import io.signalbox.cli.CliPathEncoder;
 import io.signalbox.cli.DisplayFormat;
 import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.JsonText;
 import io.signalbox.cli.ServerCommand;
 import io.signalbox.cli.TerminalWriter;
 import io.signalbox.cli.TextTable;
@@ -64,11 +65,8 @@ public final class CompareModelsCommand extends ServerCommand {
         comparison = RequestRetrier.send(() -> client.get(path + "?wait=PT2S"));
       }
     }
-    if (isJsonOutput()) {
-      printJson(comparison);
-    } else {
-      print(comparison);
-    }
+    JsonNode result = comparison;
+    show(result, () -> print(result));
     return comparison.path("status").asText().equals("completed") && hasAnswers(comparison) ? 0 : 1;
   }
 
@@ -145,7 +143,7 @@ public final class CompareModelsCommand extends ServerCommand {
       table.row(
           side.equals("recorded") ? "as recorded" : model,
           totals.hasNonNull("costMicros")
-              ? DisplayFormat.dollars(totals.path("costMicros").asLong())
+              ? JsonText.fill(totals, "{costMicros:dollars}")
               : "no price",
           ComparisonPrinter.seconds(totals.path("latencyMs")),
           DisplayFormat.count(totals.path("medianLatencyMs").asLong()) + " ms");
@@ -157,15 +155,10 @@ public final class CompareModelsCommand extends ServerCommand {
           "Recorded replies from a cache: %d. They cost nothing and took no time, so the totals are not comparable."
               .formatted(cached));
     }
-    JsonNode counts = comparison.path("counts");
-    out.println(
-        "Turns: %d same, %d reworded, %d different, %d with an error, %d skipped."
-            .formatted(
-                counts.path("same").asInt(),
-                counts.path("reworded").asInt(),
-                counts.path("different").asInt(),
-                counts.path("error").asInt(),
-                counts.path("skipped").asInt()));
+    out.printFields(
+        comparison.path("counts"),
+        "Turns: {same:number} same, {reworded:number} reworded, {different:number} different,"
+            + " {error:number} with an error, {skipped:number} skipped.");
     if (!comparison.has("toolAgreement")) {
       out.println("Neither model called a tool, so nothing was compared. Read the replies.");
       return;

@@ -3,6 +3,7 @@ package io.signalbox.cli.regression;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.cli.AnsiStyle;
 import io.signalbox.cli.DisplayFormat;
+import io.signalbox.cli.JsonText;
 import io.signalbox.cli.TerminalWriter;
 import io.signalbox.cli.TextTable;
 import java.util.Arrays;
@@ -30,26 +31,18 @@ record ComparisonPrinter(TerminalWriter out) {
     }
     printTexts(comparison, run, usesVerdict);
     if (!comparison.path("excluded").isEmpty()) {
-      out.println(
-          "Excluded: "
-              + String.join(
-                  ", ", comparison.path("excluded").valueStream().map(JsonNode::asText).toList())
-              + ".");
+      out.printFields(comparison, "Excluded: {excluded:list}.");
     }
-    out.println(
-        "Cost: %s recorded, %s replayed. Time: %s recorded, %s replayed."
-            .formatted(
-                DisplayFormat.dollars(comparison.at("/cost/recordedMicros").asLong()),
-                DisplayFormat.dollars(comparison.at("/cost/replayedMicros").asLong()),
-                seconds(comparison.at("/latency/recordedMs")),
-                seconds(comparison.at("/latency/replayedMs"))));
+    out.printFields(
+        comparison.path("cost"),
+        "Cost: {recordedMicros:dollars} recorded, {replayedMicros:dollars} replayed. Time: %s recorded, %s replayed.",
+        seconds(comparison.at("/latency/recordedMs")),
+        seconds(comparison.at("/latency/replayedMs")));
     String verdict = comparison.path("verdict").asText("same");
     if (usesVerdict || (comparison.path("same").booleanValue() && !verdict.equals("same"))) {
-      out.println(
-          (usesVerdict ? "Verdict: %s. %s" : "With --text review, the verdict would be %s. %s")
-              .formatted(
-                  comparison.path("verdict").asText("unknown"),
-                  comparison.path("reason").asText()));
+      String lead = usesVerdict ? "Verdict:" : "With --text review, the verdict would be";
+      out.printFields(
+          comparison, "%s %s. {reason}", lead, comparison.path("verdict").asText("unknown"));
     }
   }
 
@@ -59,12 +52,8 @@ record ComparisonPrinter(TerminalWriter out) {
       String path = text.path("path").asText();
       out.println(
           AnsiStyle.BOLD.apply(usesVerdict ? "Text " : "Not checked: "),
-          "%s%s (%s)%s"
-              .formatted(
-                  text.path("tool").asText(),
-                  path.isEmpty() ? "" : ":" + path,
-                  text.path("id").asText(),
-                  usesVerdict ? " is " + text.path("verdict").asText() + "." : ""));
+          JsonText.fill(text, "{tool}%s ({id})", path.isEmpty() ? "" : ":" + path),
+          usesVerdict ? JsonText.fill(text, " is {verdict}.") : "");
       // The list of effects has already shown the texts of a call that is not marked as the same.
       JsonNode row = comparison.path("steps").path(text.path("step").asInt(-1));
       if (usesVerdict || row.path("status").asText("same").equals("same")) {
@@ -86,12 +75,8 @@ record ComparisonPrinter(TerminalWriter out) {
   void printDecision(JsonNode text) {
     JsonNode decision = text.path("decision");
     if (decision.isObject()) {
-      out.println(
-          "  Decided by %s. %s"
-              .formatted(
-                  decision.path(decision.has("judge") ? "judge" : "by").asText(),
-                  decision.path("reason").asText())
-              .stripTrailing());
+      String decider = decision.path(decision.has("judge") ? "judge" : "by").asText();
+      out.println(JsonText.fill(decision, "  Decided by %s. {reason}", decider).stripTrailing());
     }
   }
 

@@ -6,7 +6,6 @@ import io.signalbox.cli.AnsiStyle;
 import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.CliPathEncoder;
-import io.signalbox.cli.DisplayFormat;
 import io.signalbox.cli.GatewayClient;
 import io.signalbox.cli.InputReader;
 import io.signalbox.cli.ServerCommand;
@@ -77,13 +76,7 @@ public final class DraftsCommand implements Runnable {
       }
 
       TextTable table = new TextTable("KIND", "NAME", "SAVED", "BY");
-      for (JsonNode it : items) {
-        table.row(
-            it.path("kind").asText(),
-            it.path("name").asText(),
-            DisplayFormat.dateTime(it.path("updatedAt").asText()),
-            it.path("author").asText());
-      }
+      table.rows(items, "{kind}", "{name}", "{updatedAt:time}", "{author}");
       return printItems(
           items,
           "There are no drafts. Save one with `signalbox drafts save KIND NAME FILE`.",
@@ -107,17 +100,11 @@ public final class DraftsCommand implements Runnable {
       return "/v1/" + kind + "s/" + CliPathEncoder.encode(name);
     }
 
-    final int print(JsonNode response, String message) {
-      if (isJsonOutput()) {
-        printJson(response.isObject() ? response : CliJson.object());
-      } else {
-        out.println(message);
-        printWarnings(response);
-      }
-      return 0;
+    final int print(JsonNode response, String message) throws CliException {
+      return showSaved(response.isObject() ? response : CliJson.object(), message);
     }
 
-    final int printDraft(JsonNode draft) {
+    final int printDraft(JsonNode draft) throws CliException {
       print(
           draft,
           "The draft of %s has the digest %s.".formatted(name, draft.path("digest").asText()));
@@ -134,15 +121,9 @@ public final class DraftsCommand implements Runnable {
         }
       }
       for (JsonNode it : draft.path("requirements")) {
-        out.println(
-            "The %s %s must pass %s. This is %s."
-                .formatted(
-                    it.path("kind").asText(),
-                    it.path("name").asText(),
-                    describe(it),
-                    it.path("met").asBoolean()
-                        ? "met by the evaluation " + it.path("evaluation").asText()
-                        : "not met"));
+        String state =
+            it.path("met").asBoolean() ? "met by the evaluation {evaluation}." : "not met.";
+        out.printFields(it, "The {kind} {name} must pass %s. This is " + state, describe(it));
       }
       out.println(
           draft.path("publishable").asBoolean()

@@ -6,6 +6,7 @@ import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.CliPathEncoder;
 import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.JsonText;
 import io.signalbox.cli.ServerCommand;
 import io.signalbox.cli.TerminalWriter;
 import io.signalbox.cli.regression.AgentLauncher.AgentExit;
@@ -106,21 +107,16 @@ public final class EvalCommand extends ServerCommand {
             request(subject, isFolder));
     String path = "/v1/evaluations/" + CliPathEncoder.encode(started.path("id").asText());
     int total = started.at("/trials/total").asInt();
-    err.println(
-        "Evaluating %s%s: %d trial%s. Model: %s."
-            .formatted(
-                isFolder ? "the files in " : "the suite ",
-                source,
-                total,
-                total == 1 ? "" : "s",
-                started.path("model").asText()));
+    String subjectName = (isFolder ? "the files in " : "the suite ") + source;
+    String trialCount = total + (total == 1 ? " trial" : " trials");
+    err.printFields(started, "Evaluating %s: %s. Model: {model}.", subjectName, trialCount);
 
     AgentLauncher launcher = new AgentLauncher(client, command, options);
     JsonNode evaluation;
     try (InterruptHook _ = new InterruptHook(() -> interrupt(launcher, client, path))) {
       if (!command.isEmpty()) {
         try {
-          new ExternalTrialRunner(client, path, launcher, total, outputs).run(parallelism);
+          new ExternalTrialRunner(client, path, launcher, total).run();
         } catch (CliException failure) {
           cancelQuietly(client, path);
           throw failure;
@@ -145,10 +141,7 @@ public final class EvalCommand extends ServerCommand {
 
   /** A requirement has its own pass rate and repeats, so its verdict can differ from this one. */
   private void printReadiness(GatewayClient client, JsonNode subject) {
-    String owner =
-        subject
-            .path("member")
-            .asText(subject.path("kind").asText() + "/" + subject.path("name").asText());
+    String owner = subject.path("member").asText(JsonText.fill(subject, "{kind}/{name}"));
     if (!subject.has("member") && !subject.path("version").asText().equals("draft")) {
       return;
     }
@@ -283,7 +276,7 @@ public final class EvalCommand extends ServerCommand {
   /**
    * Runs the user's command once for each trial of an evaluation. The gateway judges the trials.
    */
-  private static final class ExternalTrialRunner {
+  private final class ExternalTrialRunner {
     private static final int KEPT_LINES = 15;
     private static final Set<Integer> INVALID_REQUEST = Set.of(400, 413, 422);
 
@@ -291,19 +284,11 @@ public final class EvalCommand extends ServerCommand {
     private final String path;
     private final AgentLauncher launcher;
     private final int total;
-    private final TrialOutputs outputs;
     private final AtomicInteger started = new AtomicInteger();
     private final Queue<CliException> failures = new ConcurrentLinkedQueue<>();
-    private final TerminalWriter err = TerminalWriter.standardError();
     private int ended;
 
-    ExternalTrialRunner(
-        GatewayClient client,
-        String path,
-        AgentLauncher launcher,
-        int total,
-        TrialOutputs outputs) {
-      this.outputs = outputs;
+    ExternalTrialRunner(GatewayClient client, String path, AgentLauncher launcher, int total) {
       this.client = client;
       this.path = path;
       this.launcher = launcher;
@@ -311,7 +296,7 @@ public final class EvalCommand extends ServerCommand {
     }
 
     /** Returns when all trials have ended. After a failure of the CLI, no further trial starts. */
-    void run(int parallelism) throws CliException {
+    void run() throws CliException {
       try (ExecutorService workers = Executors.newThreadPerTaskExecutor(Thread::new)) {
         for (int i = 0; i < Math.min(parallelism, total); i++) {
           workers.execute(this::work);

@@ -3,6 +3,7 @@ package io.signalbox.cli.regression;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.cli.AnsiStyle;
 import io.signalbox.cli.DisplayFormat;
+import io.signalbox.cli.JsonText;
 import io.signalbox.cli.StyledText;
 import io.signalbox.cli.TerminalWriter;
 import io.signalbox.cli.TextTable;
@@ -88,8 +89,7 @@ record EvaluationPrinter(TerminalWriter out) {
         status(trial),
         " " + trial.path("case").asText(),
         hasRepeats ? ", repeat " + trial.path("repeat").asInt() : "",
-        AnsiStyle.DIM.apply(
-            trial.hasNonNull("run") ? " (run " + trial.path("run").asText() + ")" : ""));
+        AnsiStyle.DIM.apply(trial.hasNonNull("run") ? JsonText.fill(trial, " (run {run})") : ""));
     List<JsonNode> failedChecks =
         trial.path("checks").valueStream().filter(it -> !it.path("passed").asBoolean()).toList();
     if (failedChecks.isEmpty() || trial.path("status").asText().equals("error")) {
@@ -111,23 +111,17 @@ record EvaluationPrinter(TerminalWriter out) {
         .filter(it -> causes.add(it.replaceAll("[\\d.]+", "")))
         .limit(MAX_WARNINGS)
         .forEach(it -> out.println(AnsiStyle.YELLOW.apply("skipped"), " ", it));
-    out.println(
-        "Trials: %d passed, %d failed, %d with an error, %d skipped%s. Cost: %s."
-            .formatted(
-                counts.path("passed").asInt(),
-                counts.path("failed").asInt(),
-                counts.path("error").asInt(),
-                counts.path("skipped").asInt(),
-                undecided > 0 ? ", " + undecided + " undecided" : "",
-                DisplayFormat.dollars(evaluation.path("costMicros").asLong())));
+    out.printFields(
+        counts,
+        "Trials: {passed:number} passed, {failed:number} failed, {error:number} with an error, {skipped:number} skipped%s. Cost: %s.",
+        undecided > 0 ? ", " + undecided + " undecided" : "",
+        DisplayFormat.dollars(evaluation.path("costMicros").asLong()));
     out.println(
         (undecided > 0 ? "Pass rate of the decided trials: " : "Pass rate: ")
             + rate(evaluation.path("passRate"))
             + ".");
     if (undecided > 0) {
-      out.println(
-          "List and decide the texts with: ./signalbox suites review "
-              + evaluation.path("id").asText());
+      out.printFields(evaluation, "List and decide the texts with: ./signalbox suites review {id}");
     }
     printResult(evaluation);
   }
@@ -147,10 +141,8 @@ record EvaluationPrinter(TerminalWriter out) {
   }
 
   private static String checkName(JsonNode check) {
-    return check.path("name").asText()
-        + (check.hasNonNull("opinionOf")
-            ? " (the opinion of the model " + check.path("opinionOf").asText() + ")"
-            : "");
+    String opinion = check.hasNonNull("opinionOf") ? " (the opinion of the model {opinionOf})" : "";
+    return JsonText.fill(check, "{name}" + opinion);
   }
 
   static StyledText status(JsonNode trial) {

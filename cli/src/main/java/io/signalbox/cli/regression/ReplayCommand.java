@@ -96,9 +96,7 @@ public final class ReplayCommand extends ServerCommand {
             opened.path("id").asText(),
             task.orElseGet(() -> OpenedReplay.taskText(confirmation.path("input"))),
             confirmation);
-    err.println(
-        "Replaying %s as the job %s. Model: %s."
-            .formatted(recorded, name, confirmation.path("model").asText()));
+    err.printFields(confirmation, "Replaying %s as the job %s. Model: {model}.", recorded, name);
     printWarnings(confirmation);
 
     AgentLauncher launcher = new AgentLauncher(client, command, options);
@@ -108,7 +106,7 @@ public final class ReplayCommand extends ServerCommand {
       try {
         exit = launcher.run(replay, new AgentStreams(agentOut::println, err::println, true));
       } finally {
-        RequestRetrier.send(() -> end(client, path));
+        RequestRetrier.send(() -> client.delete(path));
       }
     }
     JsonNode comparison = RequestRetrier.send(() -> client.get(path + "/comparison"));
@@ -147,11 +145,6 @@ public final class ReplayCommand extends ServerCommand {
     JsonNode opened = RequestRetrier.send(() -> client.put(path + "?idle=" + idle, body));
     OpenedReplay.requireConfirmation(opened);
     return opened;
-  }
-
-  private static JsonNode end(GatewayClient client, String path) throws CliException {
-    client.delete(path);
-    return CliJson.object();
   }
 
   private void interrupt(AgentLauncher launcher, GatewayClient client, String path)

@@ -7,6 +7,7 @@ import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.CliPathEncoder;
 import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.JsonText;
 import io.signalbox.cli.ServerCommand;
 import io.signalbox.cli.TerminalWriter;
 import java.util.ArrayList;
@@ -100,12 +101,7 @@ final class ReviewEvaluationCommand extends ServerCommand {
     String place = text.path("path").asText();
     out.println(
         AnsiStyle.BOLD.apply(text.path("id").asText()),
-        " %s, %s%s: %s"
-            .formatted(
-                text.path("case").asText(),
-                text.path("tool").asText(),
-                place.isEmpty() ? "" : ":" + place,
-                text.path("verdict").asText()));
+        JsonText.fill(text, " {case}, {tool}%s: {verdict}", place.isEmpty() ? "" : ":" + place));
     out.println(AnsiStyle.RED.apply("  - " + text.path("recorded")));
     out.println(AnsiStyle.GREEN.apply("  + " + text.path("replayed")));
     new ComparisonPrinter(out).printDecision(text);

@@ -7,6 +7,7 @@ import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.CliPathEncoder;
 import io.signalbox.cli.GatewayClient;
+import io.signalbox.cli.JsonText;
 import io.signalbox.cli.ServerCommand;
 import java.util.List;
 import java.util.Map;
@@ -69,18 +70,12 @@ final class SaveCasesCommand extends ServerCommand {
       out.println(
           "Saved " + SuitesCommand.cases(saved.path("added").size()) + " in " + suite + ".");
       for (JsonNode it : saved.path("warnings")) {
-        out.println(
-            AnsiStyle.YELLOW.apply("warning"),
-            " %s: %s".formatted(it.path("case").asText(), it.path("detail").asText()));
+        out.println(AnsiStyle.YELLOW.apply("warning"), JsonText.fill(it, " {case}: {detail}"));
       }
       for (JsonNode it : saved.path("skipped")) {
         out.println(
             AnsiStyle.YELLOW.apply("skipped"),
-            " %s %s: %s"
-                .formatted(
-                    it.at("/source/kind").asText(),
-                    it.at("/source/id").asText(),
-                    it.path("detail").asText()));
+            JsonText.fill(it, " {source/kind} {source/id}: {detail}"));
       }
     }
     return saved.path("skipped").isEmpty() ? 0 : 1;

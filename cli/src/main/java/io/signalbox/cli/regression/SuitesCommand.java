@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.signalbox.cli.CliException;
 import io.signalbox.cli.CliJson;
 import io.signalbox.cli.CliPathEncoder;
-import io.signalbox.cli.DisplayFormat;
 import io.signalbox.cli.GatewayClient;
 import io.signalbox.cli.InputReader;
 import io.signalbox.cli.ServerCommand;
@@ -43,13 +42,7 @@ public final class SuitesCommand extends ServerCommand {
     List<JsonNode> suites = client.getAll("/v1/suites");
 
     TextTable table = new TextTable("NAME", "CASES", "UPDATED", "REQUIRED BY");
-    for (JsonNode it : suites) {
-      table.row(
-          it.path("name").asText(),
-          it.path("cases").asText(),
-          DisplayFormat.dateTime(it.path("updatedAt").asText()),
-          String.join(", ", DisplayFormat.texts(it.path("requiredBy"))));
-    }
+    table.rows(suites, "{name}", "{cases}", "{updatedAt:time}", "{requiredBy:list}");
     return command.printItems(
         suites,
         "There are no suites. Create one with `signalbox suites save NAME --job JOB`.",
@@ -89,14 +82,8 @@ public final class SuitesCommand extends ServerCommand {
       found.path("checks").forEach(it -> out.println("Check: " + it));
       SuiteRulesCommand.print(out, found);
       TextTable table = new TextTable("CASE", "STATUS", "SOURCE", "MODEL CALLS", "TOOL CALLS");
-      for (JsonNode it : cases) {
-        table.row(
-            it.path("name").asText(),
-            it.path("status").asText(),
-            it.at("/source/kind").asText() + " " + it.at("/source/id").asText(),
-            it.path("modelCalls").asText(),
-            it.path("toolCalls").asText());
-      }
+      table.rows(
+          cases, "{name}", "{status}", "{source/kind} {source/id}", "{modelCalls}", "{toolCalls}");
       table.print(out);
       return 0;
     }
@@ -161,13 +148,8 @@ public final class SuitesCommand extends ServerCommand {
             ? failure.withHint("Choose another name with --name, or replace it with --force.")
             : failure;
       }
-      if (isJsonOutput()) {
-        printJson(imported);
-      } else {
-        out.println("Imported " + cases(imported.path("cases").asInt()) + " as " + suite + ".");
-        printWarnings(imported);
-      }
-      return 0;
+      return showSaved(
+          imported, "Imported " + cases(imported.path("cases").asInt()) + " as " + suite + ".");
     }
   }
 

@@ -123,21 +123,17 @@ public final class ApplyCommand extends ResourceFilesCommand {
     List<PlannedChange> notDone = outcome.notDone();
     for (int i = 0; i < notDone.size(); i++) {
       String state = i > 0 ? "not attempted" : isInDoubt(outcome) ? "outcome unknown" : "failed";
-      out.println(
-          AnsiStyle.RED.apply(state), ": ", notDone.get(i).action(), " ", notDone.get(i).id());
+      PlannedChange change = notDone.get(i);
+      out.println(AnsiStyle.RED.apply(state), ": ", change.action(), " ", change.id());
     }
     for (PlannedChange change : kept) {
-      out.println(
-          AnsiStyle.YELLOW.apply("kept"),
+      String reason =
           change
               .keptFor()
-              .map(
-                  it ->
-                      " %s, which belongs to the team %s; --force deletes it"
-                          .formatted(change.id(), it))
-              .orElse(
-                  " %s, which has no file; --also-prune %s deletes it"
-                      .formatted(change.id(), change.id().kind())));
+              .map(team -> "belongs to the team " + team + "; --force")
+              .orElse("has no file; --also-prune " + change.id().kind());
+      out.println(
+          AnsiStyle.YELLOW.apply("kept"), " ", change.id(), ", which ", reason, " deletes it");
     }
     plan.warnings().forEach(it -> out.println(AnsiStyle.YELLOW.apply("warning"), " ", it));
     String counts =

@@ -3,6 +3,7 @@ package io.signalbox.cli.resource;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.signalbox.cli.CliException;
 import io.signalbox.cli.InputReader;
+import io.signalbox.cli.JsonText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -68,14 +70,9 @@ public record ResourceFiles(
     List<String> errors = new ArrayList<>();
     for (SourceDocument document : documents) {
       interpret(document, kinds, errors)
-          .flatMap(it -> Optional.ofNullable(resources.putIfAbsent(it.id(), it)))
-          .ifPresent(
-              first ->
-                  errors.add(
-                      document.describe(
-                          "",
-                          "%s is also defined at %s. Remove one of them."
-                              .formatted(first.id(), first.source().position()))));
+          .map(it -> resources.putIfAbsent(it.id(), it))
+          .map(first -> first.id() + " is also defined at " + first.source().position())
+          .ifPresent(it -> errors.add(document.describe("", it + ". Remove one of them.")));
     }
     return new ResourceFiles(resources, errors, List.of());
   }
@@ -88,8 +85,7 @@ public record ResourceFiles(
       SourceDocument document, GatewayKinds kinds, List<String> errors) {
     JsonNode value = document.value();
     if (!value.has("kind") && value.path("document").isObject()) {
-      String name =
-          value.at("/document/namespace").asText() + "/" + value.at("/document/name").asText();
+      String name = JsonText.fill(value.path("document"), "{namespace}/{name}");
       return Optional.of(new LocalResource(new KindAndName("workflow", name), document, ""));
     }
     if (!value.has("kind") || !value.path("spec").isObject()) {
@@ -101,37 +97,28 @@ public record ResourceFiles(
       return Optional.empty();
     }
     int earlierErrors = errors.size();
+    BiConsumer<String, String> report = (at, message) -> errors.add(document.describe(at, message));
     String word = value.path("kind").asText();
     Optional<GatewayKinds.Kind> kind = kinds.find(word);
     if (kind.isEmpty()) {
       String known = GatewayKinds.names(kinds.configuration());
-      errors.add(document.describe("/kind", "is '" + word + "', but must be one of " + known));
+      report.accept("/kind", "is '" + word + "', but must be one of " + known);
     } else if (!kind.get().isConfiguration()) {
-      errors.add(
-          document.describe(
-              "/kind", "is '" + word + "', which files cannot hold. " + kind.get().note()));
+      report.accept("/kind", "is '" + word + "', which files cannot hold. " + kind.get().note());
     }
     if (kind.filter(it -> it.name().equals(SecretValues.KIND)).isPresent()
         && value.path("spec").has("value")) {
-      errors.add(
-          document.describe(
-              "/spec/value", "must not be in a file; name its source in fromEnv or fromFile"));
+      report.accept("/spec/value", "must not be in a file; name its source in fromEnv or fromFile");
     }
     JsonNode name = value.path("name");
     if (!name.isTextual() || !name.asText().matches("(?!\\.\\.?$)[!-~]{1,400}")) {
-      errors.add(
-          document.describe(
-              "/name", "is required, and must be text of ASCII characters without spaces"));
+      report.accept("/name", "is required, and must be text of ASCII characters without spaces");
     }
     value
         .propertyStream()
         .map(Map.Entry::getKey)
         .filter(it -> !FIELDS.contains(it))
-        .forEach(
-            it ->
-                errors.add(
-                    document.describe(
-                        "/" + it, "is not a known field; settings belong under spec")));
+        .forEach(it -> report.accept("/" + it, "is not a known field; settings belong under spec"));
     return kind.filter(_ -> errors.size() == earlierErrors)
         .map(it -> new LocalResource(new KindAndName(it.name(), name.asText()), document, "/spec"));
   }
