@@ -1,5 +1,6 @@
 package io.signalbox.protocol.run;
 
+import java.util.Map;
 import java.util.Set;
 
 /** The labels that only the gateway sets, because it relies on them to find a caller's tasks. */
@@ -19,6 +20,11 @@ public final class ReservedLabels {
   /** Marks the run of a crew whose input a chat session wrote, and no model. */
   public static final String CREW_CHAT = "crew.chat";
 
+  /**
+   * The latest attempt of the parent's call for which a child run works, if it is not the first.
+   */
+  public static final String PARENT_ATTEMPT = "signalbox.parent-attempt";
+
   private static final Set<String> ALL =
       Set.of(
           A2A_OWNER,
@@ -29,9 +35,16 @@ public final class ReservedLabels {
           MCP_RESULT,
           MCP_REQUESTED,
           CREW_CHAT,
+          PARENT_ATTEMPT,
           ReplayMode.LABEL);
 
   private ReservedLabels() {}
+
+  /** Returns the attempt that these labels of a child run name. */
+  public static int parentAttempt(Map<String, String> labels) {
+    String label = labels.getOrDefault(PARENT_ATTEMPT, "");
+    return label.matches("\\d{1,9}") ? Integer.parseInt(label) : 1;
+  }
 
   /** Returns whether callers and workflows must not set or remove the label. */
   public static boolean contains(String label) {

@@ -84,6 +84,7 @@ public interface RunCommand extends Sent {
    *
    * @param unstarted makes a cancellation that has overtaken the run's start create the run as
    *     cancelled, so that the start is refused
+   * @param parentAttempt numbers a parent's retry, so that it can be repeated safely; otherwise 0
    */
   record Control(
       Verb verb,
@@ -91,6 +92,7 @@ public interface RunCommand extends Sent {
       Optional<String> reason,
       Optional<String> task,
       Optional<StartRun> unstarted,
+      int parentAttempt,
       ActorRef<RunReply> replyTo)
       implements RunCommand {
     @JsonCreator
@@ -103,7 +105,7 @@ public interface RunCommand extends Sent {
         Optional<String> reason,
         Optional<String> task,
         ActorRef<RunReply> replyTo) {
-      this(verb, by, reason, task, Optional.empty(), replyTo);
+      this(verb, by, reason, task, Optional.empty(), 0, replyTo);
     }
   }
 

@@ -22,13 +22,15 @@ record SimulatedRunEffects(SimulatedCluster cluster, SimulatedRun run) {
       case RunEffect.SendCall it -> cluster.perform(run, it.perform());
       case RunEffect.SendToSession it -> cluster.tell(it.session(), it.command());
       case RunEffect.ReportToParent it ->
-          cluster.tell(it.parent(), new RunCommand.Performed(it.key(), 1, it.outcome()));
+          cluster.tell(it.parent(), new RunCommand.Performed(it.key(), it.attempt(), it.outcome()));
       case RunEffect.FindChild it -> find(it);
-      case RunEffect.StartChild it ->
-          ask(
-              it,
-              replyTo -> start(it, replyTo),
-              reply -> ChildRunClient.onStartReply(run.id, it, reply.orElse(null)));
+      case RunEffect.StartChild order -> {
+        var it = order.forFormat(true);
+        ask(
+            it,
+            replyTo -> start(it, replyTo),
+            reply -> ChildRunClient.onStartReply(run.id, it, reply.orElse(null)));
+      }
       case RunEffect.CancelChild it ->
           ask(
               it,
@@ -81,7 +83,13 @@ record SimulatedRunEffects(SimulatedCluster cluster, SimulatedRun run) {
     if (effect.retry()) {
       child.ask(
           new RunInput.Control(
-              RunCommand.Verb.RETRY, effect.retriedBy(), Optional.empty(), Optional.empty()),
+              RunCommand.Verb.RETRY,
+              effect.retriedBy(),
+              Optional.empty(),
+              Optional.empty(),
+              Optional.empty(),
+              effect.attempt(),
+              Optional.empty()),
           orView);
     } else {
       child.start(

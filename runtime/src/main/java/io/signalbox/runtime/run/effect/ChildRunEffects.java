@@ -29,6 +29,7 @@ import io.signalbox.runtime.run.state.RunViews;
 import io.signalbox.runtime.run.state.TaskExecution;
 import io.signalbox.runtime.run.state.TaskState;
 import io.signalbox.runtime.run.state.UnsettledCall;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,8 +89,9 @@ final class ChildRunEffects {
             child.awaited(),
             WaitNotices.findCaller(run, state, execution).filter(_ -> child.awaited()),
             ActionScopes.of(run, state, execution));
+    boolean continues = ChildRunCall.continuesChild(work);
     boolean isRepair =
-        retry
+        (retry || continues)
             ? RepairState.of(state).retriedAt() > 0
             : !ChildRunCall.repairedRuns(work.arguments()).isEmpty();
     return Stream.of(
@@ -100,12 +102,7 @@ final class ChildRunEffects {
                     child.workflow(),
                     child.digest(),
                     child.input(),
-                    execution
-                            .asked()
-                            .filter(it -> CrewAgent.isCrew(it.session().agent()))
-                            .isPresent()
-                        ? Map.of(PARENT_LABEL, run.id(), ReservedLabels.CREW_CHAT, "true")
-                        : Map.of(PARENT_LABEL, run.id()),
+                    labels(run, execution, work),
                     startInfo.startedBy(),
                     false,
                     Optional.of(parent),
@@ -113,7 +110,20 @@ final class ChildRunEffects {
                 .withParentSpan(Optional.of(startInfo.span(run)))
                 .replacing(replaced, isRepair),
             retry,
+            continues ? work.attempt() : 0,
             startInfo.digest()));
+  }
+
+  private static Map<String, String> labels(
+      RunId run, TaskExecution execution, TaskState.Calling work) {
+    var labels = new HashMap<>(Map.of(PARENT_LABEL, run.id()));
+    if (execution.asked().filter(it -> CrewAgent.isCrew(it.session().agent())).isPresent()) {
+      labels.put(ReservedLabels.CREW_CHAT, "true");
+    }
+    if (work.attempt() > 1) {
+      labels.put(ReservedLabels.PARENT_ATTEMPT, String.valueOf(work.attempt()));
+    }
+    return Map.copyOf(labels);
   }
 
   /** Starts the child run once its version is pinned. */
@@ -201,6 +211,7 @@ final class ChildRunEffects {
                             new RunEffect.ReportToParent(
                                 new RunId(run.tenant(), parent.run()),
                                 parent.key(),
+                                after.startInfo().parentAttempt(),
                                 outcome instanceof Outcome.Failed failed
                                         && holdsAgentWork(failed, before, after)
                                     ? failed.asContinuable()

@@ -38,7 +38,12 @@ final class ReplayEffects {
       case RunEffect.StartChild it ->
           Stream.of(
               new RunEffect.StartChild(
-                  it.child(), it.key(), it.order().inReplay(mode), it.retry(), it.parentDigest()));
+                  it.child(),
+                  it.key(),
+                  it.order().inReplay(mode),
+                  it.retry(),
+                  it.attempt(),
+                  it.parentDigest()));
       // The session belongs to the replay, and its tool calls come back to the run.
       case RunEffect.SendToSession _, RunEffect.LoadInput _ -> Stream.of(effect);
       case RunEffect.FindChild it ->

@@ -12,6 +12,7 @@ import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.definition.WorkflowTask;
 import io.signalbox.protocol.run.Outcome;
 import io.signalbox.protocol.run.ParentRun;
+import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.protocol.run.RunReply;
 import io.signalbox.protocol.run.RunView;
@@ -69,7 +70,8 @@ record ChildRunClient(
    *
    * @param catalog the catalog version that this run uses
    */
-  void start(RunEffect.StartChild childEffect, long catalog) {
+  void start(RunEffect.StartChild effect, long catalog) {
+    var childEffect = effect.forFormat(FormatLevel.of(context.getSystem()).atLeast(9));
     EntityRef<RunCommand> child = sharding.entityRefFor(RunCommand.KEY, childEffect.child().text());
     CompletionStage<RunReply> response =
         definitions
@@ -85,7 +87,7 @@ record ChildRunClient(
                     child.<RunReply>ask(
                         replyTo ->
                             childEffect.retry()
-                                ? retry(childEffect.retriedBy(), replyTo)
+                                ? retry(childEffect, replyTo)
                                 : new RunCommand.Start(order, replyTo),
                         TIMEOUT))
             .thenCompose(
@@ -103,7 +105,8 @@ record ChildRunClient(
       RunId run, RunEffect.StartChild childEffect, @Nullable RunReply reply) {
     return switch (reply) {
       case RunReply.Is(RunView view) -> onChildView(run, childEffect, view);
-      case RunReply.Refused(Refusal.NotFound _) when childEffect.retry() ->
+      case RunReply.Refused(Refusal.NotFound _), RunReply.Refused(Refusal.Invalid _)
+          when childEffect.retry() ->
           performed(childEffect, new Outcome.Absent());
       case null, default -> retryLater(childEffect.key(), childEffect);
     };
@@ -119,12 +122,14 @@ record ChildRunClient(
         : reply;
   }
 
-  private static RunCommand retry(String by, ActorRef<RunReply> replyTo) {
+  private static RunCommand retry(RunEffect.StartChild childEffect, ActorRef<RunReply> replyTo) {
     return new RunCommand.Control(
         RunCommand.Verb.RETRY,
-        by,
+        childEffect.retriedBy(),
         Optional.of("the parent run is being retried"),
         Optional.empty(),
+        Optional.empty(),
+        childEffect.attempt(),
         replyTo);
   }
 
@@ -153,7 +158,8 @@ record ChildRunClient(
   }
 
   private static RunCommand performed(RunEffect.StartChild childEffect, Outcome outcome) {
-    return new RunCommand.Performed(childEffect.key(), 1, outcome);
+    return new RunCommand.Performed(
+        childEffect.key(), ReservedLabels.parentAttempt(childEffect.order().labels()), outcome);
   }
 
   void cancel(RunEffect.CancelChild childEffect) {
@@ -169,6 +175,7 @@ record ChildRunClient(
                 Optional.empty(),
                 // Release 0.4 would take such a child for one that holds its predecessor's calls.
                 childEffect.unstarted().filter(_ -> FormatLevel.of(context.getSystem()).atLeast(8)),
+                0,
                 replyTo),
         (reply, _) -> onCancelReply(childEffect, reply));
   }

@@ -141,7 +141,7 @@ final class EffectDispatcher {
       case RunEffect.ReportToParent report ->
           sharding
               .entityRefFor(RunCommand.KEY, report.parent().text())
-              .tell(new RunCommand.Performed(report.key(), 1, report.outcome()));
+              .tell(new RunCommand.Performed(report.key(), report.attempt(), report.outcome()));
     }
   }
 

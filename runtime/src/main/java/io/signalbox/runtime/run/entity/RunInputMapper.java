@@ -3,12 +3,19 @@ package io.signalbox.runtime.run.entity;
 import io.signalbox.protocol.run.RunCommand;
 import io.signalbox.runtime.catalog.DefinitionCache;
 import io.signalbox.runtime.run.interpreter.decision.RunInput;
+import java.util.Optional;
 
 /** Translates the commands of a run's entity into the inputs of the interpreter. */
 final class RunInputMapper {
   static RunInput.Control toInput(RunCommand.Control request) {
     return new RunInput.Control(
-        request.verb(), request.by(), request.reason(), request.task(), request.unstarted());
+        request.verb(),
+        request.by(),
+        request.reason(),
+        request.task(),
+        request.unstarted(),
+        request.parentAttempt(),
+        Optional.empty());
   }
 
   static RunInput toInput(RunCommand.Resolve request) {

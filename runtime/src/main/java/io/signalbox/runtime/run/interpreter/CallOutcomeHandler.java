@@ -66,7 +66,7 @@ record CallOutcomeHandler(
       replays.onAnswer(execution, call, answer.outcome(), answer.replayed().get());
     } else if (execution.work() instanceof TaskState.Calling call
         && call.kind() == CallKind.WORKFLOW) {
-      children.onOutcome(execution, call, answer.outcome());
+      children.onOutcome(execution, call, answer);
     } else if (execution.work() instanceof TaskState.Calling call) {
       boolean held =
           answer.guardrailReport().isPresent()

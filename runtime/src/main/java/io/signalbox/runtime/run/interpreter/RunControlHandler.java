@@ -7,6 +7,7 @@ import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.Refusal;
 import io.signalbox.protocol.definition.WorkflowStep;
 import io.signalbox.protocol.run.InheritedCalls;
+import io.signalbox.protocol.run.ReservedLabels;
 import io.signalbox.protocol.run.RunCommand.Verb;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.StartRun;
@@ -32,6 +33,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +41,25 @@ import java.util.Optional;
 /** Handles the commands that start, suspend, resume, cancel, retry, delete and erase a run. */
 record RunControlHandler(
     DecisionContext context, TaskCanceller canceller, CompensationHandler compensations) {
+  /** A parent's retry takes effect once. A child that is already running only notes the attempt. */
   Optional<Refusal> decide(RunInput.Control control) {
+    int attempt = control.parentAttempt();
+    if (attempt == 0 || context.state().begun().isEmpty()) {
+      return execute(control);
+    }
+    if (attempt <= context.state().startInfo().parentAttempt()) {
+      return Optional.empty();
+    }
+    Optional<Refusal> refusal =
+        RunViews.status(context.state()).ended() ? execute(control) : Optional.empty();
+    if (refusal.isEmpty()) {
+      var label = Map.of(ReservedLabels.PARENT_ATTEMPT, String.valueOf(attempt));
+      context.record(new RunEvent.RunLabelled("", label, List.of()));
+    }
+    return refusal;
+  }
+
+  private Optional<Refusal> execute(RunInput.Control control) {
     boolean running = context.state().phase() instanceof RunPhase.Running;
     boolean suspended = context.state().phase() instanceof RunPhase.Suspended;
     boolean frozen = context.state().phase() instanceof RunPhase.Frozen;

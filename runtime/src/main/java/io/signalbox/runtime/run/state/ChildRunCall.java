@@ -2,9 +2,11 @@ package io.signalbox.runtime.run.state;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.Json;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.run.RunEvent;
+import io.signalbox.runtime.definition.JsonHashes;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -22,6 +24,9 @@ public record ChildRunCall(
     boolean returnsNothing,
     Optional<String> run,
     String digest) {
+
+  /** The maximum length of a run id that can be stored. */
+  private static final int MAX_ID_LENGTH = 120;
 
   private static final String REPAIRS = "repairs";
 
@@ -50,6 +55,19 @@ public record ChildRunCall(
   /** Returns the arguments without their child run, so that the call starts a new one. */
   public static JsonNode unpinned(JsonNode arguments) {
     return arguments.<ObjectNode>deepCopy().remove(List.of("run", "digest"));
+  }
+
+  /** A child that replaces one that cannot continue needs a new id. */
+  public static String childRunId(TaskState.Calling call) {
+    String key = call.attempt() == 1 ? call.key() : call.key() + "." + call.attempt();
+    return key.length() <= MAX_ID_LENGTH
+        ? key
+        : "run-" + JsonHashes.of(TextNode.valueOf(key)).substring(7, 47);
+  }
+
+  /** Returns whether an earlier attempt of the call has started its child. */
+  public static boolean continuesChild(TaskState.Calling call) {
+    return read(call.arguments()).run().filter(it -> !it.equals(childRunId(call))).isPresent();
   }
 
   /** Returns the child run that the parent waits for. */

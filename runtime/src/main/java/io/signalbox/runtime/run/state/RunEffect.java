@@ -62,10 +62,19 @@ public sealed interface RunEffect {
    * Starts a child run, or gets its outcome if it has already started.
    *
    * @param retry whether the child has failed and its parent is being retried
+   * @param attempt the call's attempt if it continues the child of an earlier one, and otherwise 0
    * @param parentDigest the parent's definition, whose author's rights also limit the child
    */
-  record StartChild(RunId child, String key, StartRun order, boolean retry, String parentDigest)
+  record StartChild(
+      RunId child, String key, StartRun order, boolean retry, int attempt, String parentDigest)
       implements RunEffect {
+    /**
+     * From format level 9, a child recognizes a repeated retry, so a poll sends the retry again.
+     */
+    public StartChild forFormat(boolean atLeast9) {
+      int number = atLeast9 ? attempt : 0;
+      return new StartChild(child, key, order, retry || number > 0, number, parentDigest);
+    }
 
     /**
      * Returns who retries the child, which tells an operator's repair from the parent's own retry.
@@ -83,5 +92,6 @@ public sealed interface RunEffect {
   record CancelChild(RunId child, String key, Optional<StartRun> unstarted) implements RunEffect {}
 
   /** Reports this run's outcome to its parent. */
-  record ReportToParent(RunId parent, String key, Outcome outcome) implements RunEffect {}
+  record ReportToParent(RunId parent, String key, int attempt, Outcome outcome)
+      implements RunEffect {}
 }

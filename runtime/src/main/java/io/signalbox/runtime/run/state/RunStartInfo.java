@@ -158,6 +158,11 @@ public record RunStartInfo(
     return isCrewChat() ? input.path(field) : Json.object();
   }
 
+  /** Returns the attempt of the parent's call for which this run works. */
+  public int parentAttempt() {
+    return ReservedLabels.parentAttempt(labels);
+  }
+
   /** Returns the call of the outermost session that waits for this run. */
   public Optional<ParentRun.SessionCall> sessionCall() {
     return parent.flatMap(ParentRun::sessionCall);

@@ -233,7 +233,7 @@ class AgentRetryHandlerTest {
   }
 
   @Test
-  void aTryContinuesAChildThatFailedInAnAgentTask() {
+  void aTryContinuesAChildThatFailedInAnAgentTaskOnceForEachAttempt() {
     RunSimulator parent =
         start(
             "- t: {try: [{c: {run: {workflow: {namespace: ns, name: child, version: latest}}}}], "
@@ -249,6 +249,28 @@ class AgentRetryHandlerTest {
     assertThat(again.retry()).isTrue();
     assertThat(again.retriedBy()).startsWith("run:");
     assertThat(again.child().id()).isEqualTo(key);
+
+    int settled = parent.facts(RunEvent.CallSettled.class).size();
+    parent.give(new RunInput.Performed(key, 1, outcome)).crash();
+    assertThat(parent.facts(RunEvent.CallSettled.class)).as("an old failure").hasSize(settled);
+    var poll = (RunEffect.StartChild) parent.standing().getFirst();
+    assertThat(poll.forFormat(true)).isEqualTo(again);
+    assertThat(poll.forFormat(false).retry()).isFalse();
+
+    var retry =
+        new RunInput.Control(
+            RunCommand.Verb.RETRY,
+            again.retriedBy(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            again.attempt(),
+            Optional.empty());
+    fail(child.give(retry)).give(retry);
+    assertThat(child.facts(RunEvent.RunRetried.class)).as("a repeated retry").hasSize(1);
+    var report = effects(child, RunEffect.ReportToParent.class).getLast();
+    parent.give(new RunInput.Performed(key, report.attempt(), report.outcome()));
+    assertThat(parent.facts(RunEvent.CallSettled.class)).as("a new failure").hasSize(settled + 1);
   }
 
   @Test

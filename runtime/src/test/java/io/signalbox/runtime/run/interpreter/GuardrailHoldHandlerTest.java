@@ -179,6 +179,7 @@ class GuardrailHoldHandlerTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            0,
             Optional.empty()));
     play.give(
         new RunInput.Performed(

@@ -198,7 +198,7 @@ class RepeatedCallsTest {
             key,
             1,
             new Outcome.Failed("runtime", 503, "away", Optional.empty(), Optional.of(error))));
-    retried(play).give(new RunInput.Performed(key, 1, new Outcome.Absent()));
+    retried(play).give(new RunInput.Performed(key, 2, new Outcome.Absent()));
     ChildRunsTest.pinned(play, key);
     assertThat(play.facts(RunEvent.ChildPinned.class))
         .extracting(RunEvent.ChildPinned::run)

@@ -2,7 +2,6 @@ package io.signalbox.runtime.run.interpreter.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.signalbox.protocol.ErrorCode;
 import io.signalbox.protocol.WorkflowRef;
 import io.signalbox.protocol.agent.MessageOrigin;
@@ -13,7 +12,6 @@ import io.signalbox.protocol.run.ParentRun;
 import io.signalbox.protocol.run.RunEvent;
 import io.signalbox.protocol.run.Usage;
 import io.signalbox.protocol.tool.OnUnknownOutcome;
-import io.signalbox.runtime.definition.JsonHashes;
 import io.signalbox.runtime.policy.PolicyDecision;
 import io.signalbox.runtime.run.interpreter.agent.AgentMessageBuilder;
 import io.signalbox.runtime.run.interpreter.authorization.ToolCallAuthorizer;
@@ -39,8 +37,6 @@ public record ChildRunHandler(
     ToolCallAuthorizer policies,
     CallRefuser refuser,
     CallSender calls) {
-  /** The maximum length of a run id that can be stored. */
-  private static final int MAX_ID_LENGTH = 120;
 
   public void begin(TaskExecution execution, JsonNode with) {
     int depth =
@@ -91,7 +87,7 @@ public record ChildRunHandler(
                           execution.id(),
                           execution.task(),
                           input.key(),
-                          childRunId(call),
+                          ChildRunCall.childRunId(call),
                           workflow,
                           input.digest(),
                           input.hasAgents())),
@@ -127,7 +123,15 @@ public record ChildRunHandler(
   }
 
   /** Handles the end of a child run, or its start if it is not awaited. */
-  public void onOutcome(TaskExecution execution, TaskState.Calling call, Outcome outcome) {
+  public void onOutcome(
+      TaskExecution execution, TaskState.Calling call, RunInput.Performed answer) {
+    Outcome outcome = answer.outcome();
+    // The failure that an earlier attempt has already seen can arrive again.
+    if (context.formatAtLeast(9)
+        && answer.attempt() != call.attempt()
+        && !(outcome instanceof Outcome.Succeeded)) {
+      return;
+    }
     if (outcome instanceof Outcome.Absent) {
       JsonNode arguments = ChildRunCall.unpinned(call.arguments());
       if (context.formatAtLeast(9) && execution.asked().isEmpty()) {
@@ -168,13 +172,5 @@ public record ChildRunHandler(
           new RunEvent.ChildReleased(
               found.get().id(), found.get().task(), input.key(), leaving.run(), input.status()));
     }
-  }
-
-  /** A child that replaces one that cannot continue needs a new id. */
-  private static String childRunId(TaskState.Calling call) {
-    String key = call.attempt() == 1 ? call.key() : call.key() + "." + call.attempt();
-    return key.length() <= MAX_ID_LENGTH
-        ? key
-        : "run-" + JsonHashes.of(TextNode.valueOf(key)).substring(7, 47);
   }
 }
